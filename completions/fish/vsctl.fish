@@ -3329,48 +3329,49 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "viewers" -d 'Choose the accounts that see a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "owner" -d 'Give a video to another account'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "watched" -d 'Mark videos as watched by you, or not'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "stats" -d 'Show a video\'s views and the time watched, by day'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "owner" -d 'Give a video to another account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "watched" -d 'Mark videos as watched by you, or not'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l folder -d 'Only videos in this folder or below it' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l list -d 'continue, next, recent or recorded' -r
@@ -3443,6 +3444,38 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from show" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l days -d 'How many days to show, up to 365' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from stats" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l title -d 'The new title' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l description -d 'The new description; empty removes it' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l tag -d 'Set a tag; may be repeated' -r
@@ -3708,6 +3741,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "stats" -d 'Show a video\'s views and the time watched, by day'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Take videos out of the trash'
@@ -7527,6 +7561,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from audit" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "stats" -d 'Show a video\'s views and the time watched, by day'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "restore" -d 'Take videos out of the trash'

@@ -315,14 +315,18 @@ pub struct Sort {
 }
 
 impl Sort {
-    /// Reads a key of a listed video, with or without its `-`.
+    /// Reads a key of a listed video, with or without its `-`. `trending` is `-week_views`.
     pub fn parse(text: &str) -> Result<Self, Failure> {
         let name = text.strip_prefix('-').unwrap_or(text);
+        if name == "trending" {
+            return Self::parse("-week_views");
+        }
+
         let keys = keys::<VideoRow>();
         match keys.iter().find(|key| *key == name) {
             Some(key) => Ok(Self { key: key.clone(), descending: text.starts_with('-') }),
             None => Err(Failure::new(ErrorCode::Invalid, format!("no key `{name}` to sort by"))
-                .because(format!("the keys are {}", keys.join(", ")))
+                .because(format!("the keys are trending, {}", keys.join(", ")))
                 .hint("the most viewed first: `vsctl ls --sort -views`")),
         }
     }

@@ -11,3 +11,4 @@ pub mod query;
 pub mod search;
 pub mod values;
 pub mod video;
+pub mod views;

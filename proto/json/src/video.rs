@@ -59,6 +59,8 @@ keyed_row! {
         recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
         #[serde(flatten)]
         place: PlaceInLibrary = PlaceInLibrary::new(video),
+        /// The views of today and the six days before it.
+        week_views: u64 = video.week_views,
     }
 }
 
@@ -191,6 +193,8 @@ row! {
         place: PlaceInLibrary = PlaceInLibrary::new(&video),
         /// Null unless the library has accounts, and the caller may change the video.
         audience: Option<AudienceRow> = detail.audience.as_ref().map(AudienceRow::new),
+        /// The views of today and the six days before it.
+        week_views: u64 = video.week_views,
     }
 }
 

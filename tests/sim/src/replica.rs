@@ -2,14 +2,15 @@
 //! written, which is used to compare replicas (CON-2).
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     hash::{DefaultHasher, Hash, Hasher},
     sync::Arc,
 };
 
+use vs_core::id::AssetId;
 use vsd_core_cluster::cluster::MetaState;
 use vsd_core_state::meta::{
-    CommandEntry, MemKvStore, TableError, Txn, View, apply::apply, table::Response,
+    AssetChanges, CommandEntry, MemKvStore, TableError, Txn, View, apply::apply, table::Response,
 };
 
 /// What one entry has changed.
@@ -23,6 +24,7 @@ pub struct Change {
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
     tables: Arc<MemKvStore>,
+    asset_changes: Arc<AssetChanges>,
     applied: u64,
     digest: u64,
 }
@@ -31,7 +33,7 @@ impl Replica {
     /// The initial state.
     #[must_use]
     pub fn new(tables: MemKvStore) -> Self {
-        Self { tables: Arc::new(tables), applied: 0, digest: 0 }
+        Self { tables: Arc::new(tables), ..Self::default() }
     }
 
     #[must_use]
@@ -69,11 +71,16 @@ impl Replica {
     pub fn copy(&mut self, change: &Change) {
         Arc::make_mut(&mut self.tables).write(change.writes.clone());
         (self.applied, self.digest) = (self.applied + 1, change.digest);
+        Arc::make_mut(&mut self.asset_changes).record(self.applied, change.writes.keys());
     }
 
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
-        Snapshot { tables: Arc::clone(&self.tables), applied: self.applied }
+        Snapshot {
+            tables: Arc::clone(&self.tables),
+            asset_changes: Arc::clone(&self.asset_changes),
+            applied: self.applied,
+        }
     }
 }
 
@@ -81,6 +88,7 @@ impl Replica {
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     tables: Arc<MemKvStore>,
+    asset_changes: Arc<AssetChanges>,
     applied: u64,
 }
 
@@ -91,5 +99,9 @@ impl MetaState for Snapshot {
 
     fn applied_index(&self) -> Result<u64, TableError> {
         Ok(self.applied)
+    }
+
+    fn changed_assets(&self, after: u64) -> Result<Option<BTreeSet<AssetId>>, TableError> {
+        self.asset_changes.after(after).map(|changes| changes.assets(self.view())).transpose()
     }
 }

@@ -254,6 +254,10 @@ impl Node {
         command.args(self.settings.iter().flat_map(|setting| ["--set", setting]));
         command.env("HOME", self.folder.join("home")).env("TMPDIR", self.folder.join("tmp"));
         self.timing.apply_to(&mut command);
+        if self.program == program::path("vsd") {
+            // No test may depend on the time of day.
+            command.env("VSD_STORAGE_SCRUB_HOURS", "00:00-24:00");
+        }
         if !self.has_standard_elections() {
             slow_down_heartbeats(&mut command);
         }

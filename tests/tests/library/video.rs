@@ -58,6 +58,7 @@ const LS_KEYS: &[&str] = &[
     "private",
     "position_ms",
     "watched",
+    "week_views",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

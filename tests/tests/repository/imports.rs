@@ -14,7 +14,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/core/engine/src", &["testing", "maintenance", "storage", "rate"]),
     (
         "vsd/core/state/src",
-        &["testing", "access", "recorded", "meta", "stream_format", "raft", "timing"],
+        &["testing", "access", "recorded", "raft", "meta", "stream_format", "timing"],
     ),
     (
         "vsd/core/cluster/src",

@@ -299,6 +299,7 @@ fn assert_promises(served: &[(&str, String)]) {
             "POST /password",
             "POST /welcome/{secret}",
             "POST /videos/{id}/views",
+            "POST /videos/{id}/played",
             "PUT /videos/{id}/position",
             "PATCH /languages",
             "POST /selection",

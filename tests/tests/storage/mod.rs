@@ -5,6 +5,7 @@ mod disks;
 mod fast_and_slow;
 mod fsck;
 mod gc;
+mod idle;
 mod local_storage;
 mod maintenance;
 mod memory;

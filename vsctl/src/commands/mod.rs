@@ -34,6 +34,7 @@ pub(crate) mod settings;
 pub(crate) mod shortcuts;
 pub(crate) mod show;
 pub(crate) mod space;
+mod stats;
 pub(crate) mod status;
 pub(crate) mod tier;
 pub(crate) mod top;

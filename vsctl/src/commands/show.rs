@@ -58,6 +58,7 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
         consistency: app.consistency(),
         measure: true,
         with_audience: true,
+        with_view_history: false,
     };
     let mut detail = app.query(request, rpc!(meta.get_video)).await?;
     app.print_staleness(detail.age_ms);
@@ -316,7 +317,8 @@ mod tests {
                     created_at tracks description tags file_name revision note purge_at asset \
                     sha256 source redundancy width height missing_ms file_modified_at \
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
-                    folder series season episode year private position_ms watched audience";
+                    folder series season episode year private position_ms watched audience \
+                    week_views";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -17,6 +17,7 @@ use super::{
     folder::asking_if_wider,
     ls, reprocess, show,
     space::reclaim_time,
+    stats,
 };
 use crate::{
     app::{App, exit_for_batch},
@@ -66,6 +67,7 @@ pub(crate) enum VideoCommand {
     Ls(ls::LsArgs),
     #[command(aliases = ["get", "describe"], after_help = SHOW_AFTER_HELP)]
     Show(show::ShowArgs),
+    Stats(stats::StatsArgs),
     Edit(EditArgs),
     #[command(aliases = ["delete", "remove"], after_help = VIDEO_RM_AFTER_HELP)]
     Rm(RmArgs),
@@ -172,6 +174,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
     match command {
         VideoCommand::Ls(args) => ls::run(args, app).await,
         VideoCommand::Show(args) => show::run(args, app).await,
+        VideoCommand::Stats(args) => stats::run(args, app).await,
         VideoCommand::Edit(args) => edit(args, app).await,
         VideoCommand::Rm(args) => rm(args, app).await,
         VideoCommand::Restore(args) => restore(args, app).await,

@@ -10,11 +10,7 @@ use vs_core::{
     token::{Secret, Token},
 };
 use vs_wire::v1;
-use vsd_base::{
-    boxed,
-    config::Config,
-    poll::{BEAT, next_poll},
-};
+use vsd_base::{boxed, config::Config, poll::BEAT};
 use vsd_cluster::join::request::source_ip;
 use vsd_core_state::meta::{
     AccessCommand,
@@ -155,7 +151,7 @@ pub async fn keep_following(config: Arc<Config>, meta: Meta) {
             tracing::warn!(%failure, "cannot follow the cluster to TLS; will retry");
             tokio::time::sleep(RETRY_PAUSE).await;
         }
-        next_poll(BEAT).await;
+        meta.poller().next_poll(BEAT).await;
     }
 }
 

@@ -112,8 +112,9 @@ pub fn status(failure: Failure) -> Status {
 
 /// When cluster time reaches `at`, by the wall clock.
 pub fn to_wall_ms(view: &View<'_>, at: ClusterTime) -> Result<u64, Failure> {
-    let now = view.cluster_time()?;
-    Ok(wall_ms().saturating_add(at.0.saturating_sub(now.0)))
+    let now_ms = wall_ms();
+    let now = view.clock()?.estimate_at(now_ms);
+    Ok(now_ms.saturating_add(at.0.saturating_sub(now.0)))
 }
 
 /// The number of items a page may have.

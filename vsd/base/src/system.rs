@@ -35,6 +35,12 @@ pub fn sd_notify(state: &str) {
     }
 }
 
+/// The wall time, shifted to the time zone of this machine. That is UTC if none is set.
+pub fn local_ms() -> u64 {
+    let offset = jiff::tz::TimeZone::system().to_offset(jiff::Timestamp::now());
+    wall_ms().saturating_add_signed(i64::from(offset.seconds()) * 1_000)
+}
+
 /// Keeps systemd from ending a start that takes long: a node may wait for its cluster, or scan
 /// large disks.
 pub async fn extend_start_timeout() {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
 use vs_wire::v1;
-use vsd_base::{boxed, poll::next_poll};
+use vsd_base::boxed;
 use vsd_cluster::repair::executor::RepairerHandle;
 use vsd_core_cluster::repair::RepairStatus;
 use vsd_core_state::meta::{EventsCommand, table::alarms::Alarm};
@@ -22,7 +22,7 @@ type Observation = (Alarm, Option<String>);
 #[boxed]
 pub async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
     loop {
-        next_poll(CHECK_INTERVAL).await;
+        meta.poller().next_poll(CHECK_INTERVAL).await;
         if let Err(failure) = update(&meta, &repairer).await {
             tracing::debug!(%failure, "cannot record an alarm; will retry");
         }

@@ -11,6 +11,7 @@ use vs_json::{
     query::VideoPage,
     values::{Timestamp, non_empty},
     video::{TrackRow, VideoDetailRow, VideoRow},
+    views::DayRow,
 };
 use vs_wire::v1;
 
@@ -106,6 +107,8 @@ pub(crate) struct Views {
     pub(crate) last_viewed_at: Option<Timestamp>,
     /// By this node, since it has started.
     pub(crate) served_bytes: u64,
+    /// The days of the last year on which it was watched. Null unless the caller may change it.
+    pub(crate) days: Option<Vec<DayRow>>,
 }
 
 /// The tracks of a video, with their playlists.

@@ -94,6 +94,10 @@ fn video_routes() -> Routes {
         Route::new("POST /videos/{id}/views", Need::Play, videos::count_view)
             .summary("Count a view")
             .gives_json::<Views>(),
+        Route::new("POST /videos/{id}/played", Need::Play, watching::count_played)
+            .summary("Add to the time watched, for a player that reports no positions")
+            .takes::<watching::Played>(JSON)
+            .answers(StatusCode::NO_CONTENT, "It is counted"),
         Route::new("GET /videos/{id}/manifest", READ, videos::manifest)
             .summary("Its tracks, with their playlists")
             .gives_json::<Manifest>(),

@@ -19,6 +19,7 @@ use vs_json::{
     query::{PageToken, Query},
     values::{scheme_name, timestamp},
     video::TrackRow,
+    views::DayRow,
 };
 use vs_wire::{track_info, v1::Consistency};
 use vsd_base::{
@@ -49,8 +50,8 @@ pub(crate) struct ListParams {
     pub(crate) filter: String,
     /// Only videos in this folder or below it.
     pub(crate) folder: String,
-    /// `recent`, `popular`, a key, or `-key` for the greatest first. By default a list has the newest
-    /// first, and a search the best.
+    /// `recent`, `popular`, `trending`, a key, or `-key` for the greatest first. By default a list has
+    /// the newest first, and a search the best.
     pub(crate) sort: String,
     /// 1 to 1,000; 100 by default.
     pub(crate) limit: u32,
@@ -189,12 +190,14 @@ async fn read_views(
     name: &str,
 ) -> Result<(VideoId, Views), Failure> {
     let video = gateway.library().find(caller, name).await?;
+    let history = gateway.library().view_history(caller, video.id)?;
 
     let views = Views {
         id: video.id.to_string(),
         views: video.views,
         last_viewed_at: timestamp(video.viewed_ms),
         served_bytes: gateway.served_bytes.of(video.id),
+        days: history.map(|history| history.days.iter().map(DayRow::new).collect()),
     };
     Ok((video.id, views))
 }

@@ -1,6 +1,6 @@
-//! The caller's positions and languages, as JSON.
+//! The caller's positions, time watched and languages, as JSON.
 
-use axum::extract::State;
+use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::library::watching::Languages;
@@ -25,6 +25,13 @@ pub(crate) struct NewPosition {
     position_ms: Option<u64>,
     /// Marks the video, whatever the position is.
     watched: Option<bool>,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Played {
+    /// Since the last report. At most 30,000 count.
+    played_ms: u64,
 }
 
 /// In a change, what is left out stays as it is, and what is empty is forgotten.
@@ -56,6 +63,16 @@ pub(crate) async fn set_position(
     let position_ms = position_ms.unwrap_or(0);
     let request = v1::SetPositionRequest { video, position_ms, watched, age_ms: None };
     Ok(json(&PositionRow::new(&gateway.library().set_position(&call.caller, request).await?)))
+}
+
+pub(crate) async fn count_played(
+    State(gateway): Shared,
+    call: Call,
+    InPath(video): InPath,
+    JsonBody(Played { played_ms }): JsonBody<Played>,
+) -> Reply {
+    gateway.library().count_played(&call.caller, &video, played_ms).await?;
+    Ok(StatusCode::NO_CONTENT.into_response())
 }
 
 pub(crate) async fn languages(State(gateway): Shared, call: Call) -> Reply {

@@ -18,12 +18,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::{
-    at_once::AtOnce,
-    boxed,
-    call::Call,
-    config::Config,
-    metrics::Metrics,
-    poll::{BEAT, next_poll},
+    at_once::AtOnce, boxed, call::Call, config::Config, metrics::Metrics, poll::BEAT,
     web_address::WebAddress,
 };
 use vsd_cluster::DaemonHost;
@@ -122,7 +117,7 @@ impl LiveService {
     pub async fn run(self: Arc<Self>) {
         loop {
             self.update_ports();
-            next_poll(BEAT).await;
+            self.hub.meta.poller().next_poll(BEAT).await;
         }
     }
 

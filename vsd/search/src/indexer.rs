@@ -22,7 +22,7 @@ use vs_core::{
     manifest::TrackKind,
     sync::lock,
 };
-use vsd_base::poll::{BEAT, next_poll};
+use vsd_base::poll::BEAT;
 use vsd_core_cluster::search::{document::Document, query::Field};
 use vsd_core_state::meta::table::{
     AssetRecord,
@@ -41,6 +41,10 @@ use crate::engine::{Batch, Checkpoint, Engine, Generation, Origin};
 const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 /// Lets events gather, and leaves the machine to others while a backlog is indexed.
 const ROUND_PAUSE: Duration = Duration::from_millis(250);
+/// A chat is indexed whole, with its video. So new messages wait this many times as long as the last
+/// round took, within these bounds.
+const CHAT_PAUSE_FACTOR: u32 = 100;
+const CHAT_PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The pauses between attempts at subtitles that cannot be read.
 const RETRY_MIN: Duration = Duration::from_secs(2);
 const RETRY_MAX: Duration = Duration::from_secs(120);
@@ -83,16 +87,37 @@ impl Indexer {
             let seen = self.last_event();
             let round = Box::pin(self.round(&mut retry)).await;
             *lock(&self.failure) = round.clone().err();
+            let chat_pause =
+                (began.elapsed() * CHAT_PAUSE_FACTOR).clamp(IDLE_INTERVAL, CHAT_PAUSE_MAX);
 
             // A build that fails near its end must not keep the machine busy with starting over.
             if let Err(failure) = round {
                 tracing::warn!(%failure, "cannot update the search index; will retry");
                 sleep((2 * began.elapsed()).clamp(IDLE_INTERVAL, FAILURE_PAUSE_MAX)).await;
             }
-            sleep(ROUND_PAUSE).await;
-            while self.last_event() == seen && began.elapsed() < IDLE_INTERVAL {
-                next_poll(BEAT).await;
+            self.meta.poller().sleep(ROUND_PAUSE).await;
+            self.wait_for_work(seen.unwrap_or(0), began, chat_pause).await;
+        }
+    }
+
+    /// Waits until the events after `seen` call for the next round, or it is due anyway.
+    async fn wait_for_work(&self, mut seen: u64, last_round: Instant, chat_pause: Duration) {
+        let mut pause = IDLE_INTERVAL;
+        loop {
+            // The next round meets an error itself, and reports it.
+            let Ok(events) = self.meta.local().view().journal(seen, PAGE_ITEMS_MAX) else { return };
+            if events.iter().any(|event| event.report.kind != EventType::MessagePosted) {
+                return;
             }
+            if let Some(last) = events.last() {
+                seen = last.position.id;
+                pause = chat_pause;
+            }
+
+            if last_round.elapsed() >= pause {
+                return;
+            }
+            self.meta.poller().next_poll(BEAT).await;
         }
     }
 

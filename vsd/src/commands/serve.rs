@@ -21,7 +21,6 @@ use vsd_admin::{node::Node, nodes::upgrade::UpgradeTimer};
 use vsd_base::{
     config::{Config, node_spec},
     logging::init_logging,
-    poll::next_poll,
     system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal},
 };
 use vsd_cluster::{
@@ -436,6 +435,7 @@ fn spawn_background(
         // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
         tokio::spawn(node.library.positions.clone().run()),
+        tokio::spawn(node.library.watch_time.clone().run()),
         tokio::spawn(node.thumbnails.clone().run()),
     ];
     tasks.map(AbortOnDropHandle::new).into()
@@ -657,7 +657,7 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
             if let Err(failure) = ephemeral::check_not_removed(meta) {
                 return failure;
             }
-            next_poll(FATAL_POLL_INTERVAL).await;
+            meta.poller().next_poll(FATAL_POLL_INTERVAL).await;
         }
     };
     tokio::select! {

@@ -52,6 +52,11 @@ pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
 /// The CRC-32C of a chunk that the sender has just named, in decimal. The node checks that in place
 /// of the SHA-256.
 pub const CRC_HEADER: &str = "vs-crc32c";
+/// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
+pub const SPIN_UP_HEADER: &str = "vs-spin-up";
+/// For how long a reader asks again, and its pause before each time.
+const SPIN_UP_TIMEOUT: Duration = Duration::from_secs(25);
+const SPIN_UP_PAUSE: Duration = Duration::from_millis(250);
 
 /// Shorter chunks are hashed at once. For longer ones the change of thread is worth it, since
 /// several that arrive together are then hashed beside each other and beside the transfers.
@@ -88,6 +93,14 @@ pub struct PutHeaders {
     pub frees_space: bool,
     /// See [`CRC_HEADER`].
     pub crc: Option<Crc>,
+}
+
+/// What a request has beside the headers that all have.
+#[derive(Debug, Clone, Copy)]
+enum ExtraHeaders {
+    None,
+    Get,
+    Put(PutHeaders),
 }
 
 /// How a PUT ended. Both mean that the chunk is durable there.
@@ -189,10 +202,7 @@ impl ChunkClient {
         mut on_progress: OnProgress<'a>,
     ) -> BoxFuture<'a, Result<Bytes, ChunkError>> {
         Box::pin(async move {
-            let started = Instant::now();
-            let response = self
-                .send(addr, Method::GET, &chunk_path(asset, hash), None, no_body(), stall)
-                .await?;
+            let (response, started) = self.send_get(addr, &chunk_path(asset, hash), stall).await?;
             match response.status() {
                 StatusCode::OK => {}
                 StatusCode::NOT_FOUND => {
@@ -222,6 +232,26 @@ impl ChunkClient {
         })
     }
 
+    /// Asks for a chunk, and again while its disk spins up. Returns the answer and when it was asked for.
+    async fn send_get(
+        &self,
+        addr: &str,
+        path: &str,
+        stall: Duration,
+    ) -> Result<(Response<Incoming>, Instant), ChunkError> {
+        let began = Instant::now();
+        loop {
+            let sent_at = Instant::now();
+            let response =
+                self.send(addr, Method::GET, path, ExtraHeaders::Get, no_body(), stall).await?;
+            if !response.headers().contains_key(SPIN_UP_HEADER) || began.elapsed() > SPIN_UP_TIMEOUT
+            {
+                return Ok((response, sent_at));
+            }
+            tokio::time::sleep(SPIN_UP_PAUSE).await;
+        }
+    }
+
     /// Writes a chunk; it is durable on the node when this returns.
     ///
     /// # Errors
@@ -239,7 +269,14 @@ impl ChunkClient {
         Box::pin(async move {
             let body = Either::Left(Full::new(bytes));
             let response = self
-                .send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline)
+                .send(
+                    addr,
+                    Method::PUT,
+                    &chunk_path(asset, hash),
+                    ExtraHeaders::Put(headers),
+                    body,
+                    deadline,
+                )
                 .await?;
             let status = response.status();
 
@@ -268,8 +305,9 @@ impl ChunkClient {
     ) -> BoxFuture<'a, Result<Duration, ChunkError>> {
         Box::pin(async move {
             let started = Instant::now();
-            let response =
-                self.send(addr, Method::HEAD, "/ping", None, no_body(), deadline).await?;
+            let response = self
+                .send(addr, Method::HEAD, "/ping", ExtraHeaders::None, no_body(), deadline)
+                .await?;
             match response.status() {
                 StatusCode::OK | StatusCode::NO_CONTENT => Ok(started.elapsed()),
                 status => Err(unavailable(addr, format!("answered {status}"))),
@@ -287,7 +325,7 @@ impl ChunkClient {
     ) -> BoxFuture<'a, Option<Bytes>> {
         Box::pin(async move {
             let response = self
-                .send(addr, Method::GET, path, None, no_body(), deadline)
+                .send(addr, Method::GET, path, ExtraHeaders::None, no_body(), deadline)
                 .await
                 .ok()
                 .filter(|response| response.status().is_success())?;
@@ -301,7 +339,7 @@ impl ChunkClient {
         addr: &str,
         method: Method,
         path: &str,
-        headers: Option<PutHeaders>,
+        headers: ExtraHeaders,
         body: Body,
         deadline: Duration,
     ) -> Result<Response<Incoming>, ChunkError> {
@@ -312,7 +350,10 @@ impl ChunkClient {
         if let Some(token) = tls.and_then(|tls| tls.authorization.clone()) {
             request = request.header(hyper::header::AUTHORIZATION, token);
         }
-        if let Some(PutHeaders { node, index, frees_space, crc }) = headers {
+        if let ExtraHeaders::Get = headers {
+            request = request.header(SPIN_UP_HEADER, 1);
+        }
+        if let ExtraHeaders::Put(PutHeaders { node, index, frees_space, crc }) = headers {
             request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);
             if frees_space {
                 request = request.header(FREES_SPACE_HEADER, 1);

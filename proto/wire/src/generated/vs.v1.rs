@@ -1428,6 +1428,9 @@ pub struct Video {
     /// Whether anything was ever written beside it, or its rules for that were changed.
     #[prost(bool, tag = "40")]
     pub has_chat: bool,
+    /// The views of today and the six days before it.
+    #[prost(uint64, tag = "41")]
+    pub week_views: u64,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1577,6 +1580,8 @@ pub struct GetVideoRequest {
     pub measure: bool,
     #[prost(bool, tag = "4")]
     pub with_audience: bool,
+    #[prost(bool, tag = "5")]
+    pub with_view_history: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VideoDetail {
@@ -1607,6 +1612,28 @@ pub struct VideoDetail {
     /// Only if it was asked for, the library has accounts, and the caller may change the video.
     #[prost(message, optional, tag = "11")]
     pub audience: ::core::option::Option<Audience>,
+    /// Only if it was asked for, days are counted, and the caller may change the video.
+    #[prost(message, optional, tag = "12")]
+    pub view_history: ::core::option::Option<ViewHistory>,
+}
+/// The views of the last year. Days are in UTC, and are counted from 1970-01-01.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ViewHistory {
+    #[prost(uint32, tag = "1")]
+    pub today: u32,
+    /// Oldest first. Those on which the video was not watched are left out.
+    #[prost(message, repeated, tag = "2")]
+    pub days: ::prost::alloc::vec::Vec<DayViews>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DayViews {
+    #[prost(uint32, tag = "1")]
+    pub day: u32,
+    #[prost(uint64, tag = "2")]
+    pub views: u64,
+    /// For how long it was played, by all viewers together.
+    #[prost(uint64, tag = "3")]
+    pub watched_ms: u64,
 }
 /// It lasts until the next one begins.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10315,6 +10342,9 @@ pub struct RestoreVideoDetailsRequest {
     /// For a video in a folder with viewers. It gets these viewers of its own if its folders still keep out all but `viewers`.
     #[prost(message, optional, tag = "11")]
     pub settings: ::core::option::Option<VideoSettings>,
+    /// Ignored before cluster version 18.
+    #[prost(message, repeated, tag = "12")]
+    pub days: ::prost::alloc::vec::Vec<DayViews>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SavedMedia {

@@ -93,7 +93,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 /// An asset that is not stored as requested.
 fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String> {
     let policy = RedundancyPolicy::from_settings(*view).ok()?;
-    let views = total_views(*view, asset.id).ok()?;
+    let views = total_views(*view, asset.id, &policy).ok()?;
     let now = view.cluster_time().ok()?;
     let desired = desired_scheme(asset, views, now, &policy, room);
     let is_otherwise = asset.is_finished() && !desired.is_met_by(asset);

@@ -1,16 +1,21 @@
 //! Garbage collection of a node: the real decisions, with linearizable reads.
 
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use vs_core::id::AssetId;
 use vsd_core_cluster::{
     cluster::MetaState,
     gc::{
+        candidates::GcCandidates,
         needed::NodeRetention,
-        planner::{GcPlanner, GcStep, SLICE_KEYS_MAX},
+        planner::{GcPlanner, GcStep},
     },
 };
-use vsd_core_engine::storage::ChunkKey;
+use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_state::meta::table::SettingName;
 
 use super::Node;
@@ -21,6 +26,7 @@ const POLL: Duration = Duration::from_secs(1);
 impl Node {
     pub(super) async fn run_gc(self: Arc<Self>) {
         let mut planner = GcPlanner::new(self.kernel().now());
+        let mut candidates = GcCandidates::default();
         let mut watched: BTreeSet<AssetId> = BTreeSet::new();
 
         loop {
@@ -34,7 +40,7 @@ impl Node {
                 }
                 GcStep::List { after } => {
                     self.keep_watching(&mut watched, &planner);
-                    let keys = self.names(after);
+                    let keys = self.next_slice(&mut candidates, after.is_none());
                     planner.add_listed(&keys, self.kernel().now());
                 }
                 GcStep::QueryMetadata { assets } => {
@@ -69,9 +75,20 @@ impl Node {
         watched.retain(|asset| keep.contains(asset));
     }
 
-    fn names(&self, after: Option<ChunkKey>) -> Vec<ChunkKey> {
+    fn next_slice(&self, candidates: &mut GcCandidates, is_new_pass: bool) -> Vec<ChunkKey> {
         let all = self.store().map(|store| store.list()).unwrap_or_default();
-        all.into_iter().filter(|key| Some(*key) > after).take(SLICE_KEYS_MAX).collect()
+        if is_new_pass {
+            let mut stored = BTreeMap::<AssetId, ChunkTally>::new();
+            for key in &all {
+                stored.entry(key.asset).or_default().add(&key.hash);
+            }
+            if candidates.begin_pass(&self.snapshot(), self.id, &stored, || false).is_err() {
+                *candidates = GcCandidates::default();
+            }
+        }
+        candidates.next_slice(|assets| {
+            all.iter().copied().filter(|key| assets.contains(&key.asset)).collect()
+        })
     }
 
     async fn ask(&self, planner: &mut GcPlanner) {

@@ -21,9 +21,12 @@ use vsd_core_cluster::{
         objects::objects_of,
     },
 };
-use vsd_core_state::meta::{
-    Command, LayoutCache,
-    table::{ClientId, LeaderTerm, Response, tiers::TierRecord},
+use vsd_core_state::{
+    meta::{
+        Command, LayoutCache,
+        table::{ClientId, LeaderTerm, Response, tiers::TierRecord},
+    },
+    timing::Timing,
 };
 
 use super::{KnownLeader, Node};
@@ -258,6 +261,10 @@ impl NodeHost for Node {
         // a day is longer than any case
         let kernel: &Kernel = self.kernel();
         kernel.sleep(wait.min(Duration::from_secs(86_400))).await;
+    }
+
+    fn timing(&self) -> &Timing {
+        &super::TIMING
     }
 
     fn cluster_view(&self) -> Arc<ClusterView> {

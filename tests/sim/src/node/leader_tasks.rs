@@ -11,18 +11,18 @@ use vsd_core_cluster::{
 use vsd_core_state::{
     meta::{
         Command, TableError,
-        apply::{has_pending_expiry, is_housekeeping_due, next_upgrade_step},
+        apply::{is_housekeeping_due, next_upgrade_step},
         table::{LeaderTerm, Response, Role, SettingName},
     },
-    raft::voters::{self, ClusterMember, MembershipChange},
+    raft::{
+        timekeeper::{TICK_INTERVAL, Timekeeper},
+        voters::{self, ClusterMember, MembershipChange},
+    },
     timing::Timing,
 };
 
-use super::{Node, millis, shared_node::SharedNode};
+use super::{Node, TIMING, shared_node::SharedNode};
 
-/// The interval of ticks while something waits for one, and otherwise.
-const TICK: Duration = Duration::from_secs(1);
-const TICK_IDLE: Duration = Duration::from_millis(1_900);
 /// Housekeeping steps between two ticks.
 const STEPS_MAX: u32 = 20;
 const UPGRADE_DELAY_S_MAX: u64 = 60;
@@ -33,31 +33,27 @@ const LAG_MAX: u64 = 200;
 
 impl Node {
     pub(super) async fn keep_time(self: Arc<Self>, term: LeaderTerm) {
-        let Ok(_) = self.read_at().await else { return self.keep_time_later(term) };
-        let clock = self.snapshot().view().clock().unwrap_or_default();
-        let counted_ms = if clock.term == term { clock.elapsed_ms } else { 0 };
-        let since = self.kernel().now();
         while self.is_leading(term) {
-            let elapsed_ms = counted_ms + millis(self.kernel().now().saturating_sub(since));
-            if self.propose(Command::Tick { term, elapsed_ms }).await.is_ok() {
+            let state = self.snapshot();
+            let due = self.with_timekeeper(term, |it, now| it.due_tick(state.view(), now));
+            if let Ok(Some(tick)) = due
+                && self.propose(tick).await.is_ok()
+            {
                 self.housekeep().await;
             }
-            let pause = match has_pending_expiry(&**self.replica().tables()) {
-                Ok(false) => TICK_IDLE,
-                _ => TICK,
-            };
-            self.kernel().sleep(pause).await;
+            self.kernel().sleep(TICK_INTERVAL).await;
         }
     }
 
-    fn keep_time_later(self: Arc<Self>, term: LeaderTerm) {
-        let node = Arc::clone(&self);
-        self.world.begin(self.process, async move {
-            node.kernel().sleep(TICK).await;
-            if node.is_leading(term) {
-                Box::pin(Arc::clone(&node).keep_time(term)).await;
-            }
-        });
+    pub(super) fn with_timekeeper<T>(
+        &self,
+        term: LeaderTerm,
+        ask: impl FnOnce(&mut Timekeeper, Duration) -> T,
+    ) -> T {
+        let now = self.kernel().now();
+        let mut kept = lock(&self.timekeeper);
+        kept.take_if(|timekeeper| timekeeper.term() != term);
+        ask(kept.get_or_insert_with(|| Timekeeper::new(term, TIMING, now)), now)
     }
 
     async fn housekeep(&self) {

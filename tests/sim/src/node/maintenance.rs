@@ -6,7 +6,8 @@ use vs_core::sync::lock;
 use vsd_core_engine::{
     maintenance::{
         CompactionConfig, MaintenanceAction, MaintenanceCheckpoint, MaintenanceConfig,
-        MaintenanceEvent, MaintenanceHost, MaintenanceState, ScrubConfig, run_maintenance,
+        MaintenanceEvent, MaintenanceHost, MaintenanceState, ScrubConfig, ScrubHours,
+        run_maintenance,
     },
     storage::{
         ChunkKey, Compaction, EngineReader, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
@@ -18,7 +19,8 @@ use super::store::{Dir, READ_MAX, Store};
 use crate::{machine::Drive, world::World};
 
 /// The daemon checks every chunk within 30 days, a case within a part of its length.
-const SCRUB: ScrubConfig = ScrubConfig { interval_ms: 120_000, bytes_per_s: 64 << 20 };
+const SCRUB: ScrubConfig =
+    ScrubConfig { interval_ms: 120_000, bytes_per_s: 64 << 20, hours: ScrubHours::WHOLE_DAY };
 const COMPACT: CompactionConfig = CompactionConfig { garbage_percent: 30 };
 /// Bytes that are moved in one write.
 const MOVE_BYTES: u64 = 8 << 10;
@@ -126,8 +128,9 @@ impl MaintenanceHost for DirMaintenance {
         self.dir.retire(emptied).await
     }
 
-    fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint) {
+    fn save(&self, damaged: Vec<ChunkKey>, kept: MaintenanceCheckpoint) -> bool {
         self.store.machine.drives()[self.dir.drive].saved_maintenance = Some((damaged, kept));
+        true
     }
 
     async fn wait_for_action(&self, wait: Duration) {

@@ -31,6 +31,7 @@ use vsd_core_media::upload::{
 };
 use vsd_core_state::{
     meta::{LayoutCache, table::LeaderTerm},
+    raft::timekeeper::Timekeeper,
     timing::Timing,
 };
 
@@ -43,6 +44,10 @@ use crate::{
     replica::{Replica, Snapshot},
     world::World,
 };
+
+/// A case lasts minutes, so its leader must become idle sooner, and survey all assets more often.
+const TIMING: Timing =
+    Timing { idle_after: Duration::from_secs(5), full_survey_factor: 20, ..Timing::STANDARD };
 
 /// Without contact for this long there is no leader.
 const SILENCE_MAX: Duration = Duration::from_millis(1_300);
@@ -79,6 +84,7 @@ pub struct Node {
     cluster: Mutex<Arc<ClusterView>>,
     /// As leader.
     health: Mutex<FailureDetector>,
+    timekeeper: Mutex<Option<Timekeeper>>,
     reports: Mutex<BTreeMap<NodeId, (u64, ClusterNode)>>,
     heartbeat: Watched<u64>,
     /// What waits for disk space.
@@ -119,6 +125,7 @@ impl Node {
             leadership: Mutex::default(),
             cluster: Mutex::default(),
             health: Mutex::new(FailureDetector::new(&Timing::STANDARD, now_ms)),
+            timekeeper: Mutex::default(),
             reports: Mutex::default(),
             heartbeat: Watched::new(0),
             full_node_report: Mutex::default(),

@@ -12,9 +12,12 @@ use vs_core::{
 use vsd_core_cluster::cluster::{MetaState, NodeHost, Unavailable};
 use vsd_core_engine::storage::ChunkKey;
 use vsd_core_media::upload::state::UploadState;
-use vsd_core_state::meta::{
-    Command, CommandEntry, UploadBegin,
-    table::{ClientId, Response},
+use vsd_core_state::{
+    meta::{
+        Command, CommandEntry, UploadBegin,
+        table::{ClientId, Response},
+    },
+    raft::timekeeper::is_upkeep,
 };
 
 use super::{KnownLeader, Node};
@@ -110,6 +113,16 @@ impl Node {
         command: Command,
     ) -> Result<Response, NotProposed> {
         let KnownLeader::Me(term) = self.known_leader() else { return Err(NotProposed::NotLeader) };
+        if !is_upkeep(&command) {
+            let clock = self.snapshot().view().clock().unwrap_or_default();
+            if let Some(command) =
+                self.with_timekeeper(term, |it, now| it.tick_before_command(clock, now))
+            {
+                let tick = CommandEntry { wall_ms: self.wall_ms(), client: None, command };
+                drop(self.world.submit(self.id, term.term, tick));
+            }
+        }
+
         let entry = CommandEntry { wall_ms: self.wall_ms(), client, command };
         let written = self.world.submit(self.id, term.term, entry);
         match self.kernel().timeout(LOG_TIMEOUT, written).await {

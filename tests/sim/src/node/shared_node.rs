@@ -14,9 +14,12 @@ use vsd_core_cluster::cluster::{
     ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
     Unavailable, io::OpenTier,
 };
-use vsd_core_state::meta::{
-    Command, LayoutCache,
-    table::{LeaderTerm, Response, tiers::TierRecord},
+use vsd_core_state::{
+    meta::{
+        Command, LayoutCache,
+        table::{LeaderTerm, Response, tiers::TierRecord},
+    },
+    timing::Timing,
 };
 
 use super::Node;
@@ -64,6 +67,10 @@ impl NodeHost for SharedNode {
 
     async fn sleep(&self, wait: Duration) {
         self.0.sleep(wait).await;
+    }
+
+    fn timing(&self) -> &Timing {
+        self.0.timing()
     }
 
     fn cluster_view(&self) -> Arc<ClusterView> {

@@ -113,6 +113,9 @@ pub(super) struct Record {
     pub(super) is_unplayable: bool,
     #[serde(default)]
     pub(super) views: u64,
+    /// An earlier record has none, because they are the first of those of the current one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) days: Vec<SavedDay>,
     /// 0 if unknown.
     #[serde(default)]
     pub(super) viewed_at_ms: u64,
@@ -181,11 +184,34 @@ impl OwnSettings {
     }
 }
 
+/// The views of one day: its number since 1970, the views, and the milliseconds watched.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct SavedDay(u32, u64, u64);
+
+impl SavedDay {
+    pub(super) fn begins_ms(self) -> u64 {
+        const DAY_MS: u64 = 86_400_000;
+        u64::from(self.0) * DAY_MS
+    }
+}
+
+impl From<v1::DayViews> for SavedDay {
+    fn from(v1::DayViews { day, views, watched_ms }: v1::DayViews) -> Self {
+        Self(day, views, watched_ms)
+    }
+}
+
+impl From<SavedDay> for v1::DayViews {
+    fn from(SavedDay(day, views, watched_ms): SavedDay) -> Self {
+        Self { day, views, watched_ms }
+    }
+}
+
 impl Record {
     /// Whether it says the same of its video as an earlier one. A revision rises without a change
-    /// too, as when a title is changed and changed back.
+    /// too, as when a title is changed and changed back. The days are saved with the next view.
     pub(super) fn is_same_as(&self, earlier: &Self) -> bool {
-        Self { revision: earlier.revision, ..self.clone() } == *earlier
+        Self { revision: earlier.revision, days: earlier.days.clone(), ..self.clone() } == *earlier
     }
 
     pub(super) fn tags_to_wire(&self) -> Vec<v1::Tag> {

@@ -24,7 +24,7 @@ use super::{
     access,
     added_tracks::AddedTracks,
     chat::SavedChat,
-    contents::{Backup, OwnSettings, Record, SavedSource, TrackFile, lower_case},
+    contents::{Backup, OwnSettings, Record, SavedDay, SavedSource, TrackFile, lower_case},
     history::History,
     last_run::MissingVideo,
     report::{Outcome, Report, Status},
@@ -417,6 +417,7 @@ impl<'a> Copier<'a> {
             files: Vec::new(),
             is_removed: false,
             views: video.views,
+            days: self.saved_days(&manifest.video).await?,
             viewed_at_ms: video.viewed_at_ms,
             file_modified_ms: video.file_modified_ms,
             source: None,
@@ -424,6 +425,21 @@ impl<'a> Copier<'a> {
             revision: video.revision,
             first_run_ms: self.run_ms,
         })
+    }
+
+    async fn saved_days(&self, video: &v1::Video) -> Result<Vec<SavedDay>, Failure> {
+        if video.views == 0 {
+            return Ok(Vec::new());
+        }
+
+        let request = v1::GetVideoRequest {
+            video: video.id.clone(),
+            consistency: self.app.consistency(),
+            with_view_history: true,
+            ..Default::default()
+        };
+        let history = self.app.query(request, rpc!(meta.get_video)).await?.view_history;
+        Ok(history.unwrap_or_default().days.into_iter().map(SavedDay::from).collect())
     }
 
     /// The redundancy that was chosen for a video. Every release of `vsd` sends `auto`,

@@ -107,7 +107,11 @@ impl History {
     pub(super) fn records_of(&self, backup: &Backup, run: Run) -> Vec<Record> {
         let unreadable = self.unreadable_videos();
         let current = backup.records.values().filter(|record| !unreadable.contains(&record.id));
-        current.filter_map(|current| self.record_at(current, run)).cloned().collect()
+        let as_of_run = |current: &Record| {
+            let days = current.days.iter().copied().filter(|day| day.begins_ms() <= run.at_ms);
+            Some(Record { days: days.collect(), ..self.record_at(current, run)?.clone() })
+        };
+        current.filter_map(as_of_run).collect()
     }
 
     /// The files that only earlier records of a video name.
@@ -130,7 +134,10 @@ impl History {
         run_ms: u64,
     ) -> Result<(), Failure> {
         if let Some(old) = backup.records.get(&record.id) {
-            let earlier = EarlierRecord { until_ms: run_ms, record: old.clone() };
+            let earlier = EarlierRecord {
+                until_ms: run_ms,
+                record: Record { days: Vec::new(), ..old.clone() },
+            };
             self.earlier.entry(record.id).or_default().push(earlier);
             self.save_earlier(backup, record.id).await?;
         }

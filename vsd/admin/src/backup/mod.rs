@@ -25,7 +25,10 @@ use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::page_start, system::wall_ms};
 use vsd_core_state::meta::{
     RestoreCommand, RestoredMedia, RestoredVideo, View,
-    table::{Grant, Principals, Reason, Rejection, TokenRecord},
+    table::{
+        Grant, Principals, Reason, Rejection, TokenRecord,
+        daily_views::{DAYS_KEPT, DailyViews, Day},
+    },
 };
 use vsd_library::library::find::find_own_video;
 use vsd_meta::Meta;
@@ -223,6 +226,12 @@ impl BackupService {
             viewers = folders::own_viewers(&state.view(), &video.folder(), owner, own, viewers)?;
         }
 
+        let has_days = state.view().upgrade()?.has_daily_views();
+        let days = request.days.iter().filter(|_| has_days).rev().take(DAYS_KEPT as usize);
+        let days = days.map(|&v1::DayViews { day, views, watched_ms }| {
+            (Day(day), DailyViews { views, watched_ms })
+        });
+
         let restored = RestoredVideo {
             video: video.id,
             created_ms: request.created_at_ms,
@@ -231,6 +240,7 @@ impl BackupService {
             viewed_ms: Some(request.viewed_at_ms).filter(|ms| *ms > 0),
             owner,
             viewers,
+            days: days.collect(),
             media: request.media.map(restored_media),
         };
         call.audit(format!("{} {}", video.id, request.owner));

@@ -155,7 +155,7 @@ impl BackupScheduler {
 
         let mut known = Duty::None;
         loop {
-            sleep(self.meta.timing().migration_scan).await;
+            self.meta.poller().sleep(self.meta.timing().migration_scan).await;
             if let Err(failure) = self.do_duty(&mut known, &config).await {
                 tracing::warn!(%failure, "cannot run or record the nightly backup; will retry");
                 known = Duty::None;
@@ -212,7 +212,7 @@ impl BackupScheduler {
         let token = self.issue_token().await?;
         let superseded = async {
             while self.duty().is_ok_and(|now| now == *duty) {
-                sleep(self.meta.timing().migration_scan).await;
+                self.meta.poller().sleep(self.meta.timing().migration_scan).await;
             }
         };
         let outcome = tokio::select! {

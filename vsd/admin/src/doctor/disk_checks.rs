@@ -167,7 +167,8 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     Ok(times[SYNC_SAMPLES / 2])
 }
 
-/// Asks `smartctl` about each disk. A disk for which it gives no verdict is left out.
+/// Asks `smartctl` about each disk. A disk for which it gives no verdict is left out, and so is
+/// one that sleeps.
 fn smart(dirs: &[&PathBuf]) -> Check {
     let mut devices: Vec<_> = dirs
         .iter()
@@ -178,7 +179,7 @@ fn smart(dirs: &[&PathBuf]) -> Check {
 
     let has_passed = |device: &PathBuf| {
         let output = Command::new("timeout")
-            .args(["5", "smartctl", "--health", "--json"])
+            .args(["5", "smartctl", "--nocheck=standby", "--health", "--json"])
             .arg(device)
             .output()
             .ok()?;

@@ -188,9 +188,8 @@ impl AdminService {
                 }
                 issues.damaged += usage.listed as usize;
             } else if is_ready {
-                issues.deferred += u64::from(
-                    policy.defers(&policy.desired(asset.facts, usage.views), asset.facts.scheme),
-                );
+                let desired = policy.desired_of_summary(view, id, asset.facts, usage.views)?;
+                issues.deferred += u64::from(policy.defers(&desired, asset.facts.scheme));
             }
         }
 

@@ -10,6 +10,7 @@ use std::{
 use axum::http::Uri;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
+use vsd_core_engine::maintenance::ScrubHours;
 use vsd_core_state::meta::table::{NodeSpec, Role};
 
 use super::units::{ByteRate, ByteSize, HumanDuration};
@@ -88,6 +89,7 @@ pub struct StorageConfig {
     pub full_percent: u8,
     pub scrub_rate: ByteRate,
     pub scrub_interval: HumanDuration,
+    pub scrub_hours: ScrubHours,
     pub compact_rate: ByteRate,
     pub compact_garbage_percent: u8,
     /// Empty means the systemd credential `storage-key`, or else no encryption at rest.
@@ -415,6 +417,7 @@ impl Default for StorageConfig {
             full_percent: 95,
             scrub_rate: ByteRate(10 << 20),
             scrub_interval: HumanDuration(Duration::from_secs(14 * 86_400)),
+            scrub_hours: ScrubHours::NIGHT,
             compact_rate: ByteRate(20 << 20),
             compact_garbage_percent: 25,
             key_file: PathBuf::new(),

@@ -158,6 +158,10 @@ impl NodeHost for DaemonHost {
         tokio::time::sleep(wait).await;
     }
 
+    async fn idle(&self, wait: Duration) {
+        self.meta.poller().sleep(wait).await;
+    }
+
     fn timing(&self) -> &Timing {
         self.meta.timing()
     }

@@ -22,8 +22,9 @@ use tokio_util::sync::CancellationToken;
 use vs_core::id::NodeId;
 use vsd_base::metrics::{Metrics, Value};
 use vsd_core_cluster::gc::{
+    candidates::GcCandidates,
     needed::NodeRetention,
-    planner::{GcPlanner, GcStep, SLICE_KEYS_MAX},
+    planner::{GcPlanner, GcStep},
 };
 use vsd_core_engine::storage::ChunkKey;
 use vsd_core_state::meta::{TableError, table::SettingName};
@@ -35,8 +36,6 @@ use vsd_store::storage::{
 
 /// How often the setting `drop.delay` is read.
 const POLL: Duration = Duration::from_secs(1);
-/// Keys that are read from the indexes at a time, which delays writers meanwhile.
-const LIST_KEYS: usize = 1_000;
 
 /// Runs garbage collection until it is dropped.
 #[derive(Debug)]
@@ -64,6 +63,7 @@ impl GarbageCollector {
         let task = GcTask {
             watch: store.watch_assets(),
             planner: GcPlanner::new(Duration::ZERO),
+            candidates: GcCandidates::default(),
             meta,
             store,
             node,
@@ -127,6 +127,7 @@ struct GcTask {
     node: NodeId,
     began: Instant,
     planner: GcPlanner,
+    candidates: GcCandidates,
     watch: AssetWatch,
     counters: Arc<GcCounters>,
     /// The results of the current pass so far.
@@ -142,11 +143,11 @@ impl GcTask {
             match step {
                 GcStep::Wait(wait) => {
                     self.watch.retain_only(&self.planner.tracked_assets());
-                    tokio::time::sleep(wait.min(POLL)).await;
+                    self.meta.poller().sleep(wait.min(POLL)).await;
                 }
                 GcStep::List { after } => {
                     self.watch.retain_only(&self.planner.tracked_assets());
-                    self.list(after).await;
+                    self.list(after.is_none()).await;
                 }
                 GcStep::QueryMetadata { assets } => {
                     self.watch.add(&assets);
@@ -164,20 +165,34 @@ impl GcTask {
         Duration::from_millis(delay.unwrap_or(SettingName::DropDelay.default_value()))
     }
 
-    /// Gives the planner the next keys of the store, and yields between pages.
-    async fn list(&mut self, mut after: Option<ChunkKey>) {
-        let mut keys = Vec::new();
-        while keys.len() < SLICE_KEYS_MAX {
-            let page = self.store.list(&(0..=u64::MAX), after, LIST_KEYS);
-            after = page.last().copied();
-            let is_last = page.len() < LIST_KEYS;
-            keys.extend(page);
-            if is_last {
-                break;
+    /// Gives the planner the next chunks that may be garbage.
+    async fn list(&mut self, is_new_pass: bool) {
+        let state = self.meta.local();
+        let store = Arc::clone(&self.store);
+        let node = self.node;
+        let stop = self.stop.clone();
+
+        // If this fails, the next pass looks at all assets.
+        let mut candidates = std::mem::take(&mut self.candidates);
+        let listed = tokio::task::spawn_blocking(move || {
+            if is_new_pass {
+                candidates
+                    .begin_pass(&state, node, &store.asset_tallies(), || stop.is_cancelled())?;
             }
-            tokio::task::yield_now().await;
+            let keys = candidates.next_slice(|assets| store.chunks_of(assets));
+            Ok((candidates, keys))
+        });
+
+        match listed.await.unwrap_or(Err(GcError::Stopped)) {
+            Ok((candidates, keys)) => {
+                self.candidates = candidates;
+                self.planner.add_listed(&keys, self.began.elapsed());
+            }
+            Err(error) => {
+                tracing::warn!(%error, "garbage collection skipped");
+                self.planner.abort_pass(self.began.elapsed());
+            }
         }
-        self.planner.add_listed(&keys, self.began.elapsed());
     }
 
     /// Answers the planner's questions about the metadata from one state.

@@ -22,7 +22,6 @@ use vs_wire::v1;
 use vsd_base::{
     config::Config,
     files::{create_dir_synced, write_atomically},
-    poll::next_poll,
 };
 use vsd_meta::{Meta, tls::node::TLS_FILE};
 
@@ -116,6 +115,7 @@ impl MarkerFile {
 
     /// Writes the marker, and again whenever the other nodes change or the cluster gets TLS.
     pub fn keep_updated(self, cluster: ClusterId, meta: Meta) {
+        let poller = meta.poller().clone();
         let mut written = None;
         let mut update = move || {
             if let Ok(nodes) = meta.stale().state.view().all_nodes() {
@@ -133,7 +133,7 @@ impl MarkerFile {
         update();
         tokio::spawn(async move {
             loop {
-                next_poll(UPDATE_INTERVAL).await;
+                poller.next_poll(UPDATE_INTERVAL).await;
                 update();
             }
         });

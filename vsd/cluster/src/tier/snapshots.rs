@@ -76,7 +76,7 @@ impl TierService {
     #[boxed]
     pub async fn keep_snapshots(self) {
         loop {
-            sleep(self.meta.timing().migration_scan).await;
+            self.meta.poller().sleep(self.meta.timing().migration_scan).await;
             if self.meta.leader_term().is_none() {
                 continue;
             }

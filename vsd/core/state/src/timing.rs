@@ -14,6 +14,13 @@ pub struct Timing {
     /// How long a node is silent before it is down. A new leader judges nobody for as long.
     pub down_after: Duration,
 
+    /// For how long after a command the leader still ticks every second.
+    pub idle_after: Duration,
+    /// The time between two ticks after that, unless a deadline comes first.
+    pub idle_tick: Duration,
+
+    /// The pause between two surveys of all assets, as a multiple of the duration of one.
+    pub full_survey_factor: u32,
     /// The shortest pause after a repair pass that found nothing to do.
     pub repair_idle: Duration,
     /// The shortest pause after a repair pass that could not do everything.
@@ -56,6 +63,9 @@ pub struct Timing {
 impl Timing {
     pub const STANDARD: Self = Self {
         down_after: Duration::from_secs(10),
+        idle_after: Duration::from_secs(30),
+        idle_tick: Duration::from_secs(300),
+        full_survey_factor: 1_000,
         repair_idle: Duration::from_secs(10),
         repair_retry: Duration::from_secs(2),
         full_node_backoff: Duration::from_secs(60),
@@ -79,6 +89,9 @@ impl Timing {
     /// not look dead.
     pub const SHORT: Self = Self {
         down_after: Duration::from_secs(5),
+        idle_after: Duration::from_secs(8),
+        idle_tick: Duration::from_secs(10),
+        full_survey_factor: 20,
         repair_idle: Duration::from_secs(2),
         repair_retry: Duration::from_millis(500),
         full_node_backoff: Duration::from_secs(6),

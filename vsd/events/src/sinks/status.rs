@@ -2,7 +2,7 @@
 
 use vs_core::error::Failure;
 use vs_wire::v1::{self, SinkState};
-use vsd_base::metrics::Metrics;
+use vsd_base::{metrics::Metrics, system::wall_ms};
 use vsd_core_state::meta::{View, table::sinks::SinkRecord};
 
 use super::{address::Address, link::check_has_secrets};
@@ -27,7 +27,7 @@ pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Fa
     let bounds = view.journal_bounds()?;
     let overtaken = if is_paused { progress.position.events_until(bounds.dropped) } else { 0 };
     let oldest_waiting = view.journal(progress.position.id, 1)?.pop();
-    let now = view.cluster_time()?;
+    let now = view.clock()?.estimate_at(wall_ms());
 
     Ok(v1::Sink {
         state: state.into(),

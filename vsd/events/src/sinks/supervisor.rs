@@ -26,7 +26,7 @@ struct RunningSink {
 pub async fn keep_delivering(meta: Meta) {
     let mut running = BTreeMap::new();
     loop {
-        next_poll(BEAT).await;
+        meta.poller().next_poll(BEAT).await;
         if let Err(failure) = reconcile(&meta, &mut running) {
             tracing::warn!(%failure, "cannot read the sinks; will retry");
         }

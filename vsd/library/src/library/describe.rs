@@ -1,7 +1,8 @@
 //! A video as callers see it, made from its records.
 
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
+    id::VideoId,
     library::naming::Naming,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
@@ -30,9 +31,10 @@ use vsd_core_state::{
 use vsd_meta::meta::StateRead;
 
 use super::{
-    find::{asset_of, find_video},
+    find::{asset_of, find_video_among},
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
+    view_history::week_views,
 };
 
 /// What all videos of one answer are described with.
@@ -89,8 +91,8 @@ impl Library {
         consistency: Consistency,
     ) -> Result<(v1::VideoDetail, StateRead, AssetRecord), Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
+        let record = self.find_by_any_name(&state, caller, name).await?;
         let view = state.view();
-        let record = find_video(&view, caller, name)?;
 
         let context = self.describe_context(&view, caller)?;
         let (mut video, asset) = self.describe(&view, &record, &context)?;
@@ -118,8 +120,27 @@ impl Library {
             video: Some(video),
             age_ms,
             audience: None,
+            view_history: None,
         };
         Ok((detail, state, asset))
+    }
+
+    /// Players try every word that was typed as a name, so most names are of no video. The catalog
+    /// tells that without a scan of all records.
+    async fn find_by_any_name(
+        &self,
+        state: &StateRead,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<VideoRecord, Failure> {
+        let exact = find_video_among(&state.view(), caller, name, Some(&[]));
+        let is_missing = exact.as_ref().is_err_and(|failure| failure.code == ErrorCode::NotFound);
+        if !is_missing || caller.is_guest() || name.parse::<VideoId>().is_ok() {
+            return exact;
+        }
+
+        let alike = self.meta.catalog().await?.1.named_alike(name);
+        find_video_among(&state.view(), caller, name, Some(&alike))
     }
 
     /// A video as lists show it, and its asset.
@@ -216,6 +237,7 @@ impl Library {
             further_moments: Vec::new(),
             stream: stream.into(),
             has_chat: view.chat(record.id)? != ChatRecord::default(),
+            week_views: week_views(view, record)?,
         };
         Ok((video, asset))
     }

@@ -19,7 +19,10 @@ use vs_core::{
     text::fold,
 };
 use vsd_base::boxed;
-use vsd_core_cluster::catalog::listings::{FolderContents, History, Listings};
+use vsd_core_cluster::catalog::{
+    VideoSummary,
+    listings::{History, Listings},
+};
 use vsd_core_media::live::joined::JoinedFile;
 use vsd_core_state::{access::caller::Caller, meta::View};
 
@@ -54,9 +57,8 @@ impl Library {
         only: Option<&str>,
     ) -> Result<Directory, Failure> {
         let read_names = |listings: Listings<'_>| {
-            let contents = listings.contents(path);
-            let folders = contents.subfolders.iter().map(|folder| folder.path.name().to_owned());
-            Ok((folders.collect(), unique_stems(&contents)))
+            let (folders, videos) = listings.entries(path);
+            Ok((folders.into_iter().map(str::to_owned).collect(), unique_stems(&videos)))
         };
         let (state, (folders, stems)) =
             self.with_listings(caller, &History::new(), read_names).await?;
@@ -84,10 +86,10 @@ impl Library {
 
 /// The name of each video without an extension, oldest first. Of several with one name, the oldest
 /// keeps it, and the others get the start of their id.
-fn unique_stems(contents: &FolderContents<'_>) -> Vec<(VideoId, String)> {
+fn unique_stems(newest_first: &[&VideoSummary]) -> Vec<(VideoId, String)> {
     let mut taken = HashSet::new();
     let mut stems = Vec::new();
-    for video in contents.videos.iter().rev() {
+    for video in newest_first.iter().rev() {
         let mut stem = portable_name(&video.file_stem);
         if stem.is_empty() || !taken.insert(fold(&stem)) {
             stem = format!("{stem} ({})", video.id.short()).trim_start().to_owned();

@@ -15,8 +15,18 @@ use vsd_core_state::{
 
 /// The video with this id, prefix of an id, or title, among those that the caller may see.
 pub fn find_video(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
+    find_video_among(view, caller, name, None)
+}
+
+/// The same without a scan of all videos, if `alike` has those whose name may differ only in case.
+pub(super) fn find_video_among(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+    alike: Option<&[VideoId]>,
+) -> Result<VideoRecord, Failure> {
     let visibility = Visibility::new(view, caller)?;
-    let resolve = || view.resolve_among(name, |video| visibility.sees(video));
+    let resolve = || view.resolve_among(name, |video| visibility.sees(video), alike);
 
     // Any other name than a whole id may need a scan of all videos, which a link cannot ask for.
     let found = if name.parse::<VideoId>().is_ok() {

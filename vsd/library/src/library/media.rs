@@ -1,6 +1,10 @@
 //! Reads any range of a track's bytes, through the node's reader.
 
-use std::{ops::Range, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    ops::Range,
+    sync::{Arc, Mutex},
+};
 
 use bytes::Bytes;
 use futures::{
@@ -13,8 +17,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
     media::details::Chapter,
+    sync::lock,
 };
 use vsd_core_media::{
+    encode::renditions::plan::Plan,
     live::joined::JoinedFile,
     playlists::{presentation::Presentation, retime::Retimer},
 };
@@ -41,6 +47,8 @@ pub struct Media {
     pub presentation: Option<Presentation>,
     pub video: OpenVideo,
     reader: Arc<NodeReader>,
+    /// Of the renditions whose pieces have been asked for, by name.
+    plans: Mutex<BTreeMap<String, Arc<Plan>>>,
 }
 
 impl Media {
@@ -57,6 +65,7 @@ impl Media {
             presentation: found.presentation()?,
             video: library.open_playable(found)?,
             reader: reader.clone(),
+            plans: Mutex::default(),
         }))
     }
 
@@ -85,6 +94,15 @@ impl Media {
             );
         }
         Ok(presentation)
+    }
+
+    /// How a rendition is made. `None` if the name is none, or there is no source for it.
+    pub(super) fn plan(&self, name: &str) -> Option<Arc<Plan>> {
+        let mut plans = lock(&self.plans);
+        if !plans.contains_key(name) {
+            plans.insert(name.to_owned(), Arc::new(Plan::of(self.presentation.as_ref()?, name)?));
+        }
+        plans.get(name).cloned()
     }
 
     /// The bytes of a track behind its init segment. A chunk is read when the one before it was

@@ -35,5 +35,7 @@ pub(crate) mod tracks;
 pub mod transcripts;
 pub mod unfinished;
 pub mod unstored_chunks;
+pub mod view_history;
 mod views;
+pub(crate) mod watch_time;
 mod watching;

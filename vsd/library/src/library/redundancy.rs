@@ -2,7 +2,7 @@
 
 use vs_core::{
     error::Failure,
-    id::{TierId, VideoId},
+    id::{AssetId, TierId, VideoId},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
     state::NodeState,
@@ -91,17 +91,40 @@ pub struct PolicyContext {
 }
 
 impl PolicyContext {
+    /// The scheme that an asset of the catalog should have. Its recent views are read only if those of
+    /// all time are enough to matter.
+    pub fn desired_of_summary(
+        &self,
+        view: &View<'_>,
+        id: AssetId,
+        asset: SchemeFacts,
+        views_ever: u64,
+    ) -> Result<DesiredScheme, Failure> {
+        let is_cold = views_ever <= self.policy.cold_views.min(self.policy.hot_views);
+        let views = if is_cold || self.policy.window.is_none() {
+            views_ever
+        } else {
+            self.views_of(view, id)?
+        };
+        Ok(self.desired(asset, views))
+    }
+
+    fn views_of(&self, view: &View<'_>, asset: AssetId) -> Result<u64, Failure> {
+        Ok(scheme_policy::total_views(*view, asset, &self.policy)?)
+    }
+
     /// The scheme that an asset with this many views should have.
-    pub fn desired(&self, asset: SchemeFacts, views: u64) -> DesiredScheme {
+    fn desired(&self, asset: SchemeFacts, views: u64) -> DesiredScheme {
         scheme_policy::desired_scheme(asset, views, self.now, &self.policy, self.room)
     }
 
     /// The same with the views read, if they matter.
     fn desired_in(&self, view: &View<'_>, asset: &AssetRecord) -> Result<DesiredScheme, Failure> {
         Ok(match self.desired(asset.into(), 0) {
-            DesiredScheme { reason: SchemeReason::Views(_), .. } => {
-                self.desired(asset.into(), scheme_policy::total_views(*view, asset.id)?)
-            }
+            DesiredScheme {
+                reason: SchemeReason::Views(_) | SchemeReason::RecentViews { .. },
+                ..
+            } => self.desired(asset.into(), self.views_of(view, asset.id)?),
             desired => desired,
         })
     }
@@ -190,7 +213,7 @@ impl Library {
         asset: &AssetRecord,
         context: &PolicyContext,
     ) -> Result<v1::RedundancyInfo, Failure> {
-        let views = scheme_policy::total_views(*view, asset.id)?;
+        let views = context.views_of(view, asset.id)?;
         let desired = context.desired(asset.into(), views);
         let room = self.meta.layouts().width(view, asset.placement_epoch)?;
         let physical = asset.physical_bytes(room);

@@ -7,7 +7,9 @@ use vsd_base::boxed;
 use vsd_cluster::DaemonHost;
 use vsd_meta::Meta;
 
-use super::{piece_waits::PieceWaits, positions::Positions, views::ViewCounter};
+use super::{
+    piece_waits::PieceWaits, positions::Positions, views::ViewCounter, watch_time::WatchTime,
+};
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
 /// cheap to clone.
@@ -18,6 +20,7 @@ pub struct Library {
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,
     pub positions: Arc<Positions>,
+    pub watch_time: Arc<WatchTime>,
     pub piece_waits: Arc<PieceWaits>,
 }
 
@@ -26,6 +29,7 @@ impl Library {
         let positions = Arc::new(Positions::new(meta.clone()));
         Self {
             positions,
+            watch_time: Arc::new(WatchTime::new(meta.clone())),
             piece_waits: Arc::default(),
             views: ViewCounter::start(meta.clone()),
             meta,
@@ -45,9 +49,13 @@ impl Library {
         self.views.count_later(video)
     }
 
-    /// Commits the positions and views that are only in memory.
+    /// Commits the positions, views and time watched that are only in memory.
     #[boxed]
     pub async fn commit_before_stop(&self) {
-        tokio::join!(self.positions.commit_before_stop(), self.views.commit_before_stop());
+        tokio::join!(
+            self.positions.commit_before_stop(),
+            self.views.commit_before_stop(),
+            self.watch_time.commit_before_stop()
+        );
     }
 }

@@ -1,7 +1,10 @@
 //! Serves renditions that are not finished: a request for a missing piece asks the workers for it, and
 //! waits.
 
-use std::time::{Duration, Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use bytes::Bytes;
 use tokio::time::{sleep, timeout};
@@ -66,7 +69,11 @@ impl Library {
         }
 
         let offer = Offer { view, asset: &asset, stored: media.playable()? };
-        let Some(plan) = offer.plan(name)? else { return Ok(None) };
+        if !offer.includes(name)? {
+            return Ok(None);
+        }
+
+        let Some(plan) = media.plan(name) else { return Ok(None) };
         let key = RenditionKey { asset: asset.id, name: name.to_owned() };
         Ok(Some(UnfinishedRendition {
             library: self,
@@ -92,7 +99,7 @@ fn require_asset(view: &View<'_>, id: AssetId) -> Result<AssetRecord, Failure> {
 pub struct UnfinishedRendition<'a> {
     library: &'a Library,
     key: RenditionKey,
-    plan: Plan,
+    plan: Arc<Plan>,
     pub stream: Stream,
 }
 

@@ -37,6 +37,13 @@ impl Library {
             Some(age_ms) => wall_ms().saturating_sub(age_ms),
             None => wall_ms().max(progress.at_ms.saturating_add(1)),
         };
+
+        // A jump ahead counts only for the time that has passed. A mark or a late report is no playback.
+        if request.age_ms.is_none() && request.watched.is_none() {
+            let advanced_ms = request.position_ms.saturating_sub(progress.position_ms);
+            self.watch_time.add(video, advanced_ms.min(at_ms.saturating_sub(progress.at_ms)));
+        }
+
         if at_ms > progress.at_ms {
             let is_at_end = is_finished(request.position_ms, found.asset.duration_ms());
             progress = Progress {
@@ -52,6 +59,20 @@ impl Library {
             position_ms: progress.position_ms,
             watched: progress.is_watched,
         })
+    }
+
+    /// Adds to the time for which a video was watched today. It is for players that report no
+    /// positions, and needs no quorum.
+    #[boxed]
+    pub async fn count_played(
+        &self,
+        caller: &Caller,
+        name: &str,
+        played_ms: u64,
+    ) -> Result<(), Failure> {
+        let found = self.find_playable_soon(caller, name).await?;
+        self.watch_time.add(found.video.id, played_ms);
+        Ok(())
     }
 
     /// Changes the languages that are given, and forgets those that are empty.

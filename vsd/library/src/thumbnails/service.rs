@@ -142,7 +142,7 @@ impl Thumbnails {
         let mut seen = self.files.kept();
 
         loop {
-            tokio::time::sleep(pause).await;
+            self.meta.poller().sleep(pause).await;
             let began = Instant::now();
             let new = self.scan(&mut seen).await;
             pause = (began.elapsed() * IDLE_PER_SCAN).min(IDLE_MAX).max(pause_min);

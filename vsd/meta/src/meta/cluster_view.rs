@@ -56,6 +56,8 @@ const STATUS_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const STATUS_HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the state is rebuilt: watchers get a change within this time.
 const REFRESH_INTERVAL: Duration = BEAT;
+/// The same on a node that rests, where only the figures of its disks can change.
+const RESTING_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// With more nodes, heartbeats are answered with the state of the last refresh: building one takes
 /// long.
 const FRESH_ANSWER_NODES_MAX: usize = 16;
@@ -178,7 +180,9 @@ impl ClusterMonitor {
                 }
                 Err(error) => tracing::error!(%error, "cannot build the cluster status"),
             }
-            next_poll(REFRESH_INTERVAL).await;
+
+            let is_resting = self.0.leadership.poller().is_resting();
+            next_poll(if is_resting { RESTING_REFRESH_INTERVAL } else { REFRESH_INTERVAL }).await;
         }
     }
 
@@ -222,6 +226,7 @@ impl ClusterMonitor {
 
     async fn heartbeat_loop(&self) {
         loop {
+            self.0.leadership.poller().wait_while_resting().await;
             if let CurrentLeader::Other(leader) = self.0.leadership.current_leader() {
                 let report = self.own_report();
                 let asked = self.0.peers.call(

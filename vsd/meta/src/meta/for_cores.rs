@@ -1,6 +1,8 @@
 //! The state and the errors of this node, as the pure code of the cores takes them.
 
-use vs_core::error::Failure;
+use std::collections::BTreeSet;
+
+use vs_core::{error::Failure, id::AssetId};
 use vsd_core_cluster::cluster::{MetaState, Unavailable};
 use vsd_core_state::meta::{TableError, View};
 
@@ -13,6 +15,10 @@ impl MetaState for StateRead {
 
     fn applied_index(&self) -> Result<u64, TableError> {
         Self::applied(self)
+    }
+
+    fn changed_assets(&self, after: u64) -> Result<Option<BTreeSet<AssetId>>, TableError> {
+        self.assets_changed_after(after)
     }
 }
 

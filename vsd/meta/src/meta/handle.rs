@@ -20,6 +20,7 @@ use vsd_base::{
     boxed,
     call::{Call, CommandOrigin},
     metrics::{Metrics, Value},
+    poll::Poller,
     system::as_millis,
 };
 use vsd_core_cluster::{
@@ -299,6 +300,11 @@ impl Meta {
 
     pub fn timing(&self) -> &Timing {
         &self.inner.timing
+    }
+
+    /// For the pauses of background tasks.
+    pub fn poller(&self) -> &Poller {
+        self.inner.leadership.poller()
     }
 
     /// The term in which this node leads, if it does.

@@ -1,6 +1,5 @@
-//! What the leader does periodically: it decides who votes, keeps the layout to the storage nodes
-//! that are up, advances cluster time and proposes housekeeping. Every node takes a snapshot when
-//! its log has grown long.
+//! What the leader does periodically: it decides who votes, and keeps the layout to the storage
+//! nodes that are up.
 //!
 //! Voters and layout are computed from the current state, one change at a time, so a new leader
 //! continues by itself.
@@ -18,12 +17,7 @@ use vs_core::{
     placement::{self, FullNodes},
     state::NodeState,
 };
-use vsd_base::{
-    boxed,
-    call::CommandOrigin,
-    poll::{BEAT, next_poll},
-    system::as_millis,
-};
+use vsd_base::{boxed, call::CommandOrigin, poll::BEAT};
 use vsd_core_cluster::{
     cluster::FullNodeReport,
     layout::next_layout::{self, NextLayout, NodeObservation},
@@ -31,8 +25,8 @@ use vsd_core_cluster::{
 use vsd_core_state::{
     meta::{
         Command, LayoutCache, TableError,
-        apply::{has_pending_expiry, is_housekeeping_due, next_upgrade_step},
-        table::{LeaderTerm, NodeRecord, Response, Role, SettingName},
+        apply::next_upgrade_step,
+        table::{NodeRecord, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
     timing::Timing,
@@ -41,10 +35,8 @@ use vsd_core_state::{
 use super::cluster_view::{ClusterMonitor, disk_usage};
 use crate::raft::{
     leadership::{CurrentLeader, Leadership},
-    log::RaftLog,
     peers::Peers,
     propose::Proposals,
-    read_index::ReadBarrier,
     state::StateStore,
     types::{MetaError, Raft},
 };
@@ -80,7 +72,7 @@ impl LeaderTasks {
         let mut warnings = WarnLimiter::default();
         let mut first_seen = BTreeMap::new();
         loop {
-            next_poll(BEAT).await;
+            self.leadership.poller().next_poll(BEAT).await;
             if let Err(error) = self.peers.update_addrs(&self.state.read().view()) {
                 tracing::error!(%error, "cannot read the addresses of the nodes");
             }
@@ -305,108 +297,4 @@ pub(crate) async fn next_layout(
         move || placement::compute_layout_with_full_nodes(epoch, Some(&current), nodes, &relief);
     let proposed = tokio::task::spawn_blocking(propose);
     proposed.await.map_err(MetaError::stopped)
-}
-
-/// How often cluster time advances while something waits for it, and otherwise. A tick counts for
-/// two seconds at most.
-const TICK: Duration = Duration::from_secs(1);
-const TICK_IDLE: Duration = Duration::from_millis(1_900);
-/// Records in one step of housekeeping, and steps between two ticks.
-const STEP_RECORDS: u32 = 200;
-const STEPS_MAX: u32 = 20;
-/// Bytes of log after which a snapshot is made, however few entries they are: parts are large.
-const SNAPSHOT_LOG_BYTES: u64 = 64 << 20;
-
-/// Advances cluster time and proposes housekeeping while this node leads. On every node it takes a
-/// snapshot when the log has grown long.
-pub(crate) struct Housekeeping {
-    pub(crate) raft: Raft,
-    pub(crate) leadership: Leadership,
-    pub(crate) log: RaftLog,
-    pub(crate) state: StateStore,
-    pub(crate) read_barrier: ReadBarrier,
-    pub(crate) proposals: Proposals,
-}
-
-/// A term that this node leads.
-struct TermClock {
-    term: LeaderTerm,
-    since: std::time::Instant,
-    /// What the log had counted of the term before this process led it: a restarted leader may
-    /// continue its old term.
-    counted_ms: u64,
-}
-
-impl Housekeeping {
-    #[boxed]
-    pub(crate) async fn run(self) {
-        let mut lead = None;
-        let mut snapshot_at_bytes = self.log.written_bytes();
-        loop {
-            tokio::time::sleep(self.tick_interval()).await;
-            self.snapshot_if_log_is_long(&mut snapshot_at_bytes).await;
-            if let Err(error) = self.tick(&mut lead).await {
-                tracing::debug!(%error, "cannot advance cluster time");
-                lead = None;
-            }
-        }
-    }
-
-    fn tick_interval(&self) -> Duration {
-        match has_pending_expiry(self.state.read().tables()) {
-            Ok(false) => TICK_IDLE,
-            _ => TICK,
-        }
-    }
-
-    async fn snapshot_if_log_is_long(&self, at_bytes: &mut u64) {
-        let written = self.log.written_bytes();
-        if written.saturating_sub(*at_bytes) >= SNAPSHOT_LOG_BYTES {
-            *at_bytes = written;
-            if let Err(error) = self.raft.trigger().snapshot().await {
-                tracing::debug!(%error, "cannot take a snapshot");
-            }
-        }
-    }
-
-    /// One tick and the housekeeping it makes due, if this node leads.
-    async fn tick(&self, lead: &mut Option<TermClock>) -> Result<(), MetaError> {
-        let Some(term) = self.leadership.leader_term() else {
-            *lead = None;
-            return Ok(());
-        };
-
-        if lead.as_ref().is_none_or(|lead| lead.term != term) {
-            *lead = Some(self.start_term(term).await?);
-        }
-        let Some(lead) = lead else { return Ok(()) };
-
-        let elapsed_ms = as_millis(lead.since.elapsed());
-        let tick = Command::Tick { term, elapsed_ms: lead.counted_ms.saturating_add(elapsed_ms) };
-        self.proposals.propose(CommandOrigin::Node, tick).await?;
-        self.housekeep().await
-    }
-
-    async fn start_term(&self, term: LeaderTerm) -> Result<TermClock, MetaError> {
-        self.read_barrier.wait().await?;
-        let clock = self.state.read().view().clock()?;
-        let counted_ms = if clock.term == term { clock.elapsed_ms } else { 0 };
-        Ok(TermClock { term, since: std::time::Instant::now(), counted_ms })
-    }
-
-    async fn housekeep(&self) -> Result<(), MetaError> {
-        for _ in 0..STEPS_MAX {
-            if !is_housekeeping_due(self.state.read().tables())? {
-                break;
-            }
-            let step = self
-                .proposals
-                .propose(CommandOrigin::Node, Command::Housekeep { limit: STEP_RECORDS })
-                .await?;
-            if !matches!(step, Response::Housekept { more: true, .. }) {
-                break;
-            }
-        }
-        Ok(())
-    }
 }

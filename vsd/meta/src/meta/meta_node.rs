@@ -25,12 +25,12 @@ use vsd_core_state::{
 };
 
 use super::{
-    audit::AuditLog,
-    cluster_view::ClusterMonitor,
-    leader_tasks::{Housekeeping, LeaderTasks},
+    audit::AuditLog, cluster_view::ClusterMonitor, housekeeping::Housekeeping,
+    leader_tasks::LeaderTasks,
 };
 use crate::{
     raft::{
+        clock::LeaderClock,
         database::{OpenError, check_log_matches_state},
         elections::Elections,
         leadership::{self, CurrentLeader, Leadership},
@@ -171,11 +171,13 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         applied: state.watch_applied(),
     };
     let read_barrier = ReadBarrier::start(reader, stop.clone());
+    let clock = LeaderClock::new(leadership.clone(), state.clone(), options.timing);
     let proposals = Proposals::new(
         raft.clone(),
         leadership.clone(),
         peers.clone(),
         state.clone(),
+        clock.clone(),
         Handle::current(),
     );
     let layouts = LayoutCache::default();
@@ -214,7 +216,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     inner.ensure_cluster(&options).await?;
     inner.load_peer_addrs();
 
-    run(Box::pin(inner.housekeeping().run()));
+    run(Box::pin(inner.housekeeping(clock).run()));
     run(Box::pin(inner.leader_tasks().run()));
     run(Box::pin(inner.audit.clone().run(node, inner.proposals.clone(), inner.state.clone())));
     run(Box::pin(inner.monitor.clone().run()));
@@ -222,13 +224,12 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
 }
 
 impl MetaNode {
-    fn housekeeping(&self) -> Housekeeping {
+    fn housekeeping(&self, clock: LeaderClock) -> Housekeeping {
         Housekeeping {
             raft: self.raft.clone(),
-            leadership: self.leadership.clone(),
+            clock,
             log: self.log.clone(),
             state: self.state.clone(),
-            read_barrier: self.read_barrier.clone(),
             proposals: self.proposals.clone(),
         }
     }

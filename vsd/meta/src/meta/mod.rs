@@ -17,6 +17,7 @@ pub mod cluster_view;
 pub(crate) mod digests;
 mod for_cores;
 pub(crate) mod handle;
+mod housekeeping;
 pub(crate) mod leader_tasks;
 mod members;
 pub mod memo;

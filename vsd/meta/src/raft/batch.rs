@@ -1,7 +1,9 @@
 //! Group commit. openraft syncs its log for each entry, so commands that arrive during a commit
 //! share the next entry.
 //!
-//! Invariant: a command is answered only when its own entry is applied.
+//! Invariants:
+//! - A command is answered only when its own entry is applied.
+//! - The time for which the leader was idle enters the log before the next command.
 
 use std::time::Duration;
 
@@ -10,9 +12,14 @@ use tokio::{
     sync::{OwnedSemaphorePermit, mpsc, oneshot},
     time::timeout,
 };
-use vsd_core_state::meta::{Command, CommandEntry, table::Response};
+use vsd_base::system::wall_ms;
+use vsd_core_state::{
+    meta::{Command, CommandEntry, table::Response},
+    raft::timekeeper::is_upkeep,
+};
 
 use super::{
+    clock::LeaderClock,
     gather::gather,
     state::StateStore,
     types::{MetaError, Raft},
@@ -37,9 +44,12 @@ pub(super) struct Proposal {
 }
 
 impl Proposal {
-    /// The state store acts on the entries of these commands, so they cannot be part of a batch.
+    /// The state store acts on the entries of marks and upgrades, and batches do not nest.
     fn needs_own_entry(&self) -> bool {
-        matches!(self.entry.command, Command::Mark | Command::Upgrade { .. })
+        matches!(
+            self.entry.command,
+            Command::Mark | Command::Upgrade { .. } | Command::Batch { .. }
+        )
     }
 }
 
@@ -48,6 +58,7 @@ impl Proposal {
 pub(super) async fn write_batches(
     raft: Raft,
     state: StateStore,
+    clock: LeaderClock,
     mut queue: mpsc::UnboundedReceiver<Proposal>,
 ) {
     let mut waiting = Vec::new();
@@ -56,6 +67,10 @@ pub(super) async fn write_batches(
         // Each command gets its own entry until the cluster's command version has batches.
         has_batches =
             has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
+
+        if !waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command)) {
+            write_idle_time(&raft, &clock).await;
+        }
 
         let mut proposals = waiting.drain(..).peekable();
         let mut last_commit = None;
@@ -84,15 +99,25 @@ pub(super) async fn write_batches(
     }
 }
 
+/// Hands Raft the tick that has to precede a command, without waiting for its commit.
+async fn write_idle_time(raft: &Raft, clock: &LeaderClock) {
+    // If the state cannot be read or Raft has stopped, the command fails for the same reason.
+    if let Ok(Some(command)) = clock.tick_before_command() {
+        let entry = CommandEntry { wall_ms: wall_ms(), client: None, command };
+        drop(raft.client_write_ff(entry).await);
+    }
+}
+
 /// Writes a batch, which must not be empty, as one log entry and answers its callers.
 async fn commit(raft: Raft, batch: Vec<Proposal>) {
     let (mut entries, callers): (Vec<CommandEntry>, Vec<_>) =
         batch.into_iter().map(|one| (one.entry, (one.reply, one.permit))).unzip();
-    let entry = if entries.len() == 1 {
-        entries.remove(0)
-    } else {
+    let is_shared = entries.len() > 1;
+    let entry = if is_shared {
         let wall_ms = entries[0].wall_ms;
         CommandEntry { wall_ms, client: None, command: Command::Batch { entries } }
+    } else {
+        entries.remove(0)
     };
 
     let outcome = match raft.client_write(entry).await {
@@ -102,7 +127,9 @@ async fn commit(raft: Raft, batch: Vec<Proposal>) {
     };
 
     let outcomes = match outcome {
-        Ok(Some(Response::Batch(responses))) => responses.into_iter().map(Some).map(Ok).collect(),
+        Ok(Some(Response::Batch(responses))) if is_shared => {
+            responses.into_iter().map(Some).map(Ok).collect()
+        }
         outcome => vec![outcome; callers.len()],
     };
     for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {

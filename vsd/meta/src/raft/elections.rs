@@ -12,7 +12,6 @@ use futures::future::join_all;
 use openraft::ServerState;
 use vs_core::id::NodeId;
 use vs_wire::v1;
-use vsd_base::poll::next_poll;
 use vsd_core_state::meta::table::LeaderTerm;
 
 use super::{
@@ -64,13 +63,14 @@ impl Elections {
             {
                 return;
             }
-            next_poll(self.heartbeat_interval).await;
+            self.leadership.poller().next_poll(self.heartbeat_interval).await;
         }
     }
 
     async fn campaign_loop(&self) {
         let mut campaigned_term = None;
         loop {
+            self.leadership.poller().wait_while_resting().await;
             if self.is_sole_voter() && self.can_campaign() {
                 tokio::time::sleep(SINGLE_VOTER_RETRY).await;
             } else {

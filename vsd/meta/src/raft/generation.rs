@@ -29,11 +29,11 @@ use std::{
 use openraft::EntryPayload;
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use vs_core::{codec, hash::Hasher, sync::lock};
+use vs_core::{codec, hash::Hasher, id::AssetId, sync::lock};
 use vsd_base::opaque_debug;
 use vsd_core_cluster::catalog::Catalog;
 use vsd_core_state::meta::{
-    Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response,
+    AssetChanges, Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response,
 };
 
 use super::{
@@ -74,6 +74,7 @@ pub struct Generation {
     pub(super) folder: GenerationDir,
     /// Keys that were written since the catalog was updated; none while it has to be built anew.
     changed: Mutex<Option<BTreeSet<Vec<u8>>>>,
+    asset_changes: Mutex<AssetChanges>,
 }
 
 opaque_debug!(Generation);
@@ -172,10 +173,13 @@ impl Generation {
     /// Opens the database in this folder, or creates it.
     pub(crate) fn open(path: PathBuf) -> Result<Self, OpenError> {
         let db = database::open(&path, &database::state_options())?;
+        // Damage to this key is found and reported when the state is checked against the log.
+        let applied = read_key::<LogId>(&db, APPLIED).ok().flatten();
         Ok(Self {
             db,
             folder: GenerationDir { path, retired: false.into() },
             changed: Mutex::default(),
+            asset_changes: AssetChanges::new(applied.map_or(0, |id| id.index)).into(),
         })
     }
 
@@ -268,6 +272,9 @@ impl Generation {
         }
         batch.put(APPLIED, codec::encode(&applied));
         batch.put(CHAIN, chain);
+
+        // This comes first, so that no reader has a state whose changes are not listed.
+        lock(&self.asset_changes).record(applied.index, writes.keys());
 
         // under the lock, so that a state and its changed keys are of the same moment
         let mut changed = lock(&self.changed);
@@ -508,6 +515,15 @@ impl StateRead {
         let id = kept.map(|bytes| codec::decode::<Option<LogId>>(&bytes)).transpose();
         let id = id.map_err(|why| TableError::Damaged { key: "applied".to_owned(), why })?;
         Ok(id.flatten().map_or(0, |id| id.index))
+    }
+
+    /// The assets that the entries after this index have changed, if that is still known.
+    pub(crate) fn assets_changed_after(
+        &self,
+        index: u64,
+    ) -> Result<Option<BTreeSet<AssetId>>, TableError> {
+        let changes = lock(&self.0.borrow_owner().asset_changes).after(index);
+        changes.map(|changes| changes.assets(self.view())).transpose()
     }
 
     /// The chain over what every entry changed.

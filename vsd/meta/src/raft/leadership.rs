@@ -15,7 +15,7 @@ use std::{
 use openraft::{RaftMetrics, ServerState};
 use tokio::sync::{Notify, watch};
 use vs_core::{id::NodeId, sync::lock};
-use vsd_base::system::as_millis;
+use vsd_base::{poll::Poller, system::as_millis};
 use vsd_core_state::{
     meta::table::LeaderTerm,
     raft::election::{ElectionTimeout, ElectionTimer},
@@ -71,6 +71,7 @@ struct Inner {
     elected: Mutex<ElectionStats>,
     /// Notified whenever the election timer is reset.
     timer_reset: Notify,
+    poller: Poller,
 }
 
 struct LeaderContact {
@@ -113,6 +114,7 @@ impl Leadership {
             resigning: AtomicBool::new(false),
             elected: Mutex::default(),
             timer_reset: Notify::new(),
+            poller: Poller::default(),
         }))
     }
 
@@ -122,6 +124,15 @@ impl Leadership {
 
     pub(crate) fn metrics(&self) -> Metrics {
         self.0.metrics.borrow().clone()
+    }
+
+    pub(crate) fn poller(&self) -> &Poller {
+        &self.0.poller
+    }
+
+    /// Whether the cluster has no other voter or learner.
+    pub(crate) fn is_only_member(&self) -> bool {
+        self.0.metrics.borrow().membership_config.nodes().all(|(id, _)| *id == self.0.node.0)
     }
 
     /// A receiver that is notified whenever Raft's state changes.
@@ -134,6 +145,9 @@ impl Leadership {
     /// lost.
     fn heard(&self) -> MutexGuard<'_, LeaderContact> {
         let mut heard = lock(&self.0.heard);
+        if self.0.poller.is_resting() {
+            heard.election.record_rest(self.now_ms());
+        }
         heard.election.record_running(self.now_ms());
         heard
     }

@@ -2,6 +2,7 @@
 //! linearizable reads.
 
 mod batch;
+pub(crate) mod clock;
 pub(crate) mod database;
 pub mod elections;
 mod gather;

@@ -25,6 +25,7 @@ use vsd_core_state::meta::{
 
 use super::{
     batch::{Proposal, write_batches},
+    clock::LeaderClock,
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
     quorum,
@@ -115,10 +116,11 @@ impl Proposals {
         leadership: Leadership,
         peers: Peers,
         state: StateStore,
+        clock: LeaderClock,
         threads: Handle,
     ) -> Self {
         let (queue, queued) = mpsc::unbounded_channel();
-        threads.spawn(write_batches(raft, state.clone(), queued));
+        threads.spawn(write_batches(raft, state.clone(), clock, queued));
         Self {
             queue,
             leadership,

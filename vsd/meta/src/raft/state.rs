@@ -157,8 +157,8 @@ impl StateStore {
         self.0.applied.subscribe()
     }
 
-    /// How long ago the last entry was proposed, by this machine's clock: a leader proposes one
-    /// every two seconds.
+    /// How long ago the last entry was proposed, by this machine's clock. An idle leader proposes
+    /// one every five minutes.
     pub(crate) fn since_last_entry(&self) -> Duration {
         let stored = self.generation().db.get(LAST_WALL_MS).ok().flatten();
         let stored = stored.and_then(|bytes| bytes.try_into().ok());

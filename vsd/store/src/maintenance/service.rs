@@ -208,6 +208,11 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
     };
 
     let mut notes = Vec::new();
+    if let Some(hours) = status.awaited_hours {
+        notes.push(format!(
+            "waiting for storage.scrub_hours ({hours}); `vsctl scrub start` checks now"
+        ));
+    }
     if status.is_rate_raised {
         let rate = human_bytes(status.bytes_per_s_max);
         notes.push(format!(

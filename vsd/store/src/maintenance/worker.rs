@@ -2,7 +2,7 @@
 //! scrubs and compacts.
 //!
 //! `scrub.toml` has the progress of a pass, what is paused, and which chunks are damaged. It is
-//! replaced once a minute and at the end; without it maintenance starts from the beginning.
+//! replaced once a minute while that changes, and at the end. Without it maintenance starts from the beginning.
 
 #[cfg(test)]
 mod tests;
@@ -21,7 +21,7 @@ use vs_core::sync::lock;
 use vsd_base::{
     config,
     files::write_atomically,
-    system::{as_millis, wall_ms},
+    system::{as_millis, local_ms, wall_ms},
 };
 use vsd_core_engine::{
     maintenance::{
@@ -266,6 +266,10 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         wall_ms()
     }
 
+    fn local_ms(&self) -> u64 {
+        local_ms()
+    }
+
     /// A panic elsewhere leaves the state consistent: its values are figures, or replaced whole.
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
         with(&mut lock(&self.state))
@@ -299,22 +303,22 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         self.dir().retire(emptied).await
     }
 
-    fn save(&self, damaged: Vec<ChunkKey>, checkpoint: maintenance::MaintenanceCheckpoint) {
+    fn save(&self, damaged: Vec<ChunkKey>, checkpoint: maintenance::MaintenanceCheckpoint) -> bool {
         let saved = MaintenanceFile {
             format: FORMAT,
             damaged: damaged.into_iter().map(ChunkCursor).collect(),
             checkpoint,
         };
         let text = toml::to_string(&saved).map_err(io::Error::other);
-        if let Err(error) =
-            text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text))
-        {
+        let written = text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text));
+        if let Err(error) = &written {
             tracing::warn!(
                 dir = %self.dir().id(),
                 %error,
                 "cannot write {STATE_FILE}; maintenance starts over after a restart"
             );
         }
+        written.is_ok()
     }
 
     async fn wait_for_action(&self, wait: Duration) {
@@ -416,7 +420,11 @@ fn load_saved<D: Disk + 'static>(dir: &Directory<D>) -> Option<MaintenanceFile> 
 pub fn maintenance_config(storage: &config::StorageConfig) -> MaintenanceConfig {
     let interval_ms = as_millis(storage.scrub_interval.0);
     MaintenanceConfig {
-        scrub: ScrubConfig { interval_ms, bytes_per_s: storage.scrub_rate.0 },
+        scrub: ScrubConfig {
+            interval_ms,
+            bytes_per_s: storage.scrub_rate.0,
+            hours: storage.scrub_hours,
+        },
         compact: CompactionConfig { garbage_percent: storage.compact_garbage_percent },
         compact_bytes_per_s: storage.compact_rate.0,
         burst_bytes: BURST_BYTES,

@@ -19,7 +19,7 @@ use std::{
         atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
     },
     thread::{self, JoinHandle},
-    time::{Duration, Instant},
+    time::{Duration, Instant, SystemTime},
 };
 
 use bytes::Bytes;
@@ -34,7 +34,7 @@ use vsd_core_engine::storage::{
 
 use super::{
     disk::RealDisk,
-    disk_health::{InFlightCall, InFlightCalls, LossDetector},
+    disk_health::{InFlightCall, InFlightCalls, LossDetector, SpinUp},
     queue::{DeleteOutcome, QueueClosed, UnneededChunk, WriteQueue, WriteRequest, WriterJob},
 };
 
@@ -42,6 +42,11 @@ use super::{
 const SLOW_AFTER: Duration = Duration::from_secs(2);
 /// A disk that takes longer than this for a call counts as lost: its chunks are repaired elsewhere.
 const LOST_AFTER: Duration = Duration::from_secs(60);
+/// Large disks take up to fifteen seconds to spin up, and few are set to stop within a minute.
+const SPIN_UP: SpinUp =
+    SpinUp { asleep_after: Duration::from_secs(60), time: Duration::from_secs(20) };
+/// The coarsest steps in which a file system records when a directory has changed.
+const MODIFIED_STEP: Duration = Duration::from_secs(2);
 /// Reads at a time on one disk: enough to keep it busy, and its share of the threads that may
 /// block.
 const READS_MAX: usize = 32;
@@ -58,6 +63,7 @@ const WARN_HYSTERESIS: u64 = 2;
 pub struct DirLimits {
     pub(crate) slow_after: Duration,
     pub(crate) lost_after: Duration,
+    pub(crate) spin_up: SpinUp,
     pub(crate) reads_max: usize,
     /// How full its disk is when that is logged, in percent.
     pub warn_percent: u8,
@@ -65,7 +71,13 @@ pub struct DirLimits {
 
 impl DirLimits {
     pub fn new(warn_percent: u8) -> Self {
-        Self { slow_after: SLOW_AFTER, lost_after: LOST_AFTER, reads_max: READS_MAX, warn_percent }
+        Self {
+            slow_after: SLOW_AFTER,
+            lost_after: LOST_AFTER,
+            spin_up: SPIN_UP,
+            reads_max: READS_MAX,
+            warn_percent,
+        }
     }
 }
 
@@ -128,6 +140,8 @@ pub struct Directory<D: Disk = RealDisk> {
     warn_percent: u8,
     /// As of the last [`refresh`](Self::refresh).
     stats: Mutex<Stats>,
+    /// When the directory had last changed as it was last listed and found complete.
+    listed_as_of: Mutex<Option<SystemTime>>,
     was_slow: AtomicBool,
     was_lost: AtomicBool,
     is_above_warning: AtomicBool,
@@ -170,7 +184,7 @@ impl<D: Disk + 'static> Directory<D> {
         let reader = engine.reader();
         let queue = WriteQueue::new();
         let counters = Arc::new(Counters::default());
-        let calls = InFlightCalls::new(limits.slow_after);
+        let calls = InFlightCalls::new(limits.slow_after, limits.spin_up);
         let writer = Writer {
             id,
             queue: Arc::clone(&queue),
@@ -197,6 +211,7 @@ impl<D: Disk + 'static> Directory<D> {
             reads_max: limits.reads_max,
             full_percent,
             warn_percent: limits.warn_percent,
+            listed_as_of: Mutex::default(),
             was_slow: AtomicBool::new(false),
             was_lost: AtomicBool::new(false),
             is_above_warning: AtomicBool::new(false),
@@ -345,6 +360,16 @@ impl<D: Disk + 'static> Directory<D> {
         self.calls.is_slow()
     }
 
+    /// Whether the disk may have stopped, because it has not been used for a while.
+    pub(crate) fn may_sleep(&self) -> bool {
+        self.calls.may_sleep()
+    }
+
+    /// Whether a read may have to wait for the disk to start.
+    pub(crate) fn may_spin_up(&self) -> bool {
+        self.calls.may_spin_up()
+    }
+
     /// Whether its chunks count as lost.
     pub fn is_lost(&self) -> bool {
         self.loss_detector.loss_reason(&self.calls).is_some()
@@ -452,10 +477,8 @@ impl<D: Disk + 'static> Directory<D> {
     /// Reads the disk space and logs when the disk fills up. After a read error it samples how much
     /// is unreadable.
     pub fn refresh(&self) {
-        let _call = self.begin_call();
-        if self.reader.removed_file().is_some() {
-            self.queue.request_rescue();
-        }
+        let _call = self.calls.begin_check();
+        self.look_for_removed_files();
 
         let stats = self.reader.stats();
         self.loss_detector.sample_if_needed(&self.reader, &stats);
@@ -471,6 +494,25 @@ impl<D: Disk + 'static> Directory<D> {
             && self.is_above_warning.swap(false, Relaxed)
         {
             tracing::info!(dir = %self.id, %path, percent, "the disk has room again");
+        }
+    }
+
+    /// Lists the directory if it has changed. Otherwise that could wake the disk for nothing.
+    fn look_for_removed_files(&self) {
+        let metadata = fs::metadata(&self.path).ok().filter(|it| Some(it.dev()) == self.device);
+        let modified = metadata.and_then(|metadata| metadata.modified().ok());
+        let mut listed_as_of = lock(&self.listed_as_of);
+        if modified.is_some() && modified == *listed_as_of {
+            return;
+        }
+
+        // Another change within the same step would leave the time as it is.
+        let is_settled = |at: &SystemTime| !at.elapsed().is_ok_and(|age| age <= MODIFIED_STEP);
+        let modified = modified.filter(is_settled);
+        if self.reader.removed_file().is_some() {
+            self.queue.request_rescue();
+        } else {
+            *listed_as_of = modified;
         }
     }
 

@@ -1,6 +1,7 @@
 //! Detects slow disks, and directories whose chunks can no longer be read.
 //!
-//! A slow disk blocks its callers, so slowness is measured by the clock, without a call.
+//! A slow disk blocks its callers, so slowness is measured by the clock, without a call. A disk
+//! that has not been used for a minute may have stopped, so it gets time to spin up.
 //!
 //! One unreadable chunk says nothing of the others, and on a dead disk they would be found one by
 //! one. So a read error makes the directory read a sample of its chunks. When the whole sample is
@@ -109,20 +110,32 @@ fn failures(stats: &Stats) -> u64 {
     stats.corrupt_reads + u64::from(stats.read_only_reason.is_some())
 }
 
+/// When a disk may have stopped, and how long it may take to start.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SpinUp {
+    pub(crate) asleep_after: Duration,
+    pub(crate) time: Duration,
+}
+
 /// The calls in flight on one disk.
 #[derive(Debug)]
 pub(crate) struct InFlightCalls {
     slow_after: Duration,
+    spin_up: SpinUp,
     calls: Mutex<Calls>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Calls {
     next: u64,
     /// When each began, oldest first.
     began: BTreeMap<u64, Instant>,
     /// After a slow call the disk counts as slow for a while: the next call may take as long.
     slow_until: Option<Instant>,
+    /// When a read or a write last began.
+    used_at: Instant,
+    /// No call is slow before this.
+    spinning_up_until: Instant,
 }
 
 /// A call in flight, until it is dropped.
@@ -133,12 +146,33 @@ pub(crate) struct InFlightCall {
 }
 
 impl InFlightCalls {
-    pub(crate) fn new(slow_after: Duration) -> Arc<Self> {
-        Arc::new(Self { slow_after, calls: Mutex::default() })
+    pub(crate) fn new(slow_after: Duration, spin_up: SpinUp) -> Arc<Self> {
+        let now = Instant::now();
+        let calls = Calls {
+            next: 0,
+            began: BTreeMap::new(),
+            slow_until: None,
+            used_at: now,
+            spinning_up_until: now,
+        };
+        Arc::new(Self { slow_after, spin_up, calls: Mutex::new(calls) })
     }
 
-    /// Records a call as in flight until the result is dropped.
+    /// Records a read or a write as in flight until the result is dropped.
     pub(crate) fn begin(self: &Arc<Self>) -> InFlightCall {
+        let now = Instant::now();
+        let mut calls = self.calls();
+        if self.has_been_unused(&calls) {
+            calls.spinning_up_until = now + self.spin_up.time;
+        }
+        calls.used_at = now;
+        drop(calls);
+
+        self.begin_check()
+    }
+
+    /// The same for a call that the kernel answers from memory, which keeps no disk awake.
+    pub(crate) fn begin_check(self: &Arc<Self>) -> InFlightCall {
         let mut calls = self.calls();
         let number = calls.next;
         calls.next += 1;
@@ -150,8 +184,29 @@ impl InFlightCalls {
     pub(crate) fn is_slow(&self) -> bool {
         let calls = self.calls();
         let oldest = calls.began.first_key_value();
-        oldest.is_some_and(|(_, began)| began.elapsed() > self.slow_after)
+        oldest.is_some_and(|(_, began)| self.is_overdue(&calls, *began))
             || calls.slow_until.is_some_and(|until| until > Instant::now())
+    }
+
+    fn is_overdue(&self, calls: &Calls, began: Instant) -> bool {
+        began.elapsed() > self.slow_after && calls.spinning_up_until <= Instant::now()
+    }
+
+    /// Whether the disk may have stopped.
+    pub(crate) fn may_sleep(&self) -> bool {
+        self.has_been_unused(&self.calls())
+    }
+
+    /// Whether the next call may have to wait for the disk to start.
+    pub(crate) fn may_spin_up(&self) -> bool {
+        let calls = self.calls();
+        self.has_been_unused(&calls) || calls.spinning_up_until > Instant::now()
+    }
+
+    /// A disk that hangs is not unused.
+    fn has_been_unused(&self, calls: &Calls) -> bool {
+        let hangs = calls.began.values().any(|began| began.elapsed() > self.slow_after);
+        !hangs && calls.used_at.elapsed() >= self.spin_up.asleep_after
     }
 
     /// Whether a call has been in flight for longer than this.
@@ -169,7 +224,7 @@ impl Drop for InFlightCall {
         let slow_after = self.of.slow_after;
         let mut calls = self.of.calls();
         let began = calls.began.remove(&self.number);
-        if began.is_some_and(|began| began.elapsed() > slow_after) {
+        if began.is_some_and(|began| self.of.is_overdue(&calls, began)) {
             calls.slow_until = Some(Instant::now() + slow_after);
         }
     }

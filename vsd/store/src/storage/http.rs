@@ -18,6 +18,9 @@
 //!
 //! A GET may ask for one range of bytes (RFC 9110 §14). It also answers for a chunk that is derived or
 //! in a tier, with 503 if that cannot be had now. A HEAD says only what is stored.
+//!
+//! A GET with `VS-Spin-Up` does not wait for a disk that is starting. It gets 503 with the same header,
+//! so that its sender can tell that from a node that hangs.
 
 use std::{fmt::Debug, ops::Range, str::FromStr, sync::Arc, time::Duration};
 
@@ -36,7 +39,9 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
     time::{Instant, timeout, timeout_at},
 };
-use vs_client::connect::chunk::{CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER};
+use vs_client::connect::chunk::{
+    CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER, SPIN_UP_HEADER,
+};
 use vs_core::{
     crc::Crc,
     error::Failure,
@@ -59,6 +64,8 @@ const PUT_BYTES_MAX: usize = 64 << 20;
 const GET_BYTES_MAX: usize = 256 << 20;
 /// How long a request waits for its share of memory before it is sent elsewhere.
 const MEMORY_WAIT: Duration = Duration::from_secs(5);
+/// How long a GET waits for a disk that may be starting, if its sender will ask again.
+const SPIN_UP_WAIT: Duration = Duration::from_millis(750);
 /// How long a client may take to send a chunk: 35 kB/s is enough.
 const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
@@ -180,7 +187,17 @@ async fn get_chunk(
         return Ok(chunk_response(status, hash, Body::empty()));
     }
 
-    let stored = read_stored(&api, asset, hash).await?;
+    let reading = read_stored(&api, asset, hash);
+    let stored = if headers.contains_key(SPIN_UP_HEADER) && api.store.may_spin_up(asset, hash) {
+        let Ok(stored) = timeout(SPIN_UP_WAIT, reading).await else {
+            let refusal =
+                HttpError::new(StatusCode::SERVICE_UNAVAILABLE, "the disk is spinning up");
+            return Ok(([(SPIN_UP_HEADER, "1")], refusal).into_response());
+        };
+        stored?
+    } else {
+        reading.await?
+    };
     let (bytes, share) = match stored {
         Some(stored) => stored,
         None => rebuild(&api, asset, hash).await?,

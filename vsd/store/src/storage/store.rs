@@ -31,9 +31,10 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_base::boxed;
+use vsd_base::{boxed, system::wall_ms};
 use vsd_core_engine::storage::{
-    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp, WriteOutcome,
+    ChunkKey, ChunkReadError, ChunkTally, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp,
+    WriteOutcome,
     directories::{DirCandidate, WritePreference, rank_dirs},
     heat::Heat,
     replica_state,
@@ -49,6 +50,8 @@ use super::{
 /// How often a directory is checked for slowness, and after how many checks its disk space is read.
 const WATCH_INTERVAL: Duration = Duration::from_millis(250);
 const REFRESH_EVERY: u32 = 4;
+/// How often both happen while its disk is not used.
+const UNUSED_WATCH_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a read waits for a busy disk before it fails.
 const READ_WAIT: Duration = Duration::from_secs(5);
 /// Chunks that are verified at a time.
@@ -66,6 +69,7 @@ pub struct UnusableDir {
 pub struct ChunkStore<D: Disk = RealDisk> {
     dirs: Arc<[Directory<D>]>,
     unusable: Vec<UnusableDir>,
+    opened_ms: u64,
     gc_fence: Arc<SharedGcFence>,
     checks: Semaphore,
     pub(crate) gets_absent: AtomicU64,
@@ -119,6 +123,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         Ok(Self {
             dirs,
             unusable,
+            opened_ms: wall_ms(),
             gc_fence: Arc::default(),
             checks: Semaphore::new(CHECKS_MAX),
             gets_absent: AtomicU64::new(0),
@@ -260,6 +265,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
         holders
     }
 
+    /// Whether a read of this chunk may have to wait for its disk to start.
+    pub(crate) fn may_spin_up(&self, asset: AssetId, hash: ChunkHash) -> bool {
+        self.dirs_with(&ChunkKey { hash, asset }).first().is_some_and(|dir| dir.may_spin_up())
+    }
+
     /// Waits for permission to read a chunk. [`ChunkReadError::Io`] when its disk is too busy or
     /// slow.
     pub(crate) async fn begin_read(
@@ -395,6 +405,20 @@ impl<D: Disk + 'static> ChunkStore<D> {
         all.into_iter().take(max).collect()
     }
 
+    /// What is stored of each asset. A chunk that is in two directories counts twice.
+    pub fn asset_tallies(&self) -> BTreeMap<AssetId, ChunkTally> {
+        let mut tallies = BTreeMap::<AssetId, ChunkTally>::new();
+        for (asset, tally) in self.dirs.iter().flat_map(|dir| dir.reader().asset_tallies()) {
+            tallies.entry(asset).or_default().join(tally);
+        }
+        tallies
+    }
+
+    /// The chunks of these assets, in no order and perhaps more than once. It reads all indexes.
+    pub fn chunks_of(&self, assets: &BTreeSet<AssetId>) -> Vec<ChunkKey> {
+        self.dirs.iter().flat_map(|dir| dir.reader().chunks_of(assets)).collect()
+    }
+
     /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in
     /// order, each once.
     pub fn damaged(&self, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
@@ -409,9 +433,9 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its
-    /// opening.
+    /// opening. It changes with every start too, because files may have gone while the node was down.
     pub fn dirs_fingerprint(&self) -> u64 {
-        let mut input = Vec::new();
+        let mut input = self.opened_ms.to_be_bytes().to_vec();
         for (dir, stats) in self.stats() {
             input.extend(dir.0.to_be_bytes());
             input.extend(stats.quarantined_bytes.to_be_bytes());
@@ -558,10 +582,16 @@ fn more_specific(former: Option<WriteError>, latter: WriteError) -> WriteError {
 /// Checks a directory periodically until it is stopped. Does not call a slow disk.
 fn monitor_dir<D: Disk + 'static>(dir: &Directory<D>, stopped: &mpsc::Receiver<()>) {
     let mut checks: u32 = 0;
-    while stopped.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+    loop {
+        let is_unused = dir.may_sleep();
+        let interval = if is_unused { UNUSED_WATCH_INTERVAL } else { WATCH_INTERVAL };
+        if stopped.recv_timeout(interval) != Err(RecvTimeoutError::Timeout) {
+            return;
+        }
+
         checks = checks.wrapping_add(1);
         dir.log_stall_changes();
-        if checks.is_multiple_of(REFRESH_EVERY) && !dir.is_slow() {
+        if (is_unused || checks.is_multiple_of(REFRESH_EVERY)) && !dir.is_slow() {
             dir.refresh();
         }
     }

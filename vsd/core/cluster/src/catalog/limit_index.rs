@@ -1,6 +1,7 @@
-//! Finds the videos that a limited account may see, without going through all others.
+//! Finds the videos of a folder, and those that a limited account may see, without going through all
+//! others.
 //!
-//! Invariant: it finds every video that the account sees. It may find more, so the caller still asks
+//! Invariant: it finds every video that such an account sees. It may find more, so the caller still asks
 //! `Visibility` about each.
 
 use std::{
@@ -47,7 +48,12 @@ impl LimitIndex {
         account: &AccountRecord,
         at_most: usize,
     ) -> Option<Vec<AgeKey>> {
-        let in_folders = account.only.as_ref()?.iter().flat_map(|folder| self.within(folder));
+        let in_folders = account
+            .only
+            .as_ref()?
+            .iter()
+            .flat_map(|folder| self.within(folder))
+            .map(|(_, videos)| videos);
         let groups = account.groups.iter().map(|group| PrincipalId::from(*group));
         let principals = once(account.id.into()).chain(groups);
         let by_name = principals.filter_map(|id| self.0.get(&Heading::Principal(id)));
@@ -63,23 +69,26 @@ impl LimitIndex {
         Some(ages)
     }
 
-    /// The videos of a folder, and of each one below it.
-    fn within<'a>(&'a self, folder: &'a FolderPath) -> impl Iterator<Item = &'a BTreeSet<AgeKey>> {
-        // `Kids 2` sorts between `Kids` and `Kids/Songs`, so it is found too.
-        let begins_alike = move |heading: &Heading| match heading {
-            Heading::Folder(path) => path.as_str().starts_with(folder.as_str()),
-            Heading::Principal(_) => false,
-        };
-        let later = self.0.range(Heading::Folder(folder.clone())..);
-        later.take_while(move |(heading, _)| begins_alike(heading)).map(|(_, videos)| videos)
+    /// A folder and each one below it, with the videos that are directly in them.
+    pub(super) fn within<'a>(
+        &'a self,
+        top: &FolderPath,
+    ) -> impl Iterator<Item = (&'a FolderPath, &'a BTreeSet<AgeKey>)> {
+        let later = self.0.range(Heading::Folder(top.clone())..);
+        let begin_alike = later.map_while(move |(heading, videos)| match heading {
+            Heading::Folder(path) if path.as_str().starts_with(top.as_str()) => {
+                Some((path, videos))
+            }
+            _ => None,
+        });
+
+        // `Kids 2` sorts between `Kids` and `Kids/Songs`.
+        begin_alike.filter(move |(path, _)| top.contains(path))
     }
 }
 
 fn headings_of(video: &VideoSummary) -> impl Iterator<Item = Heading> {
     let viewers = video.access.viewers.iter().flatten().copied();
     let principals = viewers.chain(video.access.owner.map(PrincipalId::from));
-
-    // No account is limited to the top folder.
-    let folder = (!video.folder.is_top()).then(|| Heading::Folder(video.folder.clone()));
-    principals.map(Heading::Principal).chain(folder)
+    principals.map(Heading::Principal).chain([Heading::Folder(video.folder.clone())])
 }

@@ -7,7 +7,7 @@
 
 use std::{
     cmp::{Ordering, Reverse},
-    collections::{HashMap, HashSet},
+    collections::{BTreeSet, HashMap, HashSet},
     ops::Range,
 };
 
@@ -167,11 +167,11 @@ fn least<T>(
 
 /// What is directly in a folder.
 #[derive(Debug, Default)]
-pub struct FolderContents<'a> {
+struct FolderContents<'a> {
     /// In no particular order.
-    pub subfolders: Vec<FolderSummary>,
+    subfolders: Vec<FolderSummary>,
     /// Newest first.
-    pub videos: Vec<&'a VideoSummary>,
+    videos: Vec<&'a VideoSummary>,
 }
 
 /// The catalog as one caller sees it.
@@ -287,7 +287,8 @@ impl<'a> Listings<'a> {
     /// case or Unicode form. `None` if the caller sees no video there.
     #[must_use]
     pub fn find_folder(&self, typed: &FolderPath) -> Option<FolderPath> {
-        if typed.is_top() || self.videos().any(|video| typed.contains(&video.folder)) {
+        let mut inside = self.catalog.by_folder(typed).flat_map(|(_, videos)| videos);
+        if typed.is_top() || inside.any(|video| self.shows(video)) {
             return Some(typed.clone());
         }
 
@@ -309,8 +310,26 @@ impl<'a> Listings<'a> {
         folders.filter(|folder| seen.insert(folder.as_str())).take(limit).cloned().collect()
     }
 
+    /// The names of the subfolders of a folder, and its own videos, newest first. Unlike
+    /// a list, this does not go through the videos below it.
     #[must_use]
-    pub fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
+    pub fn entries(&self, path: &FolderPath) -> (BTreeSet<&'a str>, Vec<&'a VideoSummary>) {
+        let mut subfolders = BTreeSet::new();
+        let mut own = Vec::new();
+        for (folder, videos) in self.catalog.by_folder(path) {
+            let mut shown = videos.filter(|video| self.shows(video));
+            match path.way_to(folder).and_then(|way| way.split('/').next()) {
+                Some("") => own.extend(shown),
+                Some(name) if !subfolders.contains(name) && shown.next().is_some() => {
+                    subfolders.insert(name);
+                }
+                _ => {}
+            }
+        }
+        (subfolders, own)
+    }
+
+    fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
         let mut videos = Vec::new();
         let mut below: HashMap<&str, (usize, Option<&VideoSummary>)> = HashMap::new();
 

@@ -10,6 +10,7 @@ use std::{
 
 use vs_core::{
     id::{AssetId, UploadId, VideoId},
+    library::folder::FolderPath,
     manifest::TrackKind,
     text::fold,
 };
@@ -209,6 +210,30 @@ impl Catalog {
         let wanted = Wanted::new(words.iter().map(|word| fold(word)).collect());
         self.candidates(visibility, after)
             .filter(move |video| video.text.has(&wanted) && visibility.sees_placed(video.placed()))
+    }
+
+    /// The videos of which a title or the name of the file may be `name`, in any case.
+    #[must_use]
+    pub fn named_alike(&self, name: &str) -> Vec<VideoId> {
+        let name = fold(name);
+        let first_line = name.split('\n').next().unwrap_or_default().to_owned();
+        let wanted = Wanted::new(vec![name]);
+
+        let is_alike = |video: &&VideoSummary| {
+            video.text.has(&wanted)
+                && video.text.as_str().split('\n').any(|line| line.starts_with(&first_line))
+        };
+        self.videos().filter(is_alike).map(|video| video.id).collect()
+    }
+
+    /// The videos that are directly in a folder or in one below it, newest first within each.
+    pub(super) fn by_folder<'a>(
+        &'a self,
+        top: &FolderPath,
+    ) -> impl Iterator<Item = (&'a FolderPath, impl Iterator<Item = &'a VideoSummary>)> {
+        let summaries =
+            |ages: &'a BTreeSet<AgeKey>| ages.iter().filter_map(|age| self.videos.get(age));
+        self.limit_index.within(top).map(move |(folder, ages)| (folder, summaries(ages)))
     }
 
     /// All videos, newest first, including those in the trash.

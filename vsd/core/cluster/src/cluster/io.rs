@@ -13,7 +13,7 @@
 //! - Every call but [`sleep`](NodeHost::sleep) has a timeout of its own.
 //! - Any future may be dropped at any time. Its request may then take effect, also later.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use vs_core::{
@@ -181,6 +181,13 @@ pub trait MetaState: Send + Sync {
     /// # Errors
     /// When the tables cannot be read.
     fn applied_index(&self) -> Result<u64, TableError>;
+
+    /// The assets that the entries after this index have changed, or a video of which they have, and
+    /// perhaps some more. `None` if that is no longer known.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    fn changed_assets(&self, after: u64) -> Result<Option<BTreeSet<AssetId>>, TableError>;
 }
 
 /// Why a proposal or a read has no answer. The proposal may still be applied.
@@ -264,6 +271,12 @@ pub trait NodeHost: ChunkSource {
     fn wall_ms(&self) -> u64;
 
     fn sleep(&self, wait: Duration) -> impl Future<Output = ()> + Send;
+
+    /// The pause of a loop that has found no work. It may last some seconds longer while no command
+    /// comes.
+    fn idle(&self, wait: Duration) -> impl Future<Output = ()> + Send {
+        self.sleep(wait)
+    }
 
     /// The durations of this node's long waits.
     fn timing(&self) -> &Timing {

@@ -1,6 +1,8 @@
-//! Garbage collection: which replicas a node still needs ([`needed`]), when it deletes the others
-//! ([`planner`]), and what makes such a decision void ([`fence`]).
+//! Garbage collection: which replicas a node still needs ([`needed`]), which ones it looks at
+//! ([`candidates`]), when it deletes them ([`planner`]), and what makes such a decision void
+//! ([`fence`]).
 
+pub mod candidates;
 pub mod fence;
 pub mod needed;
 pub mod planner;

@@ -1,7 +1,7 @@
 //! Garbage collection: decides which of its own chunks a node deletes.
 //!
-//! A pass lists all chunks of the node in slices. It tracks their assets ([`fence`](super::fence))
-//! and asks the metadata which chunks are needed. Unneeded chunks are queried again after
+//! A pass lists the [candidates](super::candidates) in slices. It tracks their assets
+//! ([`fence`](super::fence)) and asks the metadata which chunks are needed. Unneeded chunks are queried again after
 //! `drop.delay`. The delete carries the log index of the second answer.
 //!
 //! Invariants:
@@ -45,7 +45,8 @@ const IDLE_DELAY_MAX: Duration = Duration::from_secs(6 * 3_600);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GcStep {
     Wait(Duration),
-    /// List up to [`SLICE_KEYS_MAX`] chunks after `after`, then call [`GcPlanner::add_listed`].
+    /// List up to [`SLICE_KEYS_MAX`] chunks after `after`, then call [`GcPlanner::add_listed`]. Without
+    /// `after`, a new pass begins.
     List {
         after: Option<ChunkKey>,
     },

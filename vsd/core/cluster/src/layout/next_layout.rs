@@ -97,8 +97,12 @@ impl LayoutPlanner {
         let drop_delay = Duration::from_millis(view.setting(SettingName::DropDelay)?);
         let gc_time = drop_delay * 2 + self.timing.gc_allowance;
         let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, gc_time, now);
-        let widths =
-            if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
+        // A single node has no other to be weighed against.
+        let widths = if settled && desired.len() > 1 {
+            self.widths(view, current.width(), now)?
+        } else {
+            BTreeMap::new()
+        };
 
         let usage = records.iter().filter_map(|node| Some((node.id, observe(node.id).usage?)));
         let mut usage: BTreeMap<_, _> = usage.collect();

@@ -21,7 +21,7 @@ use super::{
 use crate::{
     cluster::{
         io::{MetaState, NodeHost},
-        scan::asset_page,
+        scan::AssetSelection,
     },
     tier::{
         client::{SHORT_PATIENCE, TierClient},
@@ -29,43 +29,47 @@ use crate::{
     },
 };
 
+/// What is remembered between two searches.
+#[derive(Debug, Default)]
+pub(super) struct AdoptionHistory {
+    damaged: AssetSelection,
+    /// Those that this leader has looked for in a tier, in vain.
+    searched: BTreeSet<(TierId, AssetId)>,
+}
+
 impl<S: NodeHost> Repairer<S> {
     /// Looks for one more damaged asset in a tier. Returns whether there was one to look for.
     pub(super) async fn adopt_one(
         &self,
         context: &PassContext,
-        searched: &mut BTreeSet<(TierId, AssetId)>,
+        history: &mut AdoptionHistory,
     ) -> Result<bool, MigrationError> {
         let tiers = self.host.local_state().view().tiers()?;
         for tier in tiers.iter().filter(|tier| tier.was_recovered && tier.is_readable()) {
-            let is_new = |asset| !searched.contains(&(tier.id, asset));
-            let Some(asset) = self.find_damaged(is_new).await? else { continue };
+            let Some(asset) = self.find_damaged(tier.id, history).await? else { continue };
 
             if !self.adopt(context, tier, &asset).await? {
-                searched.insert((tier.id, asset.id));
+                history.searched.insert((tier.id, asset.id));
             }
             return Ok(true);
         }
         Ok(false)
     }
 
+    /// A damaged asset that has not been looked for in this tier.
     async fn find_damaged(
         &self,
-        is_new: impl Fn(AssetId) -> bool,
+        tier: TierId,
+        history: &mut AdoptionHistory,
     ) -> Result<Option<AssetRecord>, MigrationError> {
-        let is_wanted = |asset: &AssetRecord| {
-            asset.damaged && asset.is_finished() && asset.pending.is_none() && is_new(asset.id)
+        let id_if_damaged = |asset: AssetRecord| {
+            (asset.damaged && asset.is_finished() && asset.pending.is_none()).then_some(asset.id)
         };
         let state = self.host.local_state();
-        let mut after = None;
-        loop {
-            let page = asset_page(&self.host, &state, after).await?;
-            after = page.last().map(|asset| asset.id);
-            let found = page.into_iter().find(is_wanted);
-            if found.is_some() || after.is_none() {
-                return Ok(found);
-            }
-        }
+        let damaged = history.damaged.select(&self.host, &state, id_if_damaged).await?;
+
+        let new = damaged.into_iter().find(|asset| !history.searched.contains(&(tier, *asset)));
+        Ok(new.map(|asset| state.view().asset(asset)).transpose()?.flatten())
     }
 
     /// Returns false if the tier does not have the asset. Each attempt at a move has left a series of

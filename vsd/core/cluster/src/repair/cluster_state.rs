@@ -127,7 +127,7 @@ pub(crate) struct PassContext {
     layouts: Arc<[Layout]>,
     pub(crate) nodes: BTreeMap<NodeId, PassNode>,
     /// No replicas move to this layout or an older one.
-    moves_stopped: Epoch,
+    pub(crate) moves_stopped: Epoch,
     pub(crate) grace_ms: u64,
     pub(crate) bytes_per_s: u64,
     pub(crate) concurrency: usize,
@@ -145,6 +145,9 @@ pub(crate) struct PassNode {
     pub(crate) is_full: bool,
     /// The operator wants the node empty.
     pub(crate) is_draining: bool,
+    /// How many damaged chunks it knows of, and the generation of its directories.
+    pub(crate) damaged: u64,
+    pub(crate) dirs_generation: u64,
 }
 
 /// An asset's layout and all newer ones, oldest first.
@@ -246,6 +249,8 @@ impl PassContext {
                 used_percent: reported.map_or(0, ClusterNode::used_percent),
                 is_full: cluster.target_state(record.id) == NodeState::Full,
                 is_draining: record.desired_state != DesiredState::In,
+                damaged: reported.map_or(0, |node| node.damaged),
+                dirs_generation: reported.map_or(0, |node| node.dirs_generation),
             };
             nodes.insert(record.id, node);
         }
@@ -426,7 +431,15 @@ mod tests {
     }
 
     fn node(state: NodeState) -> PassNode {
-        PassNode { state, silent_ms: 0, used_percent: 0, is_full: false, is_draining: false }
+        PassNode {
+            state,
+            silent_ms: 0,
+            used_percent: 0,
+            is_full: false,
+            is_draining: false,
+            damaged: 0,
+            dirs_generation: 0,
+        }
     }
 
     #[test]

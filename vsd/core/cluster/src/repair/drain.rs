@@ -43,7 +43,7 @@ impl<S: NodeHost> Repairer<S> {
         let mut refused = BTreeMap::new();
         let mut repinned_at = self.host.now();
         loop {
-            self.host.sleep(POLL_INTERVAL).await;
+            self.host.idle(POLL_INTERVAL).await;
             if !self.is_leader() {
                 refused.clear();
                 continue;

@@ -1,8 +1,8 @@
-//! The repair and rebalance loop. On the leader it surveys all assets, runs the most urgent copy
+//! The repair and rebalance loop. On the leader it surveys the assets, runs the most urgent copy
 //! tasks at the configured rate, and commits verified replicas.
 //!
 //! Invariants:
-//! - Nothing in memory matters beyond one pass: a new leader surveys again.
+//! - Nothing in memory matters beyond one term: a new leader surveys all assets again.
 //! - An asset counts as placed by a layout only after every replica that is new there, was missing
 //!   or was on a handoff node is verified: by the answer to a PUT of this leader, or by reading it
 //!   (DUR-2).
@@ -48,7 +48,8 @@ use crate::{
 
 /// How often the cluster view is read.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// The pause after a pass that found nothing to do, as a multiple of its duration.
+/// The pause after a pass that found nothing to do, as a multiple of its duration. It does not follow
+/// a survey of all assets, after which new uploads would wait for long.
 const IDLE_DELAY_FACTOR: u32 = 20;
 /// The same after a pass that could not do everything.
 const RETRY_DELAY_FACTOR: u32 = 4;
@@ -197,7 +198,11 @@ impl<S: NodeHost> Repairer<S> {
         let mut idle_until = Duration::ZERO;
         let mut seen = ClusterFingerprint::default();
         loop {
-            self.host.sleep(POLL_INTERVAL).await;
+            if idle_until > self.host.now() {
+                self.host.idle(POLL_INTERVAL).await;
+            } else {
+                self.host.sleep(POLL_INTERVAL).await;
+            }
             if !self.is_leader() {
                 self.step_down(&mut term);
                 idle_until = Duration::ZERO;
@@ -207,6 +212,9 @@ impl<S: NodeHost> Repairer<S> {
             // A request or a change in the cluster cuts the pause short.
             let now_seen = cluster_fingerprint(&self.host);
             let was_requested = self.survey_requested.swap(false, Relaxed);
+            if was_requested && let Some(term) = &mut term {
+                term.surveys.clear();
+            }
             let needs_survey = was_requested || now_seen != seen;
             seen = now_seen;
             let started_at = self.host.now();
@@ -220,6 +228,11 @@ impl<S: NodeHost> Repairer<S> {
                 Ok(Some(PassOutcome::MoreWork)) => Duration::ZERO,
                 Ok(Some(PassOutcome::Blocked)) => {
                     timing.repair_retry.max(took * RETRY_DELAY_FACTOR)
+                }
+                Ok(Some(PassOutcome::Idle))
+                    if term.as_ref().is_some_and(|it| it.surveys.was_full) =>
+                {
+                    timing.repair_idle
                 }
                 Ok(Some(PassOutcome::Idle)) => timing.repair_idle.max(took * IDLE_DELAY_FACTOR),
                 Ok(None) => {
@@ -249,7 +262,7 @@ impl<S: NodeHost> Repairer<S> {
         self.host.now().saturating_sub(then)
     }
 
-    /// Surveys all assets, copies what is most urgent, and commits the assets that are complete.
+    /// Surveys the assets, copies what is most urgent, and commits the assets that are complete.
     /// Returns none if this node does not lead.
     async fn run_pass(
         &self,
@@ -264,8 +277,11 @@ impl<S: NodeHost> Repairer<S> {
         let started_at = self.host.now();
         context.mark_full(term.recently_full(started_at, self.host.timing().full_node_backoff));
         let failed = term.take_recent_failures(started_at);
-        let survey =
-            Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
+        let survey = term
+            .surveys
+            .survey(&self.host, &context, &state, failed, term.task_limit)
+            .boxed()
+            .await?;
         let survey_time = self.since(started_at);
         term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
         // The next steps may take hours, so the snapshot is released first.
@@ -273,7 +289,7 @@ impl<S: NodeHost> Repairer<S> {
 
         self.publish_progress(term, &context, &survey).await?;
         let mut pass =
-            if survey.has_waiting_work() { PassOutcome::Blocked } else { PassOutcome::Idle };
+            if survey.totals.has_waiting_work() { PassOutcome::Blocked } else { PassOutcome::Idle };
         self.has_urgent_repairs
             .store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
 

@@ -31,7 +31,7 @@ pub struct Margin {
 }
 
 /// How many nodes a slot has now, and has ever had.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClusterWidth {
     pub current: usize,
     pub(crate) widest: usize,
@@ -48,6 +48,16 @@ impl ClusterWidth {
 }
 
 impl Margin {
+    /// Adds what was found of other assets.
+    pub(super) fn join(&mut self, other: &Self) {
+        self.survivable_losses =
+            self.survivable_losses.into_iter().chain(other.survivable_losses).min();
+        self.at_risk += other.at_risk;
+
+        let room = NAMED_MAX.saturating_sub(self.short_of_nodes.len());
+        self.short_of_nodes.extend(other.short_of_nodes.iter().take(room));
+    }
+
     /// Counts an asset whose worst group survives so many losses.
     pub fn add(
         &mut self,

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::cluster::io::{BackgroundWork, MetaState, NodeHost, RepairEvent};
 
-/// The pause between two scans of all assets, as a multiple of the duration of a scan.
+/// The pause between two scans for work, as a multiple of the duration of a scan.
 const SCAN_DELAY_FACTOR: u32 = 20;
 
 impl<S: NodeHost> Repairer<S> {
@@ -42,7 +42,7 @@ impl<S: NodeHost> Repairer<S> {
                     self.host.timing().migration_scan
                 }
             };
-            self.host.sleep(rest).await;
+            self.host.idle(rest).await;
         }
     }
 
@@ -67,7 +67,7 @@ impl<S: NodeHost> Repairer<S> {
                 drop(state);
 
                 let pause = timing.migration_scan.max(self.since(started_at) * SCAN_DELAY_FACTOR);
-                if self.adopt_one(&context, &mut memory.searched).boxed().await? {
+                if self.adopt_one(&context, &mut memory.adoption).boxed().await? {
                     return Ok(Duration::ZERO);
                 }
                 let has_shrunk = self.shrink_some(shrinking).boxed().await?;

@@ -1,4 +1,9 @@
 //! Which asset changes its redundancy scheme next.
+//!
+//! An asset that has its desired scheme is left alone until something happens that could change
+//! that: its record or its views change, it comes of age, or the policy is another. All assets are
+//! looked at only by a new leader, after a change of the policy, and once a day, when the window of
+//! recent views moves.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -7,7 +12,7 @@ use std::{
 };
 
 use vs_core::{
-    id::{AssetId, TierId, Version},
+    id::{AssetId, Version},
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
 };
@@ -20,13 +25,14 @@ use vsd_core_state::meta::{
 };
 
 use super::{
+    adoption::AdoptionHistory,
     cluster_state::{LayoutHistory, PassContext, first_down_node},
     executor::Repairer,
     scheme_policy::{DesiredScheme, RedundancyPolicy, desired_scheme, total_views},
 };
 use crate::cluster::{
     io::{MetaState, NodeHost, Unavailable},
-    scan::asset_page,
+    scan::{ChangeCursor, ScanPacer},
 };
 
 /// The result of a scan.
@@ -46,10 +52,67 @@ pub(super) struct MigrationHistory {
     pub(super) failed: BTreeMap<AssetId, Duration>,
     /// Pending versions of other leaders that were left alone, and since when.
     pub(super) pending_since: BTreeMap<(AssetId, Version), ClusterTime>,
-    /// Damaged assets that this leader has [looked for](super::adoption) in a tier, in vain.
-    pub(super) searched: BTreeSet<(TierId, AssetId)>,
-    /// The next scan begins with the page in which the last one found work.
-    page_after: Option<AssetId>,
+    pub(super) adoption: AdoptionHistory,
+    queue: AssetQueue,
+}
+
+/// The assets whose scheme may have to change.
+#[derive(Debug, Default)]
+struct AssetQueue {
+    /// The policy and the width of the layout by which the others have their scheme.
+    basis: Option<(RedundancyPolicy, usize)>,
+    cursor: ChangeCursor,
+    /// Those that the current scan has yet to look at.
+    due: BTreeSet<AssetId>,
+    /// Those whose migration cannot begin now. Every scan looks at them.
+    waiting: BTreeSet<AssetId>,
+    /// Those that are due at some time.
+    timers: BTreeSet<(ClusterTime, AssetId)>,
+}
+
+impl AssetQueue {
+    /// Adds the assets that have become due.
+    async fn refill<S: NodeHost>(
+        &mut self,
+        host: &S,
+        state: &S::State,
+        inputs: &MigrationInputs<'_>,
+    ) -> Result<(), TableError> {
+        let basis = Some((inputs.policy, inputs.layout_width()));
+        if self.basis != basis {
+            *self = Self { basis, ..Self::default() };
+        }
+
+        self.due.extend(self.cursor.advance_or_list(host, state).await?);
+        while let Some(&(at, asset)) = self.timers.first()
+            && at <= inputs.now
+        {
+            self.timers.pop_first();
+            self.due.insert(asset);
+        }
+        Ok(())
+    }
+
+    /// Notes when to look at an asset again, if nothing is done with it now.
+    fn postpone(
+        &mut self,
+        asset: &AssetRecord,
+        inputs: &MigrationInputs<'_>,
+    ) -> Result<(), TableError> {
+        if asset.pending.is_some() || (is_healthy(asset) && inputs.desired_scheme(asset)?.is_some())
+        {
+            self.waiting.insert(asset.id);
+        }
+
+        let times = [asset.created_at.plus_ms(inputs.policy.min_age_ms), asset.no_migration_until];
+        self.timers
+            .extend(times.into_iter().filter(|at| *at > inputs.now).map(|at| (at, asset.id)));
+        Ok(())
+    }
+}
+
+fn is_healthy(asset: &AssetRecord) -> bool {
+    asset.is_finished() && !asset.damaged
 }
 
 /// The settings and the state that a scan decides by.
@@ -68,11 +131,14 @@ pub(super) struct MigrationInputs<'a> {
 }
 
 impl MigrationInputs<'_> {
+    fn layout_width(&self) -> usize {
+        self.context.current_layout().map_or(0, Layout::width)
+    }
+
     /// None when the asset has its desired scheme.
     fn desired_scheme(&self, asset: &AssetRecord) -> Result<Option<DesiredScheme>, TableError> {
-        let views = total_views(self.view, asset.id)?;
-        let nodes = self.context.current_layout().map_or(0, Layout::width);
-        let desired = desired_scheme(asset, views, self.now, &self.policy, nodes);
+        let views = total_views(self.view, asset.id, &self.policy)?;
+        let desired = desired_scheme(asset, views, self.now, &self.policy, self.layout_width());
         Ok(Some(desired).filter(|desired| !desired.is_met_by(asset)))
     }
 
@@ -133,44 +199,40 @@ impl<S: NodeHost> Repairer<S> {
                 .is_none_or(|at| self.since(*at) >= self.host.timing().migration_retry);
             if let Some(asset) = view.asset(id)?
                 && let Some(next) =
-                    self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
+                    self.consider(&inputs, &asset, is_due, &mut memory.pending_since).await?
             {
                 return Ok(next);
             }
         }
 
-        // A scan that begins in the middle starts over once, to see the pages that it skipped.
-        let mut has_skipped = memory.page_after.is_some();
-        loop {
-            let page = asset_page(&self.host, state, memory.page_after).await?;
-            let Some(last) = page.last().map(|asset| asset.id) else {
-                memory.page_after = None;
-                if std::mem::take(&mut has_skipped) {
-                    continue;
-                }
-                if !is_blocked {
-                    self.close_idle_jobs(&inputs, &memory.failed).await?;
-                }
-                return Ok(NextMigration::Idle);
-            };
-
-            for asset in page {
-                let is_due = !memory.failed.contains_key(&asset.id);
-                if let Some(next) =
-                    self.consider(&inputs, asset, is_due, &mut memory.pending_since).await?
-                {
+        // An asset stays in the queue while it migrates, so the scan resumes with it.
+        let MigrationHistory { queue, failed, pending_since, .. } = memory;
+        queue.refill(&self.host, state, &inputs).await?;
+        let mut pacer = ScanPacer::default();
+        while let Some(&id) = queue.due.first() {
+            if let Some(asset) = view.asset(id)? {
+                let is_due = !failed.contains_key(&id);
+                if let Some(next) = self.consider(&inputs, &asset, is_due, pending_since).await? {
                     return Ok(next);
                 }
+                queue.postpone(&asset, &inputs)?;
             }
-            memory.page_after = Some(last);
+            queue.due.remove(&id);
+            pacer.count_asset(&self.host).await;
         }
+
+        queue.due = std::mem::take(&mut queue.waiting);
+        if !is_blocked {
+            self.close_idle_jobs(&inputs, failed).await?;
+        }
+        Ok(NextMigration::Idle)
     }
 
     /// What to do with an asset, if anything.
     async fn consider(
         &self,
         inputs: &MigrationInputs<'_>,
-        asset: AssetRecord,
+        asset: &AssetRecord,
         is_due: bool,
         pending_since: &mut BTreeMap<(AssetId, Version), ClusterTime>,
     ) -> Result<Option<NextMigration>, Unavailable> {
@@ -181,7 +243,7 @@ impl<S: NodeHost> Repairer<S> {
                 Some(lease) => inputs.now <= lease.until,
                 None => {
                     inputs.now < since.plus_ms(inputs.drop_delay_ms)
-                        && self.can_stay_pending(inputs, &asset, pending)?
+                        && self.can_stay_pending(inputs, asset, pending)?
                 }
             };
             if stays {
@@ -194,18 +256,17 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
 
-        let is_healthy = asset.is_finished() && !asset.damaged;
-        if !is_healthy || !is_due || inputs.is_held {
+        if !is_healthy(asset) || !is_due || inputs.is_held {
             return Ok(None);
         }
 
         let desired =
-            inputs.desired_scheme(&asset)?.filter(|desired| inputs.may_start(&asset, desired));
+            inputs.desired_scheme(asset)?.filter(|desired| inputs.may_start(asset, desired));
         if desired.is_some() && inputs.view.is_being_encoded(asset.id)? {
             return Ok(None);
         }
         let job = inputs.job_of(asset.id);
-        Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset), desired, job)))
+        Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset.clone()), desired, job)))
     }
 
     /// Whether a pending version may stay until it can go on: it has the desired scheme and the

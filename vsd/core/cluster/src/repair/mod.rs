@@ -28,12 +28,14 @@ pub mod scheme_policy;
 mod shrink;
 mod shrink_queue;
 #[cfg(test)]
-mod stage;
+pub(crate) mod stage;
 pub(crate) mod status;
 pub(crate) mod survey;
+mod survey_cache;
 pub(crate) mod task;
 pub(crate) mod term_state;
 mod tiering;
+mod totals;
 pub mod verify;
 
 pub use cluster_state::{ChunkReport, DiskReport, MisplacedReplicas, disk_reports_in};

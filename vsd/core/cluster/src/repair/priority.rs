@@ -51,6 +51,11 @@ impl TaskLimit {
         Self(usize::try_from(tasks).unwrap_or(TASKS_MAX).clamp(TASKS_MIN, TASKS_MAX))
     }
 
+    #[cfg(test)]
+    pub(crate) const fn exactly(tasks: usize) -> Self {
+        Self(tasks)
+    }
+
     pub(crate) fn get(self) -> usize {
         self.0
     }

@@ -1,9 +1,11 @@
-//! The desired redundancy scheme of an asset: what its owner chose, or else what its age and views
-//! suggest.
+//! The desired redundancy scheme of an asset: what its owner chose, or else what its age and its
+//! recent views suggest.
 //!
 //! Invariants:
 //! - Between the two view limits an asset keeps its scheme, so that it does not change back and
 //!   forth.
+//! - The views of all time count until days have been counted for a whole window, so that an upgrade
+//!   does not make every video cold.
 //! - An asset becomes erasure coded only when there is a node for each member of a stripe. When
 //!   nodes leave, it gets replicas again, unless somebody has chosen erasure coding for it: replicas
 //!   need twice the space.
@@ -14,10 +16,11 @@ use vs_core::{
     id::{AssetId, TierId},
     layout::Scheme,
     limit::PAGE_ITEMS_MAX,
+    text::counted,
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, ClusterTime, Redundancy, SettingName},
+    table::{AssetRecord, ClusterTime, Redundancy, SettingName, daily_views::Day},
 };
 
 /// The settings that decide between replicas and erasure coding.
@@ -31,6 +34,15 @@ pub struct RedundancyPolicy {
     pub min_age_ms: u64,
     /// The scheme of a hot asset.
     pub replicas: Scheme,
+    /// Without one, the views of all time count.
+    pub window: Option<ViewWindow>,
+}
+
+/// The last days, whose views count as recent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ViewWindow {
+    first: Day,
+    days: u32,
 }
 
 impl RedundancyPolicy {
@@ -39,7 +51,9 @@ impl RedundancyPolicy {
     /// # Errors
     /// When the tables cannot be read.
     pub fn from_settings(view: View<'_>) -> Result<Self, TableError> {
+        let days = u32::try_from(view.setting(SettingName::PolicyViewDays)?).unwrap_or(u32::MAX);
         Ok(Self {
+            window: view.counted_window(days)?.map(|first| ViewWindow { first, days }),
             hot_views: view.setting(SettingName::PolicyHotViews)?,
             cold_views: view.setting(SettingName::PolicyColdViews)?,
             min_age_ms: view.setting(SettingName::PolicyMinAge)?,
@@ -63,7 +77,12 @@ pub enum SchemeReason {
     Requested,
     /// Younger than `policy.min_age`.
     New,
+    /// The views of all time.
     Views(u64),
+    RecentViews {
+        views: u64,
+        days: u32,
+    },
     /// Its last migration was cancelled recently.
     Cancelled,
     /// The [policy of tiers](crate::tier::policy) has sent it there.
@@ -79,6 +98,9 @@ impl fmt::Display for SchemeReason {
             Self::Cancelled => f.write_str("its migration was cancelled"),
             Self::Views(1) => f.write_str("1 view"),
             Self::Views(views) => write!(f, "{views} views"),
+            Self::RecentViews { views, days } => {
+                write!(f, "{} in {}", counted(*views, "view"), counted(u64::from(*days), "day"))
+            }
         }
     }
 }
@@ -170,13 +192,24 @@ impl SchemeFacts {
     }
 }
 
-/// Views of all videos that share the asset.
+/// The views that count by the policy, of all videos that share the asset.
 ///
 /// # Errors
 /// When the tables cannot be read.
-pub fn total_views(view: View<'_>, asset: AssetId) -> Result<u64, TableError> {
-    let videos = view.videos_of(asset, PAGE_ITEMS_MAX)?;
-    Ok(videos.iter().fold(0, |views: u64, video| views.saturating_add(video.views)))
+pub fn total_views(
+    view: View<'_>,
+    asset: AssetId,
+    policy: &RedundancyPolicy,
+) -> Result<u64, TableError> {
+    let mut total: u64 = 0;
+    for video in view.videos_of(asset, PAGE_ITEMS_MAX)? {
+        let views = match policy.window {
+            Some(window) if video.views > 0 => view.views_since(video.id, window.first)?.views,
+            _ => video.views,
+        };
+        total = total.saturating_add(views);
+    }
+    Ok(total)
 }
 
 /// Whether an asset is hot or cold, by its age and its views.
@@ -199,7 +232,11 @@ pub fn temperature(
         policy.cold_views.min(policy.hot_views)
     };
     let temperature = if views > limit { Temperature::Hot } else { Temperature::Cold };
-    (temperature, SchemeReason::Views(views))
+    let reason = match policy.window {
+        Some(ViewWindow { days, .. }) => SchemeReason::RecentViews { views, days },
+        None => SchemeReason::Views(views),
+    };
+    (temperature, reason)
 }
 
 /// The scheme of an asset with so many views, on a layout of so many nodes.
@@ -253,11 +290,16 @@ pub fn desired_scheme(
 
 #[cfg(test)]
 mod tests {
-    use vsd_core_state::testing::{TestMeta, begin, video_id};
+    use vs_core::id::NodeId;
+    use vsd_core_state::{
+        meta::{Command, CommandEntry, table::LeaderTerm},
+        testing::{TestMeta, begin, upgrade::upgraded, video_id},
+    };
 
     use super::*;
 
     const POLICY: RedundancyPolicy = RedundancyPolicy {
+        window: None,
         hot_views: 1_000,
         cold_views: 800,
         min_age_ms: 24 * 3_600_000,
@@ -362,7 +404,7 @@ mod tests {
 
     #[test]
     fn views_are_summed_over_videos_of_the_asset() {
-        use vsd_core_state::meta::{Command, UploadBegin, table::OnDuplicate};
+        use vsd_core_state::meta::{UploadBegin, table::OnDuplicate};
         let mut context = TestMeta::new();
         let first = context.upload(1, 1);
         let other = context.upload(2, 2);
@@ -370,9 +412,41 @@ mod tests {
         context.store_original(3, second, vs_core::id::Ballot(1), 1);
         let counts = |n: u64| [(video_id(1), n), (video_id(3), 2), (video_id(9), 5)].into();
         context.run(Command::ViewsAdd { counts: counts(4) });
-        assert_eq!([first, other].map(|asset| total_views(context.view(), asset)), [Ok(6), Ok(0)]);
+        assert_eq!(
+            [first, other].map(|asset| total_views(context.view(), asset, &POLICY)),
+            [Ok(6), Ok(0)]
+        );
         context.run(Command::ViewsAdd { counts: counts(u64::MAX) });
-        assert_eq!(total_views(context.view(), first), Ok(u64::MAX));
+        assert_eq!(total_views(context.view(), first, &POLICY), Ok(u64::MAX));
         assert_eq!(RedundancyPolicy::from_settings(context.view()), Ok(POLICY));
+    }
+
+    #[test]
+    fn a_video_that_was_popular_cools_down_once_a_whole_window_has_been_counted() {
+        const DAY_MS: u64 = 86_400_000;
+        let mut meta = upgraded();
+        meta.upload(1, 1);
+        let asset = meta.view().video(video_id(1)).expect("readable").expect("listed").asset;
+        meta.run(Command::SettingSet { name: SettingName::PolicyViewDays, value: 1 });
+        meta.run(Command::SettingSet { name: SettingName::PolicyMinAge, value: 0 });
+
+        let run_at = |meta: &mut TestMeta, wall_ms, command| {
+            meta.apply_entry(CommandEntry { wall_ms, client: None, command });
+        };
+        let judged = |meta: &TestMeta| {
+            let policy = RedundancyPolicy::from_settings(meta.view()).expect("readable");
+            let views = total_views(meta.view(), asset, &policy).expect("readable");
+            let (temperature, why) = temperature(&meta.asset(asset), views, OLD, &policy);
+            (temperature, why.to_string())
+        };
+
+        run_at(&mut meta, 0, Command::ViewsAdd { counts: [(video_id(1), 5_000)].into() });
+        run_at(&mut meta, DAY_MS, Command::ViewsAdd { counts: [(video_id(1), 3)].into() });
+        let term = LeaderTerm::new(9, NodeId(1));
+        for elapsed_ms in (300_000..=DAY_MS).step_by(300_000) {
+            assert_eq!(judged(&meta), (Temperature::Hot, "5003 views".to_owned()));
+            run_at(&mut meta, DAY_MS, Command::Tick { term, elapsed_ms });
+        }
+        assert_eq!(judged(&meta), (Temperature::Cold, "3 views in 1 day".to_owned()));
     }
 }

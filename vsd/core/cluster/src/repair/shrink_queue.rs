@@ -12,7 +12,8 @@ use vs_core::{error::Failure, id::AssetId, limit::PAGE_ITEMS_MAX};
 use vsd_core_state::meta::{
     Command, TableError,
     table::{
-        AssetRecord, JobKind, JobNote, JobRecord, JobState, Response, jobs::JOB_TEXT_CHARS_MAX,
+        AssetRecord, ClusterTime, JobKind, JobNote, JobRecord, JobState, Response,
+        jobs::JOB_TEXT_CHARS_MAX,
     },
 };
 
@@ -25,7 +26,7 @@ use super::{
 use crate::{
     cluster::{
         io::{MetaState, NodeHost, RepairEvent},
-        scan::asset_page,
+        scan::AssetSelection,
     },
     derive::policy::{is_deriving_on, shrinkable_bytes},
 };
@@ -45,6 +46,7 @@ const WAITING_NOTE: &str =
 pub(super) struct ShrinkHistory {
     /// Assets whose shrinking failed, and when they are tried again.
     retry_at: BTreeMap<AssetId, Duration>,
+    shrinkable: AssetSelection,
     version: SeenVersion,
     /// The job's log says why it does not advance.
     has_noted_waiting: bool,
@@ -90,12 +92,19 @@ struct Candidate {
     asset: AssetId,
     bytes: u64,
     chunks: u64,
+    /// After a cancelled migration, the log refuses new versions of its asset for a while.
+    held_until: ClusterTime,
 }
 
 impl Candidate {
     fn of(asset: &AssetRecord) -> Option<Self> {
         let original = shrinkable_bytes(asset).and(asset.tracks.first())?;
-        Some(Self { asset: asset.id, bytes: original.bytes, chunks: original.chunks })
+        Some(Self {
+            asset: asset.id,
+            bytes: original.bytes,
+            chunks: original.chunks,
+            held_until: asset.no_migration_until,
+        })
     }
 }
 
@@ -117,7 +126,9 @@ impl<S: NodeHost> Repairer<S> {
 
         let started_at = self.host.now();
         history.retry_at.retain(|_, at| *at > started_at);
-        let Some((mut job, candidates)) = self.open_shrink_job().await? else { return Ok(false) };
+        let Some((mut job, candidates)) = self.open_shrink_job(history).await? else {
+            return Ok(false);
+        };
 
         let mut has_shrunk = false;
         let mut has_waiting = false;
@@ -152,13 +163,17 @@ impl<S: NodeHost> Repairer<S> {
 
     /// The job with its progress brought up to date, and the assets that are left. `None` if there
     /// are none; an open job is ended then.
-    async fn open_shrink_job(&self) -> Result<Option<(JobRecord, Vec<Candidate>)>, MigrationError> {
+    async fn open_shrink_job(
+        &self,
+        history: &mut ShrinkHistory,
+    ) -> Result<Option<(JobRecord, Vec<Candidate>)>, MigrationError> {
         let Some((_, state)) = self.load_context().await? else { return Ok(None) };
         let is_open = |job: &JobRecord| job.kind == JobKind::Shrink && !job.state.is_over();
         let open = state.view().jobs(None, PAGE_ITEMS_MAX)?.into_iter().find(is_open);
 
         let is_on = is_deriving_on(&state.view())?;
-        let candidates = if is_on { self.shrink_candidates(&state).await? } else { Vec::new() };
+        let candidates =
+            if is_on { self.shrink_candidates(&state, history).await? } else { Vec::new() };
         drop(state);
         if open.is_none() && candidates.is_empty() {
             return Ok(None);
@@ -178,19 +193,16 @@ impl<S: NodeHost> Repairer<S> {
         Ok(Some((job, candidates)))
     }
 
-    async fn shrink_candidates(&self, state: &S::State) -> Result<Vec<Candidate>, TableError> {
-        // After a cancelled migration, the log refuses new versions of its asset for a while.
+    async fn shrink_candidates(
+        &self,
+        state: &S::State,
+        history: &mut ShrinkHistory,
+    ) -> Result<Vec<Candidate>, TableError> {
         let now = state.view().cluster_time()?;
-        let is_free = |asset: &&AssetRecord| asset.no_migration_until <= now;
-
-        let mut candidates = Vec::new();
-        let mut after = None;
-        loop {
-            let page = asset_page(&self.host, state, after).await?;
-            let Some(last) = page.last() else { return Ok(candidates) };
-            after = Some(last.id);
-            candidates.extend(page.iter().filter(is_free).filter_map(Candidate::of));
-        }
+        let mut candidates =
+            history.shrinkable.select(&self.host, state, |asset| Candidate::of(&asset)).await?;
+        candidates.retain(|candidate| candidate.held_until <= now);
+        Ok(candidates)
     }
 
     async fn shrink_asset(

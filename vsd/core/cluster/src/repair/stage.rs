@@ -21,7 +21,7 @@ use vs_core::{
 };
 use vsd_core_state::{
     meta::{
-        Command, LayoutCache, MemKvStore, View,
+        AssetChanges, Command, LayoutCache, MemKvStore, TableError, View,
         table::{
             AssetRecord, JobRecord, LeaderTerm, Redundancy, Response, SourceInfo, tiers::TierRecord,
         },
@@ -55,6 +55,7 @@ struct TestClusterInner {
     /// Where the leader crashes.
     crash_at: Option<CrashPoint>,
     proposed: Vec<Command>,
+    queried: BTreeSet<AssetId>,
 }
 
 impl TestCluster {
@@ -77,6 +78,7 @@ impl TestCluster {
             until: zero,
             crash_at: None,
             proposed: vec![],
+            queried: BTreeSet::new(),
         };
         Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
     }
@@ -122,6 +124,18 @@ impl TestCluster {
             assert!(code(&response).is_none(), "{response:?}");
         }
         asset
+    }
+
+    /// The node loses both chunks of video `n`.
+    pub(crate) fn lose_video(&self, n: u8, node: NodeId) {
+        for byte in [n, 100 + n] {
+            self.inner().held.get_mut(&Hash::of(&[byte])).expect("it was added").1.remove(&node);
+        }
+    }
+
+    /// The assets about which nodes have been asked since the last call.
+    pub(crate) fn take_queried(&self) -> BTreeSet<AssetId> {
+        std::mem::take(&mut self.inner().queried)
     }
 
     /// Sets the number of replicas that video `n` should have.
@@ -177,7 +191,8 @@ impl TestCluster {
     }
 
     pub(crate) fn state(&self) -> TestState {
-        TestState(self.inner().meta.tables.clone())
+        let meta = &self.inner().meta;
+        TestState { tables: meta.tables.clone(), index: meta.index, changes: meta.changes.clone() }
     }
 
     pub(crate) fn asset(&self, id: AssetId) -> AssetRecord {
@@ -189,15 +204,23 @@ impl TestCluster {
     }
 }
 
-pub(crate) struct TestState(MemKvStore);
+pub(crate) struct TestState {
+    tables: MemKvStore,
+    index: u64,
+    changes: AssetChanges,
+}
 
 impl MetaState for TestState {
     fn view(&self) -> View<'_> {
-        View::new(&self.0)
+        View::new(&self.tables)
     }
 
-    fn applied_index(&self) -> Result<u64, vsd_core_state::meta::TableError> {
-        Ok(0)
+    fn applied_index(&self) -> Result<u64, TableError> {
+        Ok(self.index)
+    }
+
+    fn changed_assets(&self, after: u64) -> Result<Option<BTreeSet<AssetId>>, TableError> {
+        self.changes.after(after).map(|changes| changes.assets(self.view())).transpose()
     }
 }
 
@@ -286,7 +309,8 @@ impl NodeHost for TestCluster {
     }
 
     async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
-        let inner = self.inner();
+        let mut inner = self.inner();
+        inner.queried.insert(query.asset);
         let has =
             |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
         chunks

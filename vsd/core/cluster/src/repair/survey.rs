@@ -1,4 +1,5 @@
-//! One pass over all assets: which replicas are missing or in the wrong place.
+//! Inspects assets: which replicas are missing or in the wrong place. The
+//! [cache](super::survey_cache) decides which assets a pass inspects.
 //!
 //! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the
 //! responses. Nodes respond from their index, and the task limit bounds memory.
@@ -8,7 +9,7 @@ use std::collections::{BTreeMap, HashSet};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
-    id::{AssetId, Epoch, NodeId},
+    id::{AssetId, Epoch},
     manifest::Part,
 };
 use vsd_core_state::meta::{
@@ -21,46 +22,47 @@ use vsd_core_state::meta::{
 
 use super::{
     cluster_state::{ChunkReport, LayoutHistory, MisplacedReplicas, PassContext},
-    margin::Margin,
     plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
     priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
     task::{CopyTask, TaskKind},
+    totals::Totals,
 };
-use crate::cluster::{
-    io::{BackgroundWork, MetaState, NodeHost},
-    scan::asset_page,
-};
+use crate::cluster::io::{BackgroundWork, MetaState, NodeHost};
 
 /// Disks whose usage differs by less count as equally full.
 const FULLNESS_STEP: u64 = 5;
 
-/// A number of chunks, and their total size.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Amount {
-    pub chunks: u64,
-    pub bytes: u64,
+/// The class and the weight of a [`TaskPriority`]. The lowest is the most urgent.
+pub(super) type Urgency = (TaskClass, u64);
+
+/// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the
+/// emptiest disks come first, which frees space on the fuller ones.
+fn urgency(task: &CopyTask) -> Urgency {
+    let class = task.class();
+    let weight = match class {
+        TaskClass::Repair | TaskClass::Lost => {
+            u64::try_from(task.losses_tolerated).unwrap_or(u64::MAX)
+        }
+        TaskClass::Move => task.fullness / FULLNESS_STEP,
+    };
+    (class, weight)
 }
 
-impl Amount {
-    pub(crate) fn is_empty(self) -> bool {
-        self.chunks == 0
-    }
-
-    /// Adds another amount to this one.
-    pub(crate) fn join(&mut self, other: Self) {
-        self.chunks += other.chunks;
-        self.bytes += other.bytes;
-    }
-
-    /// Counts one more chunk.
-    fn add(&mut self, bytes: u64) {
-        self.chunks += 1;
-        self.bytes += bytes;
-    }
+/// What is kept of the inspection of one asset.
+#[derive(Debug, Default)]
+pub(super) struct AssetReport {
+    pub(super) totals: Totals,
+    /// How many tasks it needs, by their urgency.
+    pub(super) tasks: BTreeMap<Urgency, usize>,
+    /// The next inspection may have another result, although neither the asset nor a node changes.
+    pub(super) is_provisional: bool,
 }
 
 /// What the survey has found in the groups of one asset so far.
 struct AssetFindings {
+    totals: Totals,
+    /// A node that is up has not said whether it has a chunk.
+    has_unanswered: bool,
     /// Every location of the target layout has its member.
     settled: bool,
     /// Every group can be read.
@@ -94,25 +96,12 @@ impl AssetFindings {
 /// The result of a survey: the health of all chunks, and the work to do.
 #[derive(Debug, Default)]
 pub(crate) struct Survey {
-    /// Data chunks by the health of their group.
-    pub(crate) healthy: u64,
-    pub(crate) degraded: u64,
-    pub(crate) missing: u64,
-    pub(crate) margin: Margin,
+    /// Of all assets, including those that this pass has not inspected.
+    pub(crate) totals: Totals,
     /// The most urgent tasks, in order.
     pub(crate) tasks: Vec<CopyTask>,
-    /// Total data left to write.
-    pub(crate) remaining: BTreeMap<TaskKind, Amount>,
-    /// Members that wait for a node to answer.
-    pub(crate) waiting_for_node: BTreeMap<NodeId, u64>,
-    /// Members that wait for disk space.
-    pub(crate) waiting_for_space: BTreeMap<NodeId, Amount>,
-    /// Bytes that the newest layout places on each node.
-    pub(crate) placed_bytes: BTreeMap<NodeId, u64>,
     /// Assets that can be committed once their tasks are done, with the epoch of the layout.
     pub(crate) placeable_after_tasks: BTreeMap<AssetId, Epoch>,
-    /// Members that do not move because an operator stopped moves.
-    pub(crate) stopped_moves: u64,
     /// Assets that can be committed once they are verified.
     pub(crate) ready_to_place: Vec<(AssetId, Epoch)>,
     /// Assets that are marked as damaged and can be read.
@@ -129,8 +118,6 @@ pub(crate) struct Survey {
     pub(crate) made_at_ms: u64,
     recently_failed: HashSet<(AssetId, Hash)>,
     task_limit: TaskLimit,
-    /// Assets that keep an old layout because the current one has too few nodes.
-    pub(crate) short_of_nodes: u64,
 }
 
 /// An asset with its layouts and its misplaced replicas.
@@ -252,51 +239,51 @@ impl Survey {
     ) -> Result<Self, TableError> {
         let mut survey = Self::default();
         for asset in assets {
-            let Some(asset) = state.view().asset(*asset)? else { continue };
-            if let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? {
-                survey.inspect_asset(host, context, state, &subject).await?;
-            }
+            survey.inspect(host, context, state, *asset).await?;
         }
         Ok(survey)
     }
 
-    /// Surveys all assets. Tasks that failed recently give way to others.
-    pub(crate) async fn run<S: NodeHost>(
+    /// A survey without any asset. Tasks that failed recently will give way to others.
+    pub(super) fn new(recently_failed: HashSet<(AssetId, Hash)>, task_limit: TaskLimit) -> Self {
+        Self { recently_failed, task_limit, ..Self::default() }
+    }
+
+    /// Ends the survey, and puts its tasks in order.
+    pub(super) fn finish(&mut self, totals: Totals, wall_ms: u64) {
+        self.keep_most_urgent();
+        self.totals = totals;
+        self.made_at_ms = wall_ms;
+    }
+
+    /// Adds the work that an asset needs. `None` if it is gone, or not live.
+    pub(super) async fn inspect<S: NodeHost>(
+        &mut self,
         host: &S,
         context: &PassContext,
         state: &S::State,
-        failed: HashSet<(AssetId, Hash)>,
-        task_limit: TaskLimit,
-    ) -> Result<Self, TableError> {
-        let mut survey = Self { recently_failed: failed, task_limit, ..Self::default() };
-        let mut after = None;
-        loop {
-            let page = asset_page(host, state, after).await?;
-            let Some(last) = page.last() else { break };
-            after = Some(last.id);
-            for asset in &page {
-                if let Some(subject) = AssetPlacement::new(context, &state.view(), asset)? {
-                    survey.inspect_asset(host, context, state, &subject).await?;
-                }
-            }
-        }
-
-        survey.keep_most_urgent();
-        survey.made_at_ms = host.wall_ms();
-        Ok(survey)
+        asset: AssetId,
+    ) -> Result<Option<AssetReport>, TableError> {
+        let Some(asset) = state.view().asset(asset)? else { return Ok(None) };
+        let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? else {
+            return Ok(None);
+        };
+        self.inspect_parts(host, context, state, &subject).await.map(Some)
     }
 
-    async fn inspect_asset<S: NodeHost>(
+    async fn inspect_parts<S: NodeHost>(
         &mut self,
         host: &S,
         context: &PassContext,
         state: &S::State,
         subject: &AssetPlacement<'_>,
-    ) -> Result<(), TableError> {
+    ) -> Result<AssetReport, TableError> {
         let asset = subject.asset;
         let layouts = subject.epochs.layouts();
         let to = subject.target_index(context);
         let mut seen = AssetFindings {
+            totals: Totals::default(),
+            has_unanswered: false,
             settled: true,
             readable: true,
             are_tracks_readable: true,
@@ -311,7 +298,13 @@ impl Survey {
         let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
 
         for name in part_ids(asset) {
-            let Some(part) = load_part(host, state, asset, name)? else { return Ok(()) };
+            let Some(part) = load_part(host, state, asset, name)? else {
+                return Ok(AssetReport {
+                    totals: seen.totals,
+                    is_provisional: true,
+                    ..AssetReport::default()
+                });
+            };
             let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
             let misplaced: Vec<_> =
                 groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
@@ -327,6 +320,8 @@ impl Survey {
 
             let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
             let report = context.query_chunks(host, asset.id, queries, false).await;
+            seen.has_unanswered |=
+                report.unknown().any(|(node, _)| context.node_state(node).is_up());
             let plan_group = |placement: &GroupPlacement<'_>| {
                 placement.plan_repair(
                     |node| context.node_state(node),
@@ -352,7 +347,7 @@ impl Survey {
             if let Some(newest) = layouts.last() {
                 for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest))
                 {
-                    *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
+                    *seen.totals.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
                 }
             }
             for (placement, plan) in placements.into_iter().zip(plans) {
@@ -361,10 +356,9 @@ impl Survey {
         }
 
         if let Some(losses) = seen.survivable_losses {
-            self.margin.add(&state.view(), asset, losses, context.width)?;
+            seen.totals.margin.add(&state.view(), asset, losses, context.width)?;
         }
-        self.add_asset(context, subject, to, seen);
-        Ok(())
+        Ok(self.add_asset(context, subject, to, seen))
     }
 
     /// Records what an asset needs, after all its groups were inspected. `to` is the index of its
@@ -375,10 +369,12 @@ impl Survey {
         subject: &AssetPlacement<'_>,
         to: usize,
         seen: AssetFindings,
-    ) {
+    ) -> AssetReport {
         let asset = subject.asset;
         let layouts = subject.epochs.layouts();
         let AssetFindings {
+            mut totals,
+            has_unanswered,
             settled,
             readable,
             are_tracks_readable,
@@ -396,7 +392,7 @@ impl Survey {
         }
 
         if to + 1 < layouts.len() && subject.is_placeable() {
-            self.short_of_nodes += 1;
+            totals.short_of_nodes += 1;
         }
         if readable && asset.damaged && asset.lost_object.is_none() {
             self.readable_again.push(asset.id);
@@ -414,14 +410,25 @@ impl Survey {
         // queue.
         let targets = tasks.iter().flat_map(|task| &task.writes);
         let fullness = targets.map(|(node, _)| context.used_percent(*node)).max().unwrap_or(0);
+        let mut counts = BTreeMap::new();
         for task in tasks {
-            self.push_task(CopyTask { fullness, ..task });
+            let task = CopyTask { fullness, ..task };
+            *counts.entry(urgency(&task)).or_default() += 1;
+            self.push_task(task);
+        }
+
+        // A commit or a mark that fails changes nothing, and has to be tried again.
+        let awaits_log = (settled && needs_commit) || asset.damaged || asset.is_unreadable;
+        AssetReport {
+            totals,
+            tasks: counts,
+            is_provisional: has_unanswered || !readable || awaits_log,
         }
     }
 
     /// Counts a group, and adds a task for what can be written now.
     fn add_finding(
-        &mut self,
+        &self,
         context: &PassContext,
         subject: &AssetPlacement<'_>,
         placement: GroupPlacement<'_>,
@@ -435,10 +442,10 @@ impl Survey {
         let is_cut_short = subject.asset.scheme.is_erasure_coded()
             && placement.placed_layout.width() < group.width;
         let counted = match plan.health {
-            GroupHealth::Healthy if is_cut_short => &mut self.degraded,
-            GroupHealth::Healthy => &mut self.healthy,
-            GroupHealth::Degraded => &mut self.degraded,
-            GroupHealth::Missing => &mut self.missing,
+            GroupHealth::Healthy if is_cut_short => &mut seen.totals.degraded,
+            GroupHealth::Healthy => &mut seen.totals.healthy,
+            GroupHealth::Degraded => &mut seen.totals.degraded,
+            GroupHealth::Missing => &mut seen.totals.missing,
         };
         *counted += u64::try_from(group.data_count).unwrap_or(0);
 
@@ -446,7 +453,7 @@ impl Survey {
         seen.readable &= plan.health != GroupHealth::Missing;
         seen.can_finish &= plan.waiting_for.is_empty();
         for node in &plan.waiting_for {
-            *self.waiting_for_node.entry(*node).or_default() += 1;
+            *seen.totals.waiting_for_node.entry(*node).or_default() += 1;
         }
 
         if plan.writes.is_empty() {
@@ -463,12 +470,12 @@ impl Survey {
         };
 
         if work != TaskKind::Repair && !context.may_move_to(placement.target.epoch) {
-            self.stopped_moves += u64::try_from(plan.writes.len()).unwrap_or(0);
+            seen.totals.stopped_moves += u64::try_from(plan.writes.len()).unwrap_or(0);
             seen.can_finish = false;
             return;
         }
 
-        let left = self.remaining.entry(work).or_default();
+        let left = seen.totals.remaining.entry(work).or_default();
         for (_, member) in &plan.writes {
             left.add(group.members[*member].bytes.into());
         }
@@ -477,7 +484,8 @@ impl Survey {
         let (full, writes): (Vec<_>, Vec<_>) =
             plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
         for (node, member) in &full {
-            self.waiting_for_space
+            seen.totals
+                .waiting_for_space
                 .entry(*node)
                 .or_default()
                 .add(group.members[*member].bytes.into());
@@ -501,11 +509,6 @@ impl Survey {
         }
     }
 
-    /// Whether members wait for a node or for disk space.
-    pub(crate) fn has_waiting_work(&self) -> bool {
-        !self.waiting_for_node.is_empty() || !self.waiting_for_space.is_empty()
-    }
-
     /// Whether there is a repair that has not failed recently.
     pub(crate) fn is_urgent(&self) -> bool {
         self.tasks.iter().any(|task| {
@@ -520,18 +523,10 @@ impl Survey {
         }
     }
 
-    /// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the
-    /// emptiest disks come first, which frees space on the fuller ones.
     fn keep_most_urgent(&mut self) {
         let failed = &self.recently_failed;
         let rank = |task: &CopyTask| {
-            let class = task.class();
-            let weight = match class {
-                TaskClass::Repair | TaskClass::Lost => {
-                    u64::try_from(task.losses_tolerated).unwrap_or(u64::MAX)
-                }
-                TaskClass::Move => task.fullness / FULLNESS_STEP,
-            };
+            let (class, weight) = urgency(task);
             TaskPriority {
                 class,
                 has_failed: failed.contains(&task.key()),
@@ -551,7 +546,7 @@ impl Survey {
 mod tests {
     use std::time::Duration;
 
-    use vs_core::{group::ChunkGroup, manifest::ChunkRef};
+    use vs_core::{group::ChunkGroup, id::NodeId, manifest::ChunkRef};
 
     use super::*;
 

@@ -20,8 +20,10 @@ use super::{
     cluster_state::PassContext,
     priority::{RetryTracker, TaskClass, TaskLimit},
     status::{JobProgress, RepairStatus, WorkState},
-    survey::{Amount, Survey},
+    survey::Survey,
+    survey_cache::SurveyCache,
     task::{CopyTask, TaskKind},
+    totals::Amount,
     verify::VerificationCache,
 };
 use crate::cluster::view::FullNodeReport;
@@ -34,6 +36,7 @@ pub(crate) struct TermState {
     pub(crate) number: LeaderTerm,
     pub(crate) verified: VerificationCache,
     pub(crate) task_limit: TaskLimit,
+    pub(super) surveys: SurveyCache,
     repair_rate: ThroughputWindow,
     move_rate: ThroughputWindow,
     /// Open jobs that count the tasks of this leader.
@@ -73,6 +76,7 @@ impl TermState {
             number: context.term,
             verified: VerificationCache::default(),
             task_limit: TaskLimit::default(),
+            surveys: SurveyCache::default(),
             repair_rate: ThroughputWindow::default(),
             move_rate: ThroughputWindow::default(),
             jobs: Vec::new(),
@@ -101,7 +105,7 @@ impl TermState {
 
         // Work that has no job yet gets one.
         let mut left: BTreeMap<TaskKind, Amount> = BTreeMap::new();
-        for (work, amount) in &survey.remaining {
+        for (work, amount) in &survey.totals.remaining {
             left.entry(self.effective_kind(*work)).or_default().join(*amount);
         }
         for (work, kind) in [(TaskKind::Repair, JobKind::Repair), (TaskKind::Move, JobKind::Move)] {
@@ -134,7 +138,7 @@ impl TermState {
         // Forget the nodes and the assets that this pass has no work for.
         let targets = survey.tasks.iter().flat_map(|task| &task.writes).map(|(node, _)| *node);
         let awaited: BTreeSet<_> =
-            targets.chain(survey.waiting_for_space.keys().copied()).collect();
+            targets.chain(survey.totals.waiting_for_space.keys().copied()).collect();
         self.refused_for_space.retain(|node| awaited.contains(node));
         let active: HashSet<_> = survey.tasks.iter().map(|task| task.asset).collect();
         let to_place: HashSet<_> = survey.ready_to_place.iter().map(|(asset, _)| *asset).collect();
@@ -291,16 +295,17 @@ impl TermState {
 
     /// Nodes without space for tasks that could run otherwise.
     fn full_nodes(&self, context: &PassContext, survey: &Survey) -> FullNodeReport {
-        let is_held_up =
-            self.jobs.iter().any(|job| job.state == JobState::Paused) || survey.stopped_moves > 0;
+        let is_held_up = self.jobs.iter().any(|job| job.state == JobState::Paused)
+            || survey.totals.stopped_moves > 0;
         if is_held_up
             || context.current_layout().is_none_or(|layout| !context.may_move_to(layout.epoch))
         {
             return FullNodeReport::default();
         }
 
-        let full_ids = survey.waiting_for_space.keys().chain(&self.refused_for_space);
-        let placed = |node: &NodeId| survey.placed_bytes.get(node).copied().unwrap_or_default();
+        let full_ids = survey.totals.waiting_for_space.keys().chain(&self.refused_for_space);
+        let placed =
+            |node: &NodeId| survey.totals.placed_bytes.get(node).copied().unwrap_or_default();
         FullNodeReport {
             nodes: full_ids.map(|node| (*node, placed(node))).collect(),
             written_bytes: self.written_bytes,
@@ -353,10 +358,10 @@ impl TermState {
         RepairStatus {
             repair,
             moves,
-            chunks_healthy: survey.healthy,
-            chunks_degraded: survey.degraded,
-            chunks_missing: survey.missing,
-            margin: survey.margin.clone(),
+            chunks_healthy: survey.totals.healthy,
+            chunks_degraded: survey.totals.degraded,
+            chunks_missing: survey.totals.missing,
+            margin: survey.totals.margin.clone(),
             full_nodes: self.full_nodes(context, survey),
             last_pass_at_ms: Some(survey.made_at_ms),
         }
@@ -367,7 +372,7 @@ fn work_state(job: Option<&JobRecord>, has_tasks: bool, survey: &Survey) -> Work
     match job {
         Some(job) if job.state == JobState::Paused => WorkState::Paused,
         Some(_) if has_tasks => WorkState::Running,
-        _ if survey.has_waiting_work() => WorkState::Waiting,
+        _ if survey.totals.has_waiting_work() => WorkState::Waiting,
         _ => WorkState::Idle,
     }
 }
@@ -401,10 +406,10 @@ fn job_progress(
 /// Why work waits, one line for each reason.
 fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     let mut lines = Vec::new();
-    for (node, chunks) in survey.waiting_for_node.iter().take(LINES_MAX) {
+    for (node, chunks) in survey.totals.waiting_for_node.iter().take(LINES_MAX) {
         lines.push(node_wait_reason(context, *node, *chunks));
     }
-    for (node, waits) in survey.waiting_for_space.iter().take(LINES_MAX) {
+    for (node, waits) in survey.totals.waiting_for_space.iter().take(LINES_MAX) {
         lines.push(format!(
             "{node} is {} % full: {} chunks waiting for disk space",
             context.used_percent(*node),
@@ -412,14 +417,17 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
         ));
     }
 
-    if survey.stopped_moves > 0 {
-        lines.push(format!("rebalancing is stopped: {} chunks not moved", survey.stopped_moves));
+    if survey.totals.stopped_moves > 0 {
+        lines.push(format!(
+            "rebalancing is stopped: {} chunks not moved",
+            survey.totals.stopped_moves
+        ));
     }
-    if survey.short_of_nodes > 0 {
+    if survey.totals.short_of_nodes > 0 {
         let nodes = context.current_layout().map_or(0, Layout::width);
         lines.push(format!(
             "{} assets need more nodes than the {nodes} in the layout",
-            survey.short_of_nodes
+            survey.totals.short_of_nodes
         ));
     }
     lines
@@ -470,7 +478,7 @@ mod tests {
             .collect();
         let mut term = TermState::new(&context);
         let mut survey = Survey::default();
-        survey.remaining = left;
+        survey.totals.remaining = left;
         term.begin_pass(jobs.collect(), &context, &survey);
         term
     }

@@ -48,7 +48,7 @@ pub(crate) async fn run(host: &impl NodeHost) {
 
 /// Waits for the next round. There are no tiers for a node that does not lead.
 async fn next_round(host: &impl NodeHost) -> Vec<TierRecord> {
-    host.sleep(host.timing().migration_scan).await;
+    host.idle(host.timing().migration_scan).await;
     if host.leader_term().is_none() {
         return Vec::new();
     }

@@ -1,8 +1,8 @@
 //! Which chunks the scrub has not hashed since they were written.
 //!
 //! A node checks only the CRC-32C of an upload's chunks when it stores them. If a name is wrong, the
-//! user should hear of it soon, and not with the next pass in two weeks. New chunks are hashed at the
-//! rate of the scrub, so a large import takes days.
+//! user should hear of it soon, and not with the next pass in two weeks. New chunks are hashed in the
+//! hours and at the rate of the scrub, so a large import takes days.
 //!
 //! Records have rising sequence numbers, so one number says how far the scrub has come, and that is
 //! all that a restart has to keep. A list of keys would grow with every chunk of a large import.

@@ -3,6 +3,10 @@
 //! A chunk is checked at least every [`SCRUB_DEADLINE_MS`] while the node is up. A pass starts one
 //! interval after the start of the previous one, or earlier if it would end too late at the
 //! configured rate. If even continuous passes are too slow, the rate is raised.
+//!
+//! A pass reads only within the [hours](ScrubHours), and its rate is raised so that those are
+//! enough. It reads at any time if an operator has started it, and in the last days of its budget,
+//! because a machine may be switched off every night.
 
 use std::{fmt, str::FromStr, time::Duration};
 
@@ -12,10 +16,12 @@ use vs_core::{
     id::{AssetId, InvalidId},
 };
 
-use super::job::{MaintenanceAction, RunState, passed_ms};
+use super::{
+    hours::{DAY_MS, ScrubHours},
+    job::{MaintenanceAction, RunState, passed_ms},
+};
 use crate::storage::chunk::ChunkKey;
 
-const DAY_MS: u64 = 86_400_000;
 /// Every chunk is checked at least this often.
 pub const SCRUB_DEADLINE_MS: u64 = 30 * DAY_MS;
 /// The schedule aims for less than the deadline, which leaves time for restarts and busy disks.
@@ -41,6 +47,8 @@ pub struct ScrubConfig {
     /// From the start of a pass to the start of the next one.
     pub interval_ms: u64,
     pub bytes_per_s: u64,
+    /// They do not apply to an interval of less than a day.
+    pub hours: ScrubHours,
 }
 
 /// A chunk key as text: `HASH.ASSET`.
@@ -100,6 +108,9 @@ struct ScrubPass {
     position: Option<ChunkCursor>,
     /// The pass must end this long after its start.
     budget_ms: u64,
+    /// Whether an operator has started it.
+    #[serde(default)]
+    is_requested: bool,
     done: ScrubReport,
 }
 
@@ -119,19 +130,31 @@ pub struct ScrubCheckpoint {
     last: Option<ScrubReport>,
 }
 
+impl ScrubCheckpoint {
+    /// The same without the ages, which a restart computes from the wall clock.
+    pub(crate) fn without_ages(self) -> Self {
+        Self { since_began_ms: None, since_whole_ms: None, ..self }
+    }
+}
+
 /// Scrubbing of one chunk directory.
 #[derive(Clone, Debug)]
 pub struct ScrubScheduler {
     config: ScrubConfig,
     checkpoint: ScrubCheckpoint,
     ticked: Duration,
+    /// The wall time, shifted to the time zone of the node.
+    local_ms: u64,
 }
 
 impl ScrubScheduler {
     /// `away_ms` is the wall-clock time since `checkpoint` was saved. At most one interval of it
     /// counts, because a pass is due after that anyway.
     pub fn new(config: ScrubConfig, checkpoint: ScrubCheckpoint, away_ms: u64) -> Self {
-        let mut scrub = Self { config, checkpoint, ticked: Duration::ZERO };
+        let hours = if config.interval_ms < DAY_MS { ScrubHours::WHOLE_DAY } else { config.hours };
+        let config = ScrubConfig { hours, ..config };
+
+        let mut scrub = Self { config, checkpoint, ticked: Duration::ZERO, local_ms: 0 };
         scrub.age(away_ms.min(config.interval_ms));
         scrub.allow_catching_up();
         scrub
@@ -169,6 +192,47 @@ impl ScrubScheduler {
         self.age(ms);
     }
 
+    /// Sets the time of day.
+    pub fn set_local_time(&mut self, local_ms: u64) {
+        self.local_ms = local_ms;
+    }
+
+    /// How long until the scrub may read. 0 if it may now.
+    #[must_use]
+    pub(crate) fn hours_wait_ms(&self) -> u64 {
+        if self.ignores_hours() { 0 } else { self.config.hours.wait_ms(self.local_ms) }
+    }
+
+    fn ignores_hours(&self) -> bool {
+        let is_urgent = |pass: &ScrubPass| pass.is_requested || self.left_ms(pass) <= CATCH_UP_MS;
+        self.config.hours.is_whole_day() || self.checkpoint.pass.as_ref().is_some_and(is_urgent)
+    }
+
+    /// What is left of the budget of a pass.
+    fn left_ms(&self, pass: &ScrubPass) -> u64 {
+        pass.budget_ms.saturating_sub(self.checkpoint.since_began_ms.unwrap_or(0))
+    }
+
+    /// For how long the rest of a pass may read.
+    fn reading_time_ms(&self, pass: &ScrubPass) -> u64 {
+        if self.ignores_hours() {
+            return self.left_ms(pass);
+        }
+        self.config.hours.open_ms(self.local_ms, self.left_ms(pass) - CATCH_UP_MS)
+    }
+
+    /// The budget that a pass of this cost needs at the configured rate, with a margin of a quarter.
+    fn needed_ms(&self, cost: u64) -> u64 {
+        let reading_ms = ms_for(cost, self.config.bytes_per_s);
+        let reading_ms = reading_ms.saturating_add(reading_ms / 4);
+        if self.config.hours.is_whole_day() {
+            return reading_ms;
+        }
+
+        let days_ms = self.config.hours.stretch_ms(reading_ms);
+        days_ms.saturating_add(DAY_MS + CATCH_UP_MS).min(SCRUB_TARGET_MS / 2)
+    }
+
     fn age(&mut self, ms: u64) {
         for since in [&mut self.checkpoint.since_began_ms, &mut self.checkpoint.since_whole_ms]
             .into_iter()
@@ -192,13 +256,10 @@ impl ScrubScheduler {
             return Some(regular);
         }
 
-        // Start earlier if a pass at the configured rate, with a margin of a quarter, would miss
-        // the target.
-        let needed = ms_for(cost, self.config.bytes_per_s);
+        // Start earlier if the pass would miss the target.
         let since_whole = self.checkpoint.since_whole_ms.unwrap_or(since_began);
-        let latest_start = SCRUB_TARGET_MS
-            .saturating_sub(since_whole)
-            .saturating_sub(needed.saturating_add(needed / 4));
+        let latest_start =
+            SCRUB_TARGET_MS.saturating_sub(since_whole).saturating_sub(self.needed_ms(cost));
         Some(regular.min(latest_start))
     }
 
@@ -210,6 +271,7 @@ impl ScrubScheduler {
             // A pass gets at most half of the target, because a chunk that it checks first may wait
             // until the end of the next pass.
             budget_ms: left_ms.clamp(CATCH_UP_MS, SCRUB_TARGET_MS / 2),
+            is_requested: false,
             done: ScrubReport { began_at_ms: wall_ms, ..ScrubReport::default() },
         });
         self.checkpoint.since_began_ms = Some(0);
@@ -251,10 +313,7 @@ impl ScrubScheduler {
     #[must_use]
     pub fn bytes_per_s(&self, cost: u64) -> u64 {
         let Some(pass) = &self.checkpoint.pass else { return self.config.bytes_per_s };
-        let left_ms = pass
-            .budget_ms
-            .saturating_sub(self.checkpoint.since_began_ms.unwrap_or(0))
-            .max(TIME_LEFT_MIN_MS);
+        let left_ms = self.reading_time_ms(pass).max(TIME_LEFT_MIN_MS);
         let needed = u128::from(left(pass, cost)) * 1000 / u128::from(left_ms);
         self.config.bytes_per_s.max(u64::try_from(needed).unwrap_or(u64::MAX))
     }
@@ -269,6 +328,9 @@ impl ScrubScheduler {
                     Some(_) if was.paused => self.allow_catching_up(),
                     Some(_) => {}
                     None => self.begin(wall_ms),
+                }
+                if let Some(pass) = &mut self.checkpoint.pass {
+                    pass.is_requested = true;
                 }
             }
             MaintenanceAction::Pause => self.checkpoint.paused = true,
@@ -333,7 +395,7 @@ mod tests {
     }
 
     fn config(interval_ms: u64, bytes_per_s: u64) -> ScrubConfig {
-        ScrubConfig { interval_ms, bytes_per_s }
+        ScrubConfig { interval_ms, bytes_per_s, hours: ScrubHours::WHOLE_DAY }
     }
 
     impl ScrubSimulation {
@@ -352,6 +414,11 @@ mod tests {
             if self.scrub.due_in_ms(self.cost) == Some(0) {
                 self.scrub.begin(0);
                 self.passes += 1;
+            }
+
+            self.scrub.set_local_time(u64::try_from(self.now.as_millis()).expect("months") - ms);
+            if self.scrub.hours_wait_ms() > 0 {
+                return;
             }
 
             self.unspent += self.scrub.bytes_per_s(self.cost).saturating_mul(ms) / 1000;
@@ -389,9 +456,11 @@ mod tests {
             interval_hours in 1u64..=720,
             cost in (1u64 << 20)..(1 << 45),
             pass_hours in 1u64..5_000,
+            hours in prop::sample::select(vec![ScrubHours::WHOLE_DAY, ScrubHours::NIGHT]),
         ) {
             let bytes_per_s = (cost / (pass_hours * 3600)).max(1);
-            let mut sim = ScrubSimulation::new(config(interval_hours * 3_600_000, bytes_per_s), cost);
+            let config = ScrubConfig { hours, ..config(interval_hours * 3_600_000, bytes_per_s) };
+            let mut sim = ScrubSimulation::new(config, cost);
             for hour in 0..150 * 24 {
                 sim.run(3_600_000);
                 let longest = sim.unchecked_ms.iter().max().copied().unwrap_or(0);
@@ -430,6 +499,40 @@ mod tests {
             }
             prop_assert!(sim.passes > before);
         }
+    }
+
+    fn at_night() -> ScrubConfig {
+        ScrubConfig { hours: ScrubHours::NIGHT, ..config(14 * DAY_MS, 10 << 20) }
+    }
+
+    #[test]
+    fn twenty_terabytes_are_read_at_night_alone() {
+        let mut sim = ScrubSimulation::new(at_night(), 20 << 40);
+        for hour in 0..60 * 24 {
+            let position = sim.scrub.position();
+            sim.run(3_600_000);
+            assert!((1..6).contains(&(hour % 24)) || sim.scrub.position() == position, "{hour}");
+        }
+        assert!(sim.scrub.last().is_some_and(|last| last.is_complete));
+    }
+
+    #[test]
+    fn a_pass_reads_by_day_if_it_was_started_by_hand_or_has_had_no_night() {
+        let at_noon = || {
+            let mut scrub = ScrubScheduler::new(at_night(), ScrubCheckpoint::default(), 0);
+            scrub.set_local_time(DAY_MS / 2);
+            scrub.begin(0);
+            assert_eq!(scrub.hours_wait_ms(), 13 * 3_600_000);
+            scrub
+        };
+
+        let mut requested = at_noon();
+        assert!(requested.apply(MaintenanceAction::Start, 0));
+        assert_eq!(requested.hours_wait_ms(), 0);
+
+        let mut late = at_noon();
+        late.tick(Duration::from_millis(11 * DAY_MS));
+        assert_eq!(late.hours_wait_ms(), 0);
     }
 
     #[test]

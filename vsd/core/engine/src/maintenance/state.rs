@@ -4,6 +4,7 @@
 //! - Scrubbing and compaction take turns when both are due, each at its own rate.
 //! - Chunks that are listed as damaged are read again before anything else, at the scrub rate.
 //! - New chunks are scrubbed before those of a pass, unless that pass would end too late.
+//! - While there is no work, the disk is not touched. The checkpoint is saved only if it has changed.
 //! - A superblock that holds an unreadable chunk stays until the chunk is repaired.
 
 use std::{
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     compact::{CompactionCheckpoint, CompactionConfig, CompactionReport, CompactionScheduler},
+    hours::ScrubHours,
     job::{MaintenanceAction, RunState},
     new_chunks::NewChunks,
     recheck::RecheckSchedule,
@@ -30,6 +32,8 @@ use crate::{
 
 /// How often the checkpoint is saved while something changes.
 const SAVE_INTERVAL: Duration = Duration::from_secs(60);
+/// The first save follows the start while the disk still spins.
+const FIRST_SAVE_DELAY: Duration = Duration::from_secs(20);
 /// The longest time between two checks for due work.
 const IDLE_MAX: Duration = Duration::from_secs(5);
 
@@ -75,6 +79,13 @@ impl MaintenanceCheckpoint {
             compact: state.compact.checkpoint().clone(),
             hashed_until: state.new_chunks.hashed_until(),
         }
+    }
+
+    /// Whether a restart would find the same in both. It computes the ages from the wall clock.
+    pub(crate) fn has_progress_of(&self, other: &Self) -> bool {
+        self.scrub.clone().without_ages() == other.scrub.clone().without_ages()
+            && self.compact == other.compact
+            && self.hashed_until == other.hashed_until
     }
 
     /// Continues where the previous process stopped. The checkpoint of a newer release is ignored.
@@ -157,6 +168,8 @@ pub struct ScrubCounters {
 #[derive(Clone, Debug)]
 pub struct ScrubStatus {
     pub state: RunState,
+    /// Set while a pass waits for them. It is shown as idle meanwhile.
+    pub awaited_hours: Option<ScrubHours>,
     pub pass: Option<ScrubReport>,
     pub last: Option<ScrubReport>,
     pub chunks_total: u64,
@@ -218,7 +231,7 @@ impl MaintenanceState {
             suspects: damaged.into(),
             counts: ScrubCounters::default(),
             compact_next: false,
-            save_at: SAVE_INTERVAL,
+            save_at: FIRST_SAVE_DELAY,
         }
     }
 
@@ -292,11 +305,17 @@ impl MaintenanceState {
         let cost = check_cost(stats.chunks, stats.chunk_bytes);
         let (chunks, bytes) = self.scrub.pass().map_or((0, 0), |pass| (pass.chunks, pass.bytes));
         let bytes_total = stats.chunk_bytes.max(bytes);
-        let running = self.scrub.state() == RunState::Running;
+        let hours_wait_ms = self.scrub.hours_wait_ms();
+        let waits_for_hours = self.scrub.state() == RunState::Running && hours_wait_ms > 0;
+        let state = if waits_for_hours { RunState::Idle } else { self.scrub.state() };
+        let next_in_ms = waits_for_hours.then_some(hours_wait_ms).or(self.scrub.due_in_ms(cost));
+
+        let running = state == RunState::Running;
         let bytes_per_s_max = self.scrub.bytes_per_s(cost);
 
         ScrubStatus {
-            state: self.scrub.state(),
+            state,
+            awaited_hours: waits_for_hours.then_some(self.config.scrub.hours),
             pass: self.scrub.pass().cloned(),
             last: self.scrub.last().cloned(),
             chunks_total: stats.chunks.max(chunks),
@@ -305,7 +324,7 @@ impl MaintenanceState {
             bytes_per_s_max,
             is_rate_raised: running && bytes_per_s_max > self.config.scrub.bytes_per_s,
             eta: self.scrub_meter.eta(now, bytes_total - bytes).filter(|_| running),
-            next_in: self.scrub.due_in_ms(cost).map(Duration::from_millis),
+            next_in: next_in_ms.map(Duration::from_millis),
             damaged: stats.damaged,
             unreadable: self.counts.scrub_unreadable,
         }
@@ -391,6 +410,13 @@ impl MaintenanceState {
 
     /// What the scrub does next, and how long until then.
     fn next_scrub_step(&mut self, now: Duration, cost: u64) -> (MaintenanceStep, Duration) {
+        // A directory without chunks has nothing to read, so its pass ends at any hour.
+        let hours_wait_ms = self.scrub.hours_wait_ms();
+        if hours_wait_ms > 0 && cost > 0 {
+            self.scrub_meter.restart(now);
+            return (MaintenanceStep::ScrubChunk, Duration::from_millis(hours_wait_ms));
+        }
+
         let is_pass_late = self.scrub.bytes_per_s(cost) > self.config.scrub.bytes_per_s;
         let is_paused = self.scrub.state() == RunState::Paused;
         if self.new_chunks.due().is_none() || is_pass_late || is_paused {

@@ -46,6 +46,11 @@ pub trait MaintenanceHost: Send + Sync {
 
     fn wall_ms(&self) -> u64;
 
+    /// The wall time, shifted to the time zone of the node.
+    fn local_ms(&self) -> u64 {
+        self.wall_ms()
+    }
+
     /// Locks the state for a moment.
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T;
 
@@ -75,8 +80,8 @@ pub trait MaintenanceHost: Send + Sync {
         emptied: Compaction<Self::Disk>,
     ) -> impl Future<Output = Result<u64, RetireError>> + Send;
 
-    /// Saves the checkpoint and the damaged chunks for the next process.
-    fn save(&self, damaged: Vec<ChunkKey>, checkpoint: MaintenanceCheckpoint);
+    /// Saves the checkpoint and the damaged chunks for the next process. Returns whether that worked.
+    fn save(&self, damaged: Vec<ChunkKey>, checkpoint: MaintenanceCheckpoint) -> bool;
 
     /// Waits this long, or until an operator does something.
     fn wait_for_action(&self, wait: Duration) -> impl Future<Output = ()> + Send;
@@ -111,6 +116,8 @@ struct Runner<D: Disk> {
     compaction: Option<Compaction<D>>,
     /// The unreadable chunks for which an event was sent.
     reported: BTreeSet<ChunkKey>,
+    /// What was saved last.
+    saved: Option<(Vec<ChunkKey>, MaintenanceCheckpoint)>,
 }
 
 /// Maintains the directory until the host stops.
@@ -121,13 +128,18 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
         new_keys: BTreeMap::new(),
         compaction: None,
         reported: BTreeSet::new(),
+        saved: None,
     };
 
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
         let newest = host.reader().newest_sequence();
-        host.with_state(|state| state.new_chunks.observe(host.now(), newest));
+        let local_ms = host.local_ms();
+        host.with_state(|state| {
+            state.new_chunks.observe(host.now(), newest);
+            state.scrub.set_local_time(local_ms);
+        });
 
         match host.with_state(|state| state.next_step(host.now(), host.wall_ms(), &stats, listed)) {
             Ok(MaintenanceStep::ListSuspects) => {
@@ -138,11 +150,11 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
             Ok(MaintenanceStep::ScrubNewChunk) => runner.scrub_new_chunk(host).await,
             Ok(MaintenanceStep::ScrubChunk) => runner.scrub_next(host).await,
             Ok(MaintenanceStep::Compact) => runner.compact_next(host).await,
-            Ok(MaintenanceStep::Save) => save(host),
+            Ok(MaintenanceStep::Save) => runner.save(host),
             Err(wait) => host.wait_for_action(wait).await,
         }
     }
-    save(host);
+    runner.save(host);
 }
 
 /// Checks a chunk that was damaged, which updates the reader's list of damaged chunks.
@@ -153,22 +165,30 @@ async fn recheck_chunk<W: MaintenanceHost>(host: &W, key: ChunkKey) {
     host.with_state(|state| state.record_recheck(host.now(), key, bytes));
 }
 
-/// Saves the checkpoint and the damaged chunks, unless the directory is read-only.
-fn save(host: &impl MaintenanceHost) {
-    let reader = host.reader();
-    if reader.stats_with_space(None).read_only_reason.is_some() {
-        return host.with_state(|state| state.postpone_save(host.now()));
+impl<D: Disk + 'static> Runner<D> {
+    /// Saves the checkpoint and the damaged chunks if they have changed, unless the directory is
+    /// read-only.
+    fn save(&mut self, host: &impl MaintenanceHost) {
+        let reader = host.reader();
+        if reader.stats_with_space(None).read_only_reason.is_some() {
+            return host.with_state(|state| state.postpone_save(host.now()));
+        }
+
+        let mut damaged: BTreeSet<_> = reader.damaged(None, DAMAGED_MAX).into_iter().collect();
+        let checkpoint = host.with_state(|state| {
+            damaged.extend(&state.suspects);
+            state.checkpoint(host.now(), host.wall_ms())
+        });
+        let damaged: Vec<_> = damaged.into_iter().take(DAMAGED_MAX).collect();
+
+        let is_saved = self.saved.as_ref().is_some_and(|(saved_damage, saved)| {
+            *saved_damage == damaged && saved.has_progress_of(&checkpoint)
+        });
+        if !is_saved && host.save(damaged.clone(), checkpoint.clone()) {
+            self.saved = Some((damaged, checkpoint));
+        }
     }
 
-    let mut damaged: BTreeSet<_> = reader.damaged(None, DAMAGED_MAX).into_iter().collect();
-    let checkpoint = host.with_state(|state| {
-        damaged.extend(&state.suspects);
-        state.checkpoint(host.now(), host.wall_ms())
-    });
-    host.save(damaged.into_iter().take(DAMAGED_MAX).collect(), checkpoint);
-}
-
-impl<D: Disk + 'static> Runner<D> {
     /// Checks the next chunk of the pass, or ends the pass if there is none.
     async fn scrub_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
         let position = host.with_state(|state| state.scrub.position());

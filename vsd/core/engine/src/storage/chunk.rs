@@ -16,6 +16,40 @@ pub struct ChunkKey {
     pub asset: AssetId,
 }
 
+/// Sums up a set of chunks. Sets with different tallies differ, and those with the same are almost
+/// certainly equal.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ChunkTally {
+    pub chunks: u64,
+    /// The wrapping sum of the first eight bytes of their hashes.
+    hash_sum: u64,
+}
+
+impl ChunkTally {
+    pub fn add(&mut self, hash: &ChunkHash) {
+        self.join(Self { chunks: 1, hash_sum: hash.leading_u64() });
+    }
+
+    /// Adds the chunks of another tally.
+    pub fn join(&mut self, other: Self) {
+        self.chunks += other.chunks;
+        self.hash_sum = self.hash_sum.wrapping_add(other.hash_sum);
+    }
+
+    pub(crate) fn remove(&mut self, hash: &ChunkHash) {
+        self.chunks -= 1;
+        self.hash_sum = self.hash_sum.wrapping_sub(hash.leading_u64());
+    }
+}
+
+impl<'a> FromIterator<&'a ChunkHash> for ChunkTally {
+    fn from_iter<I: IntoIterator<Item = &'a ChunkHash>>(hashes: I) -> Self {
+        let mut tally = Self::default();
+        hashes.into_iter().for_each(|hash| tally.add(hash));
+        tally
+    }
+}
+
 /// Bytes that match their hash. Only a check creates one, so the writer thread never has to check.
 #[derive(Clone, Debug)]
 pub struct VerifiedChunk {

@@ -22,7 +22,7 @@ use super::{
     format::{
         BLOCK_BYTES, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name, record_bytes,
     },
-    index::{IndexEntry, PackedLocation},
+    index::{IndexEntry, PackedLocation, SHARDS},
     op::{
         LAST_FULL_PERCENT, Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full,
     },
@@ -633,9 +633,11 @@ impl<D: Disk> Engine<D> {
         }
 
         // Merging and freeing are slow for a large index, so only the swap takes the write lock.
-        let runs = self.shared.state().index.merged_runs();
-        let freed = self.shared.state_mut().index.seal(runs);
-        drop(freed);
+        for shard in 0..SHARDS {
+            let runs = self.shared.state().index.merged_runs(shard);
+            let freed = self.shared.state_mut().index.seal(shard, runs);
+            drop(freed);
+        }
         self.update_reserve_stats();
     }
 

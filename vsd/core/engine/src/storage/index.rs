@@ -6,6 +6,9 @@
 //!
 //! Newer entries hide older ones: the tree hides the runs, and later runs hide earlier ones. A
 //! deleted chunk is an entry without payload until it is merged into the oldest run.
+//!
+//! A merge needs the memory of its runs twice. So the index is split by the first bits of the hash
+//! into shards, each with a tree and runs of its own, which are merged one after the other.
 
 use std::{
     collections::BTreeMap,
@@ -17,7 +20,7 @@ use std::{
 use vs_core::{hash::Hash, id::AssetId};
 
 use super::{
-    chunk::ChunkKey,
+    chunk::{ChunkKey, ChunkTally},
     format::{BLOCK_BYTES, FooterEntry},
 };
 
@@ -74,34 +77,157 @@ impl IndexEntry {
 
 type Run = Arc<Vec<IndexEntry>>;
 
+const SHARD_BITS: u32 = 4;
+pub(crate) const SHARDS: usize = 1 << SHARD_BITS;
+
+/// The shard of a hash that begins with these bits.
+fn shard_of(leading: u64) -> usize {
+    usize::try_from(leading >> (u64::BITS - SHARD_BITS)).expect("four bits remain")
+}
+
+/// The records that recovery has found, in the shards of the index that they will become.
+#[derive(Debug, Default)]
+pub(crate) struct FoundEntries(pub(crate) [Vec<IndexEntry>; SHARDS]);
+
+impl FoundEntries {
+    pub(crate) fn push(&mut self, entry: IndexEntry) {
+        self.0[shard_of(entry.key.hash.leading_u64())].push(entry);
+    }
+
+    /// The shard that has the records of this key.
+    pub(crate) fn shard_with(&self, key: &ChunkKey) -> &[IndexEntry] {
+        &self.0[shard_of(key.hash.leading_u64())]
+    }
+}
+
 /// The newest record of every chunk in the directory.
 #[derive(Debug, Default)]
 pub(crate) struct Index {
-    memtable: BTreeMap<ChunkKey, IndexEntry>,
-    runs: Vec<Run>,
+    shards: [Shard; SHARDS],
+    assets: BTreeMap<AssetId, ChunkTally>,
     chunks: u64,
     payload_bytes: u64,
     newest_sequence: u64,
 }
 
+#[derive(Debug, Default)]
+struct Shard {
+    memtable: BTreeMap<ChunkKey, IndexEntry>,
+    runs: Vec<Run>,
+}
+
 impl Index {
-    /// An index of recovered entries, which are sorted by key, with one for each key.
-    pub(crate) fn new(mut entries: Vec<IndexEntry>) -> Self {
-        debug_assert!(entries.is_sorted_by(|a, b| a.key < b.key));
-        entries.shrink_to_fit();
-        let payload_bytes =
-            entries.iter().map(|entry| u64::from(entry.location.payload_bytes())).sum();
-        Self {
-            chunks: entries.len() as u64,
-            payload_bytes,
-            newest_sequence: entries.iter().map(|entry| entry.sequence).max().unwrap_or(0),
-            memtable: BTreeMap::new(),
-            runs: vec![Arc::new(entries)],
+    /// An index of recovered entries. Each shard is sorted by key, with one entry for each key and
+    /// no tombstone.
+    pub(crate) fn new(found: FoundEntries) -> Self {
+        let mut index = Self::default();
+        for (at, mut entries) in found.0.into_iter().enumerate() {
+            debug_assert!(entries.is_sorted_by(|a, b| a.key < b.key));
+            entries.shrink_to_fit();
+            entries.iter().for_each(|entry| index.count_in(entry));
+            if !entries.is_empty() {
+                index.shards[at].runs.push(Arc::new(entries));
+            }
         }
+        index
     }
 
     /// Where the chunk is stored, if it is.
     pub(crate) fn get(&self, key: &ChunkKey) -> Option<&IndexEntry> {
+        self.shards[shard_of(key.hash.leading_u64())].get(key)
+    }
+
+    /// Adds a record of the current superblock. Returns the record that it replaces.
+    pub(crate) fn insert(&mut self, entry: IndexEntry) -> Option<IndexEntry> {
+        let replaced = self.get(&entry.key).copied();
+        if let Some(old) = &replaced {
+            self.count_out(old);
+        }
+
+        self.count_in(&entry);
+        self.shards[shard_of(entry.key.hash.leading_u64())].memtable.insert(entry.key, entry);
+        replaced
+    }
+
+    fn count_in(&mut self, entry: &IndexEntry) {
+        self.newest_sequence = self.newest_sequence.max(entry.sequence);
+        if !entry.is_tombstone() {
+            self.chunks += 1;
+            self.payload_bytes += u64::from(entry.location.payload_bytes());
+            self.assets.entry(entry.key.asset).or_default().add(&entry.key.hash);
+        }
+    }
+
+    fn count_out(&mut self, entry: &IndexEntry) {
+        self.chunks -= 1;
+        self.payload_bytes -= u64::from(entry.location.payload_bytes());
+
+        let tally = self.assets.get_mut(&entry.key.asset).expect("it was counted in");
+        tally.remove(&entry.key.hash);
+        if tally.chunks == 0 {
+            self.assets.remove(&entry.key.asset);
+        }
+    }
+
+    /// Computes the runs of a shard that follow from sealing the current superblock. That is slow
+    /// for a large index, so it is separate from [`seal`](Self::seal), which blocks readers.
+    pub(crate) fn merged_runs(&self, shard: usize) -> Vec<Run> {
+        self.shards[shard].merged_runs()
+    }
+
+    /// Replaces the tree of a shard by `runs` from [`merged_runs`](Self::merged_runs). Returns the
+    /// old contents, so that the caller can free them after it has released the lock.
+    pub(crate) fn seal(&mut self, shard: usize, runs: Vec<Run>) -> impl Sized + use<> {
+        std::mem::replace(&mut self.shards[shard], Shard { memtable: BTreeMap::new(), runs })
+    }
+
+    /// Up to `max` keys after `after` whose leading hash bits are in `leading`, in order.
+    pub(crate) fn list(
+        &self,
+        leading: &RangeInclusive<u64>,
+        after: Option<ChunkKey>,
+        max: usize,
+    ) -> Vec<ChunkKey> {
+        let from = after.map_or(0, |key| key.hash.leading_u64()).max(*leading.start());
+
+        let mut keys = Vec::new();
+        for shard in self.shards.iter().take(shard_of(*leading.end()) + 1).skip(shard_of(from)) {
+            if keys.len() < max {
+                keys.extend(shard.list(leading, after, max - keys.len()));
+            }
+        }
+        keys
+    }
+
+    pub(crate) fn newest_sequence(&self) -> u64 {
+        self.newest_sequence
+    }
+
+    /// All entries, also hidden ones. They can be gone through without the lock of the index.
+    pub(crate) fn all_entries(&self) -> Vec<Run> {
+        let of_shard = |shard: &Shard| {
+            let unsealed = Arc::new(shard.memtable.values().copied().collect());
+            [shard.runs.clone(), vec![unsealed]].concat()
+        };
+        self.shards.iter().flat_map(of_shard).collect()
+    }
+
+    /// What is stored of each asset.
+    pub(crate) fn assets(&self) -> &BTreeMap<AssetId, ChunkTally> {
+        &self.assets
+    }
+
+    pub(crate) fn chunks(&self) -> u64 {
+        self.chunks
+    }
+
+    pub(crate) fn payload_bytes(&self) -> u64 {
+        self.payload_bytes
+    }
+}
+
+impl Shard {
+    fn get(&self, key: &ChunkKey) -> Option<&IndexEntry> {
         let in_run = |run: &'_ Run| run.binary_search_by_key(key, |entry| entry.key).ok();
         let newest = self
             .memtable
@@ -110,27 +236,12 @@ impl Index {
         newest.filter(|entry| !entry.is_tombstone())
     }
 
-    /// Adds a record of the current superblock. Returns the record that it replaces.
-    pub(crate) fn insert(&mut self, entry: IndexEntry) -> Option<IndexEntry> {
-        let replaced = self.get(&entry.key).copied();
-        if let Some(old) = replaced {
-            self.chunks -= 1;
-            self.payload_bytes -= u64::from(old.location.payload_bytes());
-        }
-        if !entry.is_tombstone() {
-            self.chunks += 1;
-            self.payload_bytes += u64::from(entry.location.payload_bytes());
-        }
-
-        self.newest_sequence = self.newest_sequence.max(entry.sequence);
-        self.memtable.insert(entry.key, entry);
-        replaced
-    }
-
-    /// Computes the runs that follow from sealing the current superblock. That is slow for a large
-    /// index, so it is separate from [`seal`](Self::seal), which blocks readers.
-    pub(crate) fn merged_runs(&self) -> Vec<Run> {
+    fn merged_runs(&self) -> Vec<Run> {
         let mut runs = self.runs.clone();
+        if self.memtable.is_empty() {
+            return runs;
+        }
+
         runs.push(Arc::new(self.memtable.values().copied().collect()));
         while let [.., older, newer] = &runs[..]
             && newer.len() * 2 > older.len()
@@ -150,14 +261,7 @@ impl Index {
         runs
     }
 
-    /// Replaces the tree by `runs` from [`merged_runs`](Self::merged_runs). Returns the old
-    /// contents, so that the caller can free them after it has released the lock.
-    pub(crate) fn seal(&mut self, runs: Vec<Run>) -> impl Sized + use<> {
-        (std::mem::take(&mut self.memtable), std::mem::replace(&mut self.runs, runs))
-    }
-
-    /// Up to `max` keys after `after` whose leading hash bits are in `leading`, in order.
-    pub(crate) fn list(
+    fn list(
         &self,
         leading: &RangeInclusive<u64>,
         after: Option<ChunkKey>,
@@ -202,24 +306,6 @@ impl Index {
             }
         }
         keys
-    }
-
-    pub(crate) fn newest_sequence(&self) -> u64 {
-        self.newest_sequence
-    }
-
-    /// All entries, also hidden ones. They can be gone through without the lock of the index.
-    pub(crate) fn all_entries(&self) -> Vec<Run> {
-        let unsealed = Arc::new(self.memtable.values().copied().collect());
-        self.runs.iter().cloned().chain([unsealed]).collect()
-    }
-
-    pub(crate) fn chunks(&self) -> u64 {
-        self.chunks
-    }
-
-    pub(crate) fn payload_bytes(&self) -> u64 {
-        self.payload_bytes
     }
 }
 
@@ -267,7 +353,7 @@ mod tests {
         fn behaves_like_one_map(
             changes in prop::collection::vec((0u8..40, prop::bool::weighted(0.3), prop::bool::weighted(0.1)), 1..200),
         ) {
-            let mut index = Index::new(vec![]);
+            let mut index = Index::default();
             let mut model = BTreeMap::new();
 
             for (sequence, (name, delete, seal)) in changes.into_iter().enumerate() {
@@ -279,8 +365,10 @@ mod tests {
                     if delete { model.remove(&key(name)) } else { model.insert(key(name), sequence) };
                 prop_assert_eq!(replaced.map(|entry| entry.sequence), expected);
                 if seal {
-                    let runs = index.merged_runs();
-                    index.seal(runs);
+                    for shard in 0..SHARDS {
+                        let runs = index.merged_runs(shard);
+                        index.seal(shard, runs);
+                    }
                 }
             }
 
@@ -289,6 +377,10 @@ mod tests {
             for name in 0..40 {
                 prop_assert_eq!(index.get(&key(name)).map(|e| e.sequence), model.get(&key(name)).copied());
             }
+
+            let mut tallies: BTreeMap<_, ChunkTally> = BTreeMap::new();
+            model.keys().for_each(|key| tallies.entry(key.asset).or_default().add(&key.hash));
+            prop_assert_eq!(index.assets(), &tallies);
 
             let mut listed = vec![];
             let half = 0..=u64::MAX / 2;

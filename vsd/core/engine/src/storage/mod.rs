@@ -38,7 +38,7 @@ pub(crate) mod scan;
 #[cfg(test)]
 mod tests;
 
-pub use chunk::{ChunkKey, InvalidChunk, VerifiedChunk};
+pub use chunk::{ChunkKey, ChunkTally, InvalidChunk, VerifiedChunk};
 pub use compact::{Compaction, MoveBatch};
 pub use directories::{DirHealth, replica_state};
 pub use disk::{Disk, DiskSpace, EngineConfig};

@@ -13,11 +13,12 @@ use std::{
 use bytes::Bytes;
 use vs_core::{
     hash::Hash,
+    id::AssetId,
     sync::{lock, read_lock, write_lock},
 };
 
 use super::{
-    chunk::ChunkKey,
+    chunk::{ChunkKey, ChunkTally},
     cipher::KeyRing,
     disk::{Disk, DiskSpace},
     files::{Superblock, SuperblockInfo, SuperblockSet},
@@ -35,6 +36,33 @@ const DAMAGED_MAX: usize = 100_000;
 pub(crate) struct EngineState<F> {
     pub index: Index,
     pub files: SuperblockSet<F>,
+    /// Computed when they are first asked for after a change. A large disk has 20,000 files, and
+    /// its statistics are read many times a second.
+    file_totals: OnceLock<FileTotals>,
+}
+
+/// Sums over all superblocks, as [`Stats`] has them.
+#[derive(Clone, Copy, Debug)]
+struct FileTotals {
+    superblocks: u64,
+    superblocks_to_reencrypt: u64,
+    file_bytes: u64,
+    quarantined_bytes: u64,
+    tombstones: u64,
+}
+
+impl FileTotals {
+    fn of<F>(files: &SuperblockSet<F>, keys: &KeyRing) -> Self {
+        let with_old_key =
+            files.iter().filter(|held| !keys.is_current(held.superblock.key.as_ref()));
+        Self {
+            superblocks: files.iter().count() as u64,
+            superblocks_to_reencrypt: with_old_key.count() as u64,
+            file_bytes: files.sum(|stats| stats.file_bytes),
+            quarantined_bytes: files.sum(|stats| stats.quarantined_bytes),
+            tombstones: files.sum(|stats| stats.tombstones),
+        }
+    }
 }
 
 impl<F> EngineState<F> {
@@ -93,7 +121,11 @@ pub(crate) struct EngineShared<D: Disk> {
 
 impl<D: Disk> EngineShared<D> {
     pub(crate) fn new(disk: D, keys: KeyRing) -> Self {
-        let state = EngineState { index: Index::default(), files: SuperblockSet::default() };
+        let state = EngineState {
+            index: Index::default(),
+            files: SuperblockSet::default(),
+            file_totals: OnceLock::new(),
+        };
         Self {
             disk,
             state: RwLock::new(state),
@@ -114,7 +146,9 @@ impl<D: Disk> EngineShared<D> {
     }
 
     pub(crate) fn state_mut(&self) -> RwLockWriteGuard<'_, EngineState<D::File>> {
-        write_lock(&self.state)
+        let mut state = write_lock(&self.state);
+        state.file_totals.take();
+        state
     }
 
     pub(crate) fn damaged(&self) -> MutexGuard<'_, BTreeSet<ChunkKey>> {
@@ -435,6 +469,27 @@ impl<D: Disk> EngineReader<D> {
         self.0.state().index.list(leading, after, max)
     }
 
+    /// What is stored of each asset. Does not access the disk.
+    #[must_use]
+    pub fn asset_tallies(&self) -> BTreeMap<AssetId, ChunkTally> {
+        self.0.state().index.assets().clone()
+    }
+
+    /// The chunks of these assets, in no order and perhaps more than once. This goes through the
+    /// whole index, without its lock.
+    #[must_use]
+    pub fn chunks_of(&self, assets: &BTreeSet<AssetId>) -> Vec<ChunkKey> {
+        let (Some(first), Some(last)) = (assets.first(), assets.last()) else { return Vec::new() };
+        let is_wanted = |key: &ChunkKey| {
+            (*first..=*last).contains(&key.asset)
+                && assets.contains(&key.asset)
+                && self.chunk_bytes(key).is_some()
+        };
+
+        let runs = self.0.state().index.all_entries();
+        runs.iter().flat_map(|run| run.iter()).map(|entry| entry.key).filter(is_wanted).collect()
+    }
+
     /// The sequence number of the last record that was written.
     pub(crate) fn newest_sequence(&self) -> u64 {
         self.0.state().index.newest_sequence()
@@ -528,22 +583,19 @@ impl<D: Disk> EngineReader<D> {
     pub fn stats_with_space(&self, space: Option<DiskSpace>) -> Stats {
         let damaged = self.0.damaged().len() as u64;
         let state = self.0.state();
+        let files = state.file_totals.get_or_init(|| FileTotals::of(&state.files, &self.0.keys));
         let count = |counter: &AtomicU64| counter.load(Relaxed);
         let counters = &self.0.counters;
 
         Stats {
             chunks: state.index.chunks(),
             chunk_bytes: state.index.payload_bytes(),
-            superblocks: state.files.iter().count() as u64,
-            superblocks_to_reencrypt: state
-                .files
-                .iter()
-                .filter(|held| !self.0.keys.is_current(held.superblock.key.as_ref()))
-                .count() as u64,
-            file_bytes: state.files.sum(|stats| stats.file_bytes),
-            quarantined_bytes: state.files.sum(|stats| stats.quarantined_bytes),
+            superblocks: files.superblocks,
+            superblocks_to_reencrypt: files.superblocks_to_reencrypt,
+            file_bytes: files.file_bytes,
+            quarantined_bytes: files.quarantined_bytes,
             damaged,
-            tombstones: state.files.sum(|stats| stats.tombstones),
+            tombstones: files.tombstones,
             reserve_bytes: count(&self.0.reserve_bytes),
             written_bytes: count(&counters.written_bytes),
             fsyncs: count(&counters.fsyncs),

@@ -18,7 +18,7 @@ use super::{
         FORMAT_VERSION, FileHeaderCheck, FooterEntry, RECORDS_START, RecoveredDamage,
         SUPERBLOCK_BYTES_MAX, file_name, round_up_to_block,
     },
-    index::{Index, IndexEntry},
+    index::{FoundEntries, Index, IndexEntry},
     inspect::superblock_numbers,
     op::{ReadOnlyReason, is_full},
     reader::EngineShared,
@@ -140,7 +140,7 @@ struct UnsealedFile<F> {
 
 /// What has been collected from the files that were read so far.
 struct ScannedFiles<F> {
-    entries: Vec<IndexEntry>,
+    entries: FoundEntries,
     unsealed: Vec<UnsealedFile<F>>,
     findings: Vec<RecoveryFinding>,
 }
@@ -169,8 +169,11 @@ pub(crate) fn recover<D: Disk>(
 
     let numbers = superblock_numbers(&shared.disk)
         .map_err(|source| OpenError::Io { file: ".".to_owned(), source })?;
-    let mut found =
-        ScannedFiles { entries: Vec::new(), unsealed: Vec::new(), findings: Vec::new() };
+    let mut found = ScannedFiles {
+        entries: FoundEntries::default(),
+        unsealed: Vec::new(),
+        findings: Vec::new(),
+    };
     let mut empty = None;
     for &number in &numbers {
         let Some((superblock, file_bytes)) =
@@ -201,7 +204,7 @@ pub(crate) fn recover<D: Disk>(
     // Files are sealed only after all have been read, because a bad record is no damage if a newer
     // one in any file replaces it.
     let ScannedFiles { mut entries, unsealed, mut findings } = found;
-    newest_of_each(&mut entries);
+    entries.0.iter_mut().for_each(newest_of_each);
     let unsealed = unsealed
         .into_iter()
         .filter_map(|file| seal_recovered(shared, file, &entries, &mut findings))
@@ -209,9 +212,9 @@ pub(crate) fn recover<D: Disk>(
 
     // `newest_of_each` has dropped every record that a tombstone hides, so the index needs no
     // tombstones.
-    entries.retain(|entry| !entry.is_tombstone());
+    entries.0.iter_mut().for_each(|shard| shard.retain(|entry| !entry.is_tombstone()));
     let mut state = shared.state_mut();
-    for entry in &entries {
+    for entry in entries.0.iter().flatten() {
         state.files.stats_at(entry.location).add_live(entry.location);
     }
     state.index = Index::new(entries);
@@ -418,7 +421,7 @@ pub(crate) fn newest_of_each(entries: &mut Vec<IndexEntry>) {
 fn seal_recovered<D: Disk>(
     shared: &EngineShared<D>,
     file: UnsealedFile<D::File>,
-    newest: &[IndexEntry],
+    newest: &FoundEntries,
     findings: &mut Vec<RecoveryFinding>,
 ) -> Option<ActiveSuperblock<D::File>> {
     let UnsealedFile { superblock, mut entries, corrupt, durable_to, end, obstacle } = file;
@@ -428,9 +431,10 @@ fn seal_recovered<D: Disk>(
     let mut sequence_min = u64::MAX;
     for BadRange { range, record } in corrupt {
         // The blocks of a replaced record are freed on purpose, so that is not damage.
-        if let Some(record) =
-            record.filter(|record| is_superseded(newest, &IndexEntry::new(number, record)))
-        {
+        let is_replaced = |record: &FooterEntry| {
+            is_superseded(newest.shard_with(&record.key), &IndexEntry::new(number, record))
+        };
+        if let Some(record) = record.filter(is_replaced) {
             // The record still counts, so that compaction keeps the tombstone that hides it.
             sequence_min = sequence_min.min(record.sequence);
             // A footer cannot list a record that the end of the file cuts off. Such a record cannot

@@ -34,30 +34,43 @@ pub fn superblock(
     chunk_bytes: u32,
     first: u64,
 ) -> SparseSuperblock {
+    let key = |nth: u64| ChunkKey { hash: Hash::of(&nth.to_le_bytes()), asset: AssetId(1) };
+    superblock_of(config, number, chunk_bytes, (first..).map(key))
+}
+
+/// A superblock of as many of these chunks as fit.
+///
+/// # Panics
+/// When no such chunk fits.
+#[must_use]
+pub fn superblock_of(
+    config: &EngineConfig,
+    number: u32,
+    chunk_bytes: u32,
+    keys: impl Iterator<Item = ChunkKey>,
+) -> SparseSuperblock {
     let record = record_bytes(chunk_bytes);
     let most = (config.superblock_bytes_max - RECORDS_START) / record;
     let room = |chunks: &u64| {
         let listed = usize::try_from(*chunks).expect("at most 2^18");
         RECORDS_START + chunks * record + footer_bytes(listed) <= config.superblock_bytes_max
     };
-    let chunks = (1..=most).rev().find(room).expect("a chunk fits");
+    let chunks_max = (1..=most).rev().find(room).expect("a chunk fits");
 
-    let entry = |nth: u64| FooterEntry {
-        key: ChunkKey { hash: Hash::of(&(first + nth).to_le_bytes()), asset: AssetId(1) },
+    let entry = |(nth, key): (u64, ChunkKey)| FooterEntry {
+        key,
         sequence: u64::from(number) << 32 | nth,
         offset: RECORDS_START + nth * record,
         payload_bytes: chunk_bytes,
         kind: StoredKind::Chunk,
     };
 
+    let mut entries: Vec<_> = (0..chunks_max).zip(keys).map(entry).collect();
+    let chunks = entries.len() as u64;
+
     let salt = config.salt(number);
     let footer_offset = RECORDS_START + chunks * record;
-    let footer = encode_footer(
-        &mut (0..chunks).map(entry).collect::<Vec<_>>(),
-        footer_offset,
-        RecoveredDamage::default(),
-        salt,
-    );
+    let footer = encode_footer(&mut entries, footer_offset, RecoveredDamage::default(), salt);
     let header =
         FileHeader { number, dir: config.dir, salt, key: None }.encode().repeat(FILE_HEADER_COPIES);
     SparseSuperblock { name: file_name(number), header, footer_offset, footer, chunks }

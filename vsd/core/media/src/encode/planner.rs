@@ -90,7 +90,11 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
             }
         }
 
-        node.sleep(if new.is_empty() { IDLE_PAUSE } else { SCAN_PAUSE }).await;
+        if new.is_empty() {
+            node.idle(IDLE_PAUSE).await;
+        } else {
+            node.sleep(SCAN_PAUSE).await;
+        }
     }
 }
 

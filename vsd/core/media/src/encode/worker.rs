@@ -48,7 +48,7 @@ pub async fn keep_encoding(
     let host = OneTrack(node);
     let mut failures = BTreeMap::new();
     loop {
-        node.sleep(POLL_INTERVAL).await;
+        node.idle(POLL_INTERVAL).await;
         if lane == Lane::Transcripts && !transcriber.is_installed() {
             continue;
         }

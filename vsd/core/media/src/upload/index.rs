@@ -60,7 +60,11 @@ pub async fn keep_indexing(node: &impl NodeHost, on_failure: impl Fn(AssetId, &F
             BackgroundWork::Index.report(node, error);
             Vec::new()
         });
-        node.sleep(if assets.is_empty() { IDLE_PAUSE } else { SCAN_PAUSE }).await;
+        if assets.is_empty() {
+            node.idle(IDLE_PAUSE).await;
+        } else {
+            node.sleep(SCAN_PAUSE).await;
+        }
         after = assets.last().copied().or(after);
         while let Some((_, asset)) = retries.pop_front_if(|(due, _)| *due <= node.now()) {
             assets.push(asset);

@@ -21,6 +21,7 @@ use super::{
         clock::Clocks,
         cluster::{Cluster, EndedIncarnations},
         counters::Counters,
+        daily_views::ViewDays,
         dirs::Dirs,
         events::Events,
         folders::Folders,
@@ -67,7 +68,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 49] = [
+const TABLES: [(u8, CheckRecord); 50] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -113,6 +114,7 @@ const TABLES: [(u8, CheckRecord); 49] = [
     table_check::<Progresses>(),
     table_check::<ProgressByVideo>(),
     table_check::<ViewerLanguages>(),
+    table_check::<ViewDays>(),
     table_check::<Streams>(),
     table_check::<OpenStreams>(),
     table_check::<Chats>(),

@@ -74,14 +74,17 @@
 //! | `70` | [`table::watching`] | viewer, video | [`Progress`](table::Progress) |
 //! | `71` | [`table::watching`], by video | video, viewer | - |
 //! | `72` | [`table::watching`], languages | viewer | preferred languages |
+//! | `73` | [`table::daily_views`] | video, day | [`DailyViews`](table::daily_views::DailyViews) |
 //! | `80` | [`table::streams`] | video | [`StreamRecord`](table::streams::StreamRecord) |
 //! | `81` | [`table::streams`], open ones | video | - |
 //! | `82` | [`table::chats`] | video | [`ChatRecord`](table::chats::ChatRecord) |
 //! | `83` | [`table::chats`], messages | video, number | [`MessageRecord`](table::chats::MessageRecord) |
 
 pub mod apply;
+mod asset_changes;
 pub mod command;
 pub(crate) mod compare;
+pub(crate) mod deadlines;
 pub mod draft_end;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
@@ -107,6 +110,7 @@ pub use crate::meta::command::piece::{
 };
 pub use crate::meta::command::restore::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use crate::meta::command::tier::TierCommand;
+pub use asset_changes::{AssetChanges, ChangeSet};
 pub use command::{Command, CommandEntry, JobAction, UploadAmendment, UploadBegin};
 pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};

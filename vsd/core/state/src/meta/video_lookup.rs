@@ -34,14 +34,16 @@ impl View<'_> {
     /// 4. The title that is shown for an episode or a part, or any name in another case or Unicode
     ///    form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
-        self.resolve_among(text, |_| true)
+        self.resolve_among(text, |_| true, None)
     }
 
-    /// Like [`Self::resolve`], but considers only the videos for which `is_visible` holds.
+    /// Like [`Self::resolve`], but considers only the videos for which `is_visible` holds. The last
+    /// step reads all videos, unless the caller knows `alike`: all that could match in it.
     pub fn resolve_among(
         &self,
         text: &str,
         is_visible: impl Fn(&VideoRecord) -> bool,
+        alike: Option<&[VideoId]>,
     ) -> Read<VideoMatch> {
         // A search stops once it has too many candidates, so it may have missed visible videos. A
         // single match is then still ambiguous.
@@ -66,7 +68,7 @@ impl View<'_> {
             );
         }
         if found.is_empty() && text.parse::<VideoId>().is_err() {
-            found = visible(self.videos_with_folded_name(text)?);
+            found = visible(self.videos_with_folded_name(text, alike)?);
         }
 
         found.sort_by_key(|video| video.id);
@@ -103,20 +105,44 @@ impl View<'_> {
     }
 
     /// The videos with this title or file name in any case or Unicode form; titles are preferred.
-    /// Reads all videos, because an index of folded names would differ between builds with
-    /// different Unicode tables.
-    fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
+    /// The state has no index of folded names, since that would differ between builds with different
+    /// Unicode tables.
+    fn videos_with_folded_name(
+        &self,
+        name: &str,
+        alike: Option<&[VideoId]>,
+    ) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
         // Only episodes and parts are shown under another title, and that has a number.
         let has_number = name.contains(|c: char| c.is_ascii_digit());
         let has_title = |video: &VideoRecord| {
             fold(&video.title) == name || (has_number && fold(&video.naming().title) == name)
         };
-        let mut found = self.scan_videos(|video| {
+        let has_name = |video: &VideoRecord| {
             has_title(video) || video.file_names().any(|known| fold(known) == name)
-        })?;
+        };
+
+        let mut found = match alike {
+            Some(ids) => self.videos_among(ids, has_name)?,
+            None => self.scan_videos(has_name)?,
+        };
         if found.len() <= CANDIDATES_MAX && found.iter().any(has_title) {
             found.retain(has_title);
+        }
+        Ok(found)
+    }
+
+    fn videos_among(
+        &self,
+        ids: &[VideoId],
+        matches: impl Fn(&VideoRecord) -> bool,
+    ) -> Read<Vec<VideoRecord>> {
+        let mut found = Vec::new();
+        for id in ids {
+            found.extend(self.video(*id)?.filter(&matches));
+            if found.len() > CANDIDATES_MAX {
+                break;
+            }
         }
         Ok(found)
     }

@@ -118,6 +118,11 @@ impl ElectionTimer {
         }
     }
 
+    /// Records that nothing had to run since the last call, so that this pause was no stall.
+    pub fn record_rest(&mut self, now_ms: u64) {
+        self.running_ms = now_ms;
+    }
+
     /// For a leader: whether it has had no time yet to hear from its followers again.
     #[must_use]
     pub fn has_just_stalled(&self, now_ms: u64) -> bool {

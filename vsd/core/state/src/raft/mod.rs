@@ -1,4 +1,5 @@
-//! When a node starts an election, and which nodes vote.
+//! When a node starts an election, which nodes vote, and when the leader advances cluster time.
 
 pub mod election;
+pub mod timekeeper;
 pub mod voters;

@@ -17,6 +17,7 @@ use crate::meta::{
         assets::{Assets, Cleanup, Dedup, dedup_key},
         clients::Clients,
         counters::{self, Counter},
+        daily_views::ViewDays,
         jobs::Jobs,
         layouts::{EpochRefCounts, Layouts, may_hold_chunks},
         nodes::Nodes,
@@ -45,6 +46,7 @@ pub fn check(tables: &MemKvStore) {
     every_epoch_that_an_asset_needs_is_kept(tables, &assets);
     indexes_of_videos_are_exact(tables, &videos);
     positions_are_indexed_and_have_a_video(tables, &videos);
+    days_of_views_have_a_video(tables, &videos);
     a_pending_version_comes_after_a_finished_one(&assets);
     misplaced_replicas_are_counted(tables, &assets);
     leftovers_have_a_cleanup(tables, &assets);
@@ -279,6 +281,12 @@ fn indexes_of_videos_are_exact(tables: &MemKvStore, videos: &[(VideoId, VideoRec
     let titles = videos.iter().map(|(id, video)| (Hash::of(video.title.as_bytes()), *id)).collect();
     let shown = videos.iter().map(|(id, video)| (video.asset, *id)).collect();
     assert_eq!((by_title, by_asset), (titles, shown), "indexes of videos are exact");
+}
+
+fn days_of_views_have_a_video(tables: &MemKvStore, videos: &[(VideoId, VideoRecord)]) {
+    for ((video, day), _) in all::<ViewDays>(tables) {
+        assert!(videos.iter().any(|(id, _)| *id == video), "{video} has gone, and has {day:?}");
+    }
 }
 
 fn positions_are_indexed_and_have_a_video(tables: &MemKvStore, videos: &[(VideoId, VideoRecord)]) {

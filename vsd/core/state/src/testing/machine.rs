@@ -16,7 +16,7 @@ use vs_core::{
 };
 
 use crate::meta::{
-    Command, CommandEntry, MemKvStore, Txn, UploadBegin, View,
+    AssetChanges, Command, CommandEntry, MemKvStore, Txn, UploadBegin, View,
     apply::{apply, is_housekeeping_due},
     table::{
         AssetRecord, DirSpec, JobKind, JobRecord, JobState, NodeSpec, OnDuplicate, Redundancy,
@@ -51,6 +51,7 @@ pub struct TestMeta {
     pub tables: MemKvStore,
     /// The index of the last entry.
     pub index: u64,
+    pub changes: AssetChanges,
 }
 
 impl TestMeta {
@@ -71,6 +72,7 @@ impl TestMeta {
         let mut txn = Txn::new(&self.tables);
         let response = apply(&mut txn, self.index, &entry).expect("memory can be read");
         let writes = txn.into_writes();
+        self.changes.record(self.index, writes.keys());
         self.tables.write(writes);
         response
     }

@@ -1,8 +1,10 @@
-// Tells the library where the viewer is, and which languages they have chosen.
+// Tells the library where the viewer is, for how long they watch, and which languages they have chosen.
 
 /** @import { VideoInfo, Languages } from './stream.js' */
 
 const REPORT_MS = 10_000;
+/** A video that plays tells its time more often than this. */
+const UPDATE_GAP_MS = 2000;
 
 /**
  * What was chosen on this page. It also carries over to the next episode for visitors of a link.
@@ -39,6 +41,33 @@ export function rememberLanguage(info, kind, language = 'und') {
 }
 
 /**
+ * Reports for how long a video has played. The library tells that by positions where it gets those.
+ *
+ * @param {HTMLVideoElement} video
+ * @param {(body: { played_ms: number }) => void} post
+ * @param {AbortSignal} [signal]
+ */
+export function countPlayedTime(video, post, signal) {
+  let playedMs = 0;
+  let updatedAt = performance.now();
+  const report = () => {
+    if (playedMs >= 1) post({ played_ms: Math.round(playedMs) });
+    playedMs = 0;
+  };
+  const update = () => {
+    const passedMs = performance.now() - updatedAt;
+    updatedAt += passedMs;
+    if (!video.paused && passedMs < UPDATE_GAP_MS) playedMs += passedMs;
+    if (playedMs >= REPORT_MS) report();
+  };
+
+  video.addEventListener('timeupdate', update, { signal });
+  video.addEventListener('pause', report, { signal });
+  window.addEventListener('pagehide', report, { signal });
+  signal?.addEventListener('abort', report);
+}
+
+/**
  * Counts the view, and reports the position until `signal` says that another video follows.
  *
  * @param {HTMLVideoElement} video
@@ -48,7 +77,10 @@ export function rememberLanguage(info, kind, language = 'und') {
 export function rememberWatching(video, info, signal) {
   const countView = () => send('POST', `${info.base}/views`, {});
   video.addEventListener('playing', countView, { once: true, signal });
-  if (!info.languages) return;
+  if (!info.languages) {
+    countPlayedTime(video, (body) => send('POST', `${info.base}/played`, body), signal);
+    return;
+  }
 
   // A tab that stands still must not undo what was watched elsewhere meanwhile.
   let reportedMs = -1;

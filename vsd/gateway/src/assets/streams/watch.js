@@ -4,6 +4,7 @@
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { Gateways, Refusal, reasonOf } from '../player/gateways.js';
 import { listenToKeys, listenToTaps } from '../player/input.js';
+import { countPlayedTime } from '../player/memory.js';
 import { play, showTrouble } from '../player/stream.js';
 import { Chat, VIEWER } from './chat.js';
 import { playOverHls } from './hls.js';
@@ -165,6 +166,10 @@ video.addEventListener('volumechange', () => {
 });
 const countView = () => gateways.fetch(`${base}/views`, { method: 'POST' }).catch(() => {});
 video.addEventListener('playing', countView, { once: true });
+countPlayedTime(video, (played) => {
+  const body = JSON.stringify(played);
+  gateways.fetch(`${base}/played`, { method: 'POST', body, keepalive: true }).catch(() => {});
+});
 
 need('#rewind', HTMLElement).addEventListener('click', () => begin(0));
 need('#catch-up', HTMLElement).addEventListener('click', () => begin());

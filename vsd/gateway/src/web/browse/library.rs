@@ -34,8 +34,8 @@ const ROWS: [(Shelf, &str, &str); 6] = [
 ];
 const TRASH_TAB: &str = "trash";
 /// The label of each order, and its name in the URL.
-const ORDERS: [(&str, &str); 3] =
-    [("Newest", "recent"), ("Popular", "popular"), ("A to Z", "title")];
+const ORDERS: [(&str, &str); 4] =
+    [("Newest", "recent"), ("Trending", "trending"), ("Popular", "popular"), ("A to Z", "title")];
 
 /// The query string of the page.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]

@@ -31,6 +31,7 @@ use vsd_library::library::change::{Change, Edit};
 use super::{
     audience::{Audience, audience_fields},
     folder::folder_field,
+    view_chart::view_chart,
 };
 use crate::{
     state::{Gateway, Shared},
@@ -322,6 +323,10 @@ async fn forms(
         video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
     let seen_by = seen_by::audience(gateway.library().audience(&call.caller, &video.id)?.as_ref());
     let back = urls::watch_page(call, &video.id);
+    let history = match video.id.parse() {
+        Ok(id) => gateway.library().view_history(&call.caller, id)?,
+        Err(_) => None,
+    };
 
     Ok(html! {
         form.fields method="post" data-guarded {
@@ -350,6 +355,7 @@ async fn forms(
             (buttons("Save", &back))
         }
         (files(gateway, call, &video.id)?)
+        @if let Some(history) = &history { (view_chart(history)) }
         h2 { "Trash" }
         form method="post" action=(back) {
             button name="action" value="trash" { "Move to the trash" }

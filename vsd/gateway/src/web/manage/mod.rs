@@ -5,3 +5,4 @@ pub(super) mod edit;
 pub(super) mod folder;
 pub(super) mod selection;
 pub(super) mod share;
+mod view_chart;

@@ -175,3 +175,24 @@ async fn text_that_is_no_language_is_refused() {
 
     refused(set, ErrorCode::Invalid);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn views_and_time_watched_are_kept_by_day_for_whoever_may_change_the_video() {
+    let library = TempLibrary::new().await;
+    let ana = library.add_account("ana", AccountRole::Uploader).await;
+    let ben = library.add_account("ben", AccountRole::Viewer).await;
+    let id = library.add_video_lasting(DURATION, |upload| place(upload, &ana, "film")).await;
+
+    library.count_view(id).await.expect("it is counted");
+    report(&library, &ben, at("film", 4_000)).await;
+    report(&library, &ben, at("film", 1_000)).await;
+    report(&library, &ana, v1::SetPositionRequest { age_ms: Some(5), ..at("film", 5_000) }).await;
+    library.count_played(&ben.caller, "film", u64::MAX).await.expect("it is counted");
+    library.commit_before_stop().await;
+
+    let history = library.view_history(&ana.caller, id).expect("readable").expect("it is hers");
+    let sum = |of: fn(&v1::DayViews) -> u64| history.days.iter().map(of).sum::<u64>();
+    assert_eq!((sum(|day| day.views), sum(|day| day.watched_ms)), (1, 34_000));
+    assert_eq!(library.show(&ben, "film").await.week_views, 1);
+    assert_eq!(library.view_history(&ben.caller, id).expect("readable"), None);
+}

@@ -35,7 +35,11 @@ const CHUNK_BYTES: usize = 48 << 10;
 
 fn config_with_scrub_rate(scrub_bytes_per_s: u64) -> MaintenanceConfig {
     MaintenanceConfig {
-        scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: scrub_bytes_per_s },
+        scrub: ScrubConfig {
+            interval_ms: 14 * 86_400_000,
+            bytes_per_s: scrub_bytes_per_s,
+            hours: maintenance::ScrubHours::WHOLE_DAY,
+        },
         compact: CompactionConfig { garbage_percent: 25 },
         compact_bytes_per_s: FAST,
         burst_bytes: BURST_BYTES,

@@ -18,7 +18,7 @@ use vsd_core_engine::{
 
 use crate::storage::{
     directory::{DirLimits, Directory},
-    disk_health::SAMPLE_CHUNKS,
+    disk_health::{SAMPLE_CHUNKS, SpinUp},
     store::ChunkStore,
 };
 
@@ -42,7 +42,14 @@ fn store_with_timeouts(
     slow_after: Duration,
     lost_after: Duration,
 ) -> Arc<ChunkStore<SimDisk>> {
-    let limits = DirLimits { slow_after, lost_after, reads_max: READS_MAX, warn_percent: 85 };
+    let spin_up = SpinUp { asleep_after: NEVER_SLOW, time: Duration::ZERO };
+    store_with_limits(
+        disks,
+        DirLimits { slow_after, lost_after, spin_up, reads_max: READS_MAX, warn_percent: 85 },
+    )
+}
+
+fn store_with_limits(disks: &[SimDisk], limits: DirLimits) -> Arc<ChunkStore<SimDisk>> {
     let open = |(nth, disk): (u64, &SimDisk)| {
         let config = EngineConfig {
             superblock_bytes_max: 1 << 20,
@@ -329,4 +336,26 @@ async fn a_hanging_directory_is_lost_until_it_responds() {
     assert!(hung.await.expect("no panic").is_ok());
     wait_for_loss(&store, false).await;
     assert_eq!(store.dirs_fingerprint(), mark);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_disk_that_spins_up_is_not_slow_and_its_read_is_waited_for() {
+    let disks = [SimDisk::new()];
+    let slow_after = Duration::from_millis(10);
+    let spin_up = SpinUp { asleep_after: Duration::ZERO, time: NEVER_SLOW };
+    let store = store_with_limits(&disks, DirLimits { slow_after, spin_up, ..DirLimits::new(85) });
+    put_all(&store, 0..1).await;
+
+    disks[0].stall(DiskCall::Read);
+    let read = tokio::spawn({
+        let store = Arc::clone(&store);
+        async move { store.read_own_copy(ASSET, name(0)).await }
+    });
+    disks[0].wait_for_stalled();
+    tokio::time::sleep(30 * slow_after).await;
+    let warnings = store.warnings();
+
+    disks[0].resume_calls();
+    assert_eq!((read.await.expect("no panic"), warnings), (Some(bytes(0)), vec![]));
+    assert!(!store.dirs()[0].is_slow());
 }

@@ -42,7 +42,8 @@ fn a_pass_that_began_before_an_action_leaves_it_in_the_status() {
         let (context, state) = repairer.load_context().await?.expect("this node leads");
         let mut term = TermState::new(&context);
         let failed = term.take_recent_failures(Duration::ZERO);
-        let survey = Survey::run(&repairer.host, &context, &state, failed, term.task_limit).await?;
+        let survey =
+            term.surveys.survey(&repairer.host, &context, &state, failed, term.task_limit).await?;
 
         repairer.apply_action(PAUSE_MOVES).await.expect("moves are paused");
         repairer.publish_progress(&mut term, &context, &survey).await

@@ -17,6 +17,7 @@ use super::*;
 use crate::{
     maintenance::{
         compact::CompactionConfig,
+        hours::ScrubHours,
         job::{MaintenanceAction, RunState},
         new_chunks::NEW_CHUNK_DELAY,
         scrub::ScrubConfig,
@@ -31,7 +32,11 @@ const ENOUGH_MS: u64 = 600_000;
 const CHUNK_BYTES: usize = 3_000;
 const CHUNKS: usize = 900;
 const CONFIG: MaintenanceConfig = MaintenanceConfig {
-    scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
+    scrub: ScrubConfig {
+        interval_ms: 14 * 86_400_000,
+        bytes_per_s: 1 << 30,
+        hours: ScrubHours::WHOLE_DAY,
+    },
     compact: CompactionConfig { garbage_percent: 25 },
     compact_bytes_per_s: 1 << 30,
     burst_bytes: BURST_BYTES,
@@ -44,6 +49,8 @@ struct TestDirectory {
     state: Mutex<MaintenanceState>,
     now_ms: AtomicU64,
     stops_at_ms: AtomicU64,
+    /// Saves and reads of chunks.
+    disk_uses: AtomicU64,
     /// Given during the first search for garbage.
     action: Mutex<Option<(MaintenanceAction, Option<u8>)>>,
 }
@@ -81,6 +88,7 @@ impl TestDirectory {
             state: Mutex::new(state),
             now_ms: AtomicU64::new(0),
             stops_at_ms: AtomicU64::new(ENOUGH_MS),
+            disk_uses: AtomicU64::new(0),
             action: Mutex::new(Some(action)),
         }
     }
@@ -130,6 +138,7 @@ impl MaintenanceHost for TestDirectory {
         &self,
         read: impl FnOnce(&EngineReader<SimDisk>) -> T + Send,
     ) -> T {
+        self.disk_uses.fetch_add(1, Relaxed);
         read(&self.reader)
     }
 
@@ -158,7 +167,10 @@ impl MaintenanceHost for TestDirectory {
         self.engine.lock().expect("no panic before").retire(&emptied)
     }
 
-    fn save(&self, _: Vec<ChunkKey>, _: MaintenanceCheckpoint) {}
+    fn save(&self, _: Vec<ChunkKey>, _: MaintenanceCheckpoint) -> bool {
+        self.disk_uses.fetch_add(1, Relaxed);
+        true
+    }
 
     async fn wait_for_action(&self, wait: Duration) {
         self.now_ms.fetch_add(u64::try_from(wait.as_millis()).expect("short").max(1), Relaxed);
@@ -202,4 +214,23 @@ fn a_new_chunk_with_a_wrong_name_is_found_before_the_next_pass_also_after_a_rest
     assert_eq!(host.reader.damaged(None, 9), [put.key()]);
     let counts = host.with_state(|state| state.counts());
     assert_eq!((counts.scrubbed_chunks, counts.scrub_passes), (1, 0));
+}
+
+#[test]
+fn a_directory_is_left_alone_until_the_hours_of_the_scrub() {
+    let host = TestDirectory::with_garbage(CHUNKS, (MaintenanceAction::Stop, None));
+    *host.action.lock().expect("no panic before") = None;
+    let scrub = ScrubConfig { hours: ScrubHours::NIGHT, ..CONFIG.scrub };
+    host.with_state(|state| {
+        *state = MaintenanceState::restore(MaintenanceConfig { scrub, ..CONFIG }, None, vec![], 0)
+    });
+
+    // The clock of this host begins at midnight.
+    host.run_for(Duration::from_mins(59));
+    assert_eq!(host.disk_uses.load(Relaxed), 1, "it has saved that a pass is due");
+    let status = host.with_state(|state| state.scrub_status(host.now(), &host.stats().0));
+    assert_eq!((status.state, status.awaited_hours), (RunState::Idle, Some(ScrubHours::NIGHT)));
+
+    host.run_for(Duration::from_mins(2));
+    assert_eq!(host.with_state(|state| state.counts().scrub_passes), 1);
 }

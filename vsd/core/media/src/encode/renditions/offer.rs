@@ -55,8 +55,8 @@ impl Offer<'_> {
         Ok(all)
     }
 
-    /// The plan of a rendition that a playlist may have named. No other one is made on request.
-    pub fn plan(&self, name: &str) -> Result<Option<Plan>, TableError> {
+    /// Whether a playlist may have named this rendition. No other one is made on request.
+    pub fn includes(&self, name: &str) -> Result<bool, TableError> {
         let unfinished = self.unfinished()?;
 
         // A player keeps its playlist, so it may ask for the quick rendition after the full one is finished.
@@ -66,10 +66,9 @@ impl Offer<'_> {
         let sizes = names.filter_map(|name| Rendition::from_name(name)?.lines());
         let is_quick_step = quick_names(sizes.max().unwrap_or(0)).any(|quick| quick == name);
 
-        let is_offered = is_quick_step
+        Ok(is_quick_step
             || unfinished.iter().any(|offered| offered == name)
-            || self.asset.rendition(name).has_draft();
-        Ok(is_offered.then(|| Plan::of(self.stored, name)).flatten())
+            || self.asset.rendition(name).has_draft())
     }
 
     /// The rendition as a playlist lists it. The sizes of its pieces are those that it aims at.

@@ -99,7 +99,7 @@ pub async fn keep_making_pieces(node: &impl NodeHost, encoder_host: &impl Encode
 
             let end = {
                 let changed = pin!(encoder_host.encodings_changed());
-                match select(ended.next(), select(changed, pin!(node.sleep(POLL_INTERVAL)))).await {
+                match select(ended.next(), select(changed, pin!(node.idle(POLL_INTERVAL)))).await {
                     Either::Left((end, _)) => end,
                     Either::Right(_) => None,
                 }

@@ -66,7 +66,13 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn tick(&mut self, term: LeaderTerm, elapsed_ms: u64) -> ApplyResult {
-        let clock = self.view().clock()?.after_tick(term, elapsed_ms);
+        let before = self.view().clock()?;
+        let clock = if self.view().upgrade()?.has_long_ticks() {
+            before.after_long_tick(term, elapsed_ms, self.wall_ms)
+        } else {
+            before.after_tick(term, elapsed_ms)
+        };
+
         self.txn.put::<Clocks>(&(), &clock);
         Ok(Response::Ticked { now_ms: clock.now.0 })
     }

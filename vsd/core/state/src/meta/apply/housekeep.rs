@@ -27,7 +27,6 @@ use crate::meta::{
         rejection::Reason,
         renditions::Encodings,
         response::Response,
-        streams::{StreamRecord, StreamState},
         uploads::{UploadEnd, UploadPhase, UploadRecord, Uploads},
     },
     table_def::{TableDef, key, page, range},
@@ -131,17 +130,6 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
         || next_chore(View::new(tables))?.is_some())
 }
 
-/// Whether anything waits for cluster time to pass.
-///
-/// # Errors
-/// When the tables cannot be read.
-pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
-    let is_live = |stream: &StreamRecord| stream.state() == StreamState::Live;
-    Ok(aging::has_entries(tables)?
-        || !View::new(tables).encodings()?.is_empty()
-        || View::new(tables).open_streams()?.iter().any(is_live))
-}
-
 /// The first asset that waits for cleanup, starting at `from`.
 fn first_cleanup(
     tables: &dyn KvStore,
@@ -215,8 +203,7 @@ impl ApplyContext<'_, '_> {
         let Some(upload) = self.view().upload(id)? else { return Ok(()) };
         match upload.phase {
             UploadPhase::Ended(_) => {}
-            // A stored upload cannot expire, but its entry keeps cluster time running, which its
-            // lease needs.
+            // A stored upload cannot expire. Earlier releases tick faster while it has an entry.
             UploadPhase::Stored { .. } => {
                 self.reschedule_expiry(ExpiryKind::Upload, self.now, id.0)
             }

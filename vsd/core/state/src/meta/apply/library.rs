@@ -58,6 +58,7 @@ impl ApplyContext<'_, '_> {
             }
             LibraryCommand::BackupListed { listed_ms } => return self.backup_listed(*listed_ms),
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
+            LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::LanguagesSet { viewer, languages } => {
                 self.languages_set(*viewer, languages)?;
             }

@@ -15,6 +15,7 @@ mod chats;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
+mod daily_views;
 mod derived;
 mod drafts;
 pub(crate) mod duplicates;
@@ -63,7 +64,7 @@ use super::{
 };
 use context::{ApplyContext, ApplyError, ApplyResult, reject};
 
-pub use housekeep::{has_pending_expiry, is_housekeeping_due};
+pub use housekeep::is_housekeeping_due;
 pub use jobs::MIGRATION_HOLD_MS;
 pub use upgrade::{blocked_by_old_node, held_upgrade_step, next_upgrade_step};
 

@@ -102,6 +102,7 @@ impl ApplyContext<'_, '_> {
         video.file_modified_ms = restored.file_modified_ms;
         video.views = video.views.max(restored.views);
         video.viewed_ms = video.viewed_ms.max(restored.viewed_ms);
+        self.restore_days(video.id, &restored.days)?;
 
         videos::put(self.txn, &video)?;
         Ok(self.event(EventKind::VideoEdited { video: video.id })?)

@@ -87,7 +87,10 @@ impl ApplyContext<'_, '_> {
 
         let before = self.view().upgrade()?;
         let mut record =
-            UpgradeRecord { version: version.max(before.version), indexed_until: None };
+            UpgradeRecord { version: version.max(before.version), indexed_until: None, ..before };
+        if record.has_daily_views() {
+            record.daily_views_since.get_or_insert(self.now);
+        }
 
         // Each command indexes one page of the existing videos. After a full page there may be
         // more.

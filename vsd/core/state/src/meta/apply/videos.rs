@@ -17,6 +17,7 @@ use crate::meta::table::{
     accounts::Principals,
     aging::{self, ExpiryKind},
     assets::Assets,
+    daily_views::DailyViews,
     events::EventKind,
     rejection::{Reason, Subject},
     response::Response,
@@ -151,6 +152,7 @@ impl ApplyContext<'_, '_> {
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;
         self.forget_chat(video.id)?;
+        self.keep_last_days(video.id, 0)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
         self.update_usage(&video.access, |owner| {
             owner.video_bytes = owner.video_bytes.saturating_sub(bytes)
@@ -193,13 +195,18 @@ impl ApplyContext<'_, '_> {
             usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX),
         )?;
 
-        let viewed_ms = self.view().upgrade()?.has_track_changes().then_some(self.wall_ms);
+        let upgrade = self.view().upgrade()?;
+        let viewed_ms = upgrade.has_track_changes().then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {
                 video.views = video.views.saturating_add(*count);
                 video.viewed_ms = viewed_ms;
                 // Views change neither the revision nor an index, so the record is stored directly.
                 self.txn.put::<Videos>(id, &video);
+
+                if upgrade.has_daily_views() {
+                    self.count_today(*id, DailyViews { views: *count, watched_ms: 0 })?;
+                }
             }
         }
         Ok(Response::Done)

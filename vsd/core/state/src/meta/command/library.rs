@@ -56,6 +56,11 @@ pub enum LibraryCommand {
     ProgressPut {
         reports: Vec<(ViewerId, VideoId, Progress)>,
     },
+    /// Adds to the time for which at most a page of videos were played today. Deleted videos are
+    /// ignored.
+    WatchTimeAdd {
+        watched_ms: BTreeMap<VideoId, u64>,
+    },
     LanguagesSet {
         viewer: ViewerId,
         languages: Languages,
@@ -70,6 +75,7 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::WatchTimeAdd { .. } => 18,
             Self::VideoEdit { basis: Some(_), .. } => 17,
             Self::FolderRename { rename, .. } if rename.moves_limits => 16,
             Self::VideoEdit { .. }

@@ -10,6 +10,7 @@ use vs_core::{
 use super::access::AccountChanges;
 use crate::meta::table::{
     accounts::{ExternalId, Principals},
+    daily_views::{DailyViews, Day},
     tokens::TokenRecord,
 };
 
@@ -41,6 +42,7 @@ impl RestoreCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::Video(video) if !video.days.is_empty() => 18,
             Self::Link(link) => link.grant.version().max(9),
             Self::Account { changes, .. } if changes.version() == 16 => 16,
             Self::Account { external_id: Some(_), .. } => 14,
@@ -63,6 +65,9 @@ pub struct RestoredVideo {
     /// Ignored for a video with an original.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub media: Option<Box<RestoredMedia>>,
+    /// The views of each day. Days that would not be kept are ignored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub days: Vec<(Day, DailyViews)>,
 }
 
 /// What the uploaded file said of a video whose original was not kept.

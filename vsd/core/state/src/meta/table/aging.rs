@@ -72,9 +72,14 @@ pub(crate) fn first_expired(
     Ok((since.plus_ms(kind.limit_ms(tables)?) <= now).then_some((since, what)))
 }
 
-/// Whether there is any entry.
-pub(crate) fn has_entries(tables: &dyn KvStore) -> Result<bool, TableError> {
-    Ok(!page::<ExpiryQueue>(tables, &[ExpiryQueue::TAG], None, 1)?.is_empty())
+/// When the oldest entry of a kind is due.
+pub(crate) fn first_due_at(
+    tables: &dyn KvStore,
+    kind: ExpiryKind,
+) -> Result<Option<ClusterTime>, TableError> {
+    let first = page::<ExpiryQueue>(tables, &key::<ExpiryQueue>(&(kind as u8)), None, 1)?.pop();
+    let limit_ms = kind.limit_ms(tables)?;
+    Ok(first.map(|((_, since, _), ())| since.plus_ms(limit_ms)))
 }
 
 #[cfg(test)]
@@ -105,6 +110,6 @@ mod tests {
         assert_eq!(first_expired(&txn, ExpiryKind::Trash, ClusterTime(u64::MAX)), Ok(None));
         remove(&mut txn, ExpiryKind::Upload, ClusterTime(10), Uuid::from_u128(1));
         assert_eq!(first_expired(&txn, ExpiryKind::Upload, ClusterTime(day + 10)), Ok(None));
-        assert_eq!(has_entries(&txn), Ok(true));
+        assert_eq!(first_due_at(&txn, ExpiryKind::Upload), Ok(Some(ClusterTime(day + 20))));
     }
 }

@@ -1,7 +1,8 @@
 //! Cluster time: a clock that is part of the replicated state.
 //!
 //! Leases, trash and expiry use it. Only ticks of the leader advance it, so all replicas agree on
-//! what has expired, a wrong wall clock does no harm, and time stops while there is no leader.
+//! what has expired, a wrong wall clock expires nothing, and time stops while there is no leader. The
+//! [timekeeper](crate::raft::timekeeper) decides when the leader ticks.
 
 use std::fmt;
 
@@ -13,9 +14,10 @@ use crate::meta::{
     view::{Read, View},
 };
 
-/// The most that one tick adds: a leader that was frozen must not make everything expire at once
-/// when it wakes up.
+/// The most that one tick adds before command version 18.
 pub const TICK_MS_MAX: u64 = 2_000;
+/// The most that one tick adds from then on: the longest idle time, with room for a tick that is late.
+pub const LONG_TICK_MS_MAX: u64 = 330_000;
 
 /// A point in cluster time, in milliseconds since the bootstrap.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
@@ -102,6 +104,9 @@ pub struct Clock {
     pub term: LeaderTerm,
     /// How much time of that term was counted.
     pub elapsed_ms: u64,
+    /// The leader's wall time when `now` last advanced. `None` before command version 18.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wall_ms: Option<u64>,
 }
 
 impl Clock {
@@ -109,13 +114,37 @@ impl Clock {
     /// changes nothing.
     #[must_use]
     pub fn after_tick(self, term: LeaderTerm, elapsed_ms: u64) -> Self {
+        self.advanced(term, elapsed_ms, TICK_MS_MAX)
+    }
+
+    /// The same from command version 18 on, for a tick that was proposed at `wall_ms`.
+    #[must_use]
+    pub fn after_long_tick(self, term: LeaderTerm, elapsed_ms: u64, wall_ms: u64) -> Self {
+        let after = self.advanced(term, elapsed_ms, LONG_TICK_MS_MAX);
+        if after.now == self.now { after } else { Self { wall_ms: Some(wall_ms), ..after } }
+    }
+
+    /// What cluster time would be at this wall time if the leader ticked then. It is for display:
+    /// in an idle library, `now` is up to five minutes behind.
+    #[must_use]
+    pub fn estimate_at(self, wall_ms: u64) -> ClusterTime {
+        let idle_ms = self.wall_ms.map_or(0, |ticked_ms| wall_ms.saturating_sub(ticked_ms));
+        self.now.plus_ms(idle_ms.min(LONG_TICK_MS_MAX))
+    }
+
+    fn advanced(self, term: LeaderTerm, elapsed_ms: u64, step_ms_max: u64) -> Self {
         let counted_ms = match term.cmp(&self.term) {
             std::cmp::Ordering::Less => return self,
             std::cmp::Ordering::Equal => self.elapsed_ms,
             std::cmp::Ordering::Greater => 0,
         };
-        let passed_ms = elapsed_ms.saturating_sub(counted_ms).min(TICK_MS_MAX);
-        Self { now: self.now.plus_ms(passed_ms), term, elapsed_ms: elapsed_ms.max(counted_ms) }
+        let passed_ms = elapsed_ms.saturating_sub(counted_ms).min(step_ms_max);
+        Self {
+            now: self.now.plus_ms(passed_ms),
+            term,
+            elapsed_ms: elapsed_ms.max(counted_ms),
+            ..self
+        }
     }
 }
 
@@ -146,8 +175,8 @@ mod tests {
 
     proptest! {
         #[test]
-        fn clocks_round_trip(now: u64, term: u64, node: u64, elapsed_ms: u64) {
-            let clock = Clock { now: ClusterTime(now), term: LeaderTerm::new(term, NodeId(node)), elapsed_ms };
+        fn clocks_round_trip(now: u64, term: u64, node: u64, elapsed_ms: u64, wall_ms: Option<u64>) {
+            let clock = Clock { now: ClusterTime(now), term: LeaderTerm::new(term, NodeId(node)), elapsed_ms, wall_ms };
             round_trip::<Clocks>(((), clock), ((), clock));
         }
 
@@ -178,6 +207,19 @@ mod tests {
                 ClusterTime(1_300)
             );
         }
+    }
+
+    #[test]
+    fn a_long_tick_counts_once_and_dates_the_clock() {
+        let term = LeaderTerm::new(1, NodeId(1));
+        let clock = Clock::default().after_long_tick(term, 300_000, 9_000_000);
+
+        assert_eq!(clock.now, ClusterTime(300_000));
+        assert_eq!(clock.after_long_tick(term, 300_000, 9_000_500), clock);
+        assert_eq!(clock.after_long_tick(term, u64::MAX, 0).now.0, 300_000 + LONG_TICK_MS_MAX);
+
+        let estimates = [0, 9_060_000, u64::MAX].map(|wall_ms| clock.estimate_at(wall_ms).0);
+        assert_eq!(estimates, [300_000, 360_000, 300_000 + LONG_TICK_MS_MAX]);
     }
 
     #[test]

@@ -11,6 +11,7 @@ pub mod clock;
 pub mod cluster;
 mod coded;
 pub mod counters;
+pub mod daily_views;
 pub mod directory;
 pub mod dirs;
 pub mod edit_basis;

@@ -6,6 +6,7 @@ use std::{fmt, str::FromStr};
 use serde::{Deserialize, Serialize};
 use vs_core::{layout::Scheme, limit::SLOT_NODES_MAX};
 
+use super::daily_views::DAYS_KEPT;
 use crate::meta::{
     kv::{KvStore, TableError},
     table_def::{TableDef, load},
@@ -111,10 +112,12 @@ settings! {
     RepairConcurrency = "repair.concurrency", Count, default 4, 1 => 64,
         "how many stripes or chunks are repaired, moved or recoded at a time";
     PolicyHotViews = "policy.hot_views", Count, default 1_000, 0 => VIEWS_MAX,
-        "erasure-coded content with more views than this is replicated again";
+        "erasure-coded content with more recent views than this is replicated again";
     PolicyColdViews = "policy.cold_views", Count, default 800, 0 => VIEWS_MAX,
-        "replicated content older than policy.min_age is erasure-coded if it has no more views \
-         than this";
+        "replicated content older than policy.min_age is erasure-coded if it has no more recent \
+         views than this";
+    PolicyViewDays = "policy.view_days", Count, default 30, 1 => DAYS_KEPT as u64,
+        "for how many days a view counts as recent";
     PolicyMinAge = "policy.min_age", Milliseconds, default DAY, 0 => 3_650 * DAY,
         "how long new content is kept as whole copies, however few views it has";
     DropDelay = "drop.delay", Milliseconds, default 600 * SECOND, SECOND => 30 * DAY,
@@ -155,6 +158,7 @@ impl SettingName {
     /// The command version that brought it.
     pub fn command_version(self) -> u32 {
         match self {
+            Self::PolicyViewDays => 18,
             Self::RenditionsBackground | Self::RedundancyCopies | Self::AccountsRegistration => 14,
             Self::LiveGrace => 13,
             Self::TierAuto

@@ -9,14 +9,17 @@ use vs_core::{
     },
 };
 
-use super::rejection::{Reason, Rejection};
+use super::{
+    clock::ClusterTime,
+    rejection::{Reason, Rejection},
+};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 17;
+pub const COMMAND_VERSION: u32 = 18;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -30,11 +33,14 @@ pub struct UpgradeRecord {
     /// The last video that was added to the indexes by age and file name, while that is in
     /// progress.
     pub indexed_until: Option<VideoId>,
+    /// Since when views are counted for each day. `None` before version 18.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub daily_views_since: Option<ClusterTime>,
 }
 
 impl Default for UpgradeRecord {
     fn default() -> Self {
-        Self { version: BASE_COMMAND_VERSION, indexed_until: None }
+        Self { version: BASE_COMMAND_VERSION, indexed_until: None, daily_views_since: None }
     }
 }
 
@@ -48,6 +54,18 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// Whether one tick can count minutes, so that an idle leader need not write every second.
+    #[must_use]
+    pub fn has_long_ticks(&self) -> bool {
+        self.version >= 18
+    }
+
+    /// Whether views and the time watched are counted for each day.
+    #[must_use]
+    pub fn has_daily_views(&self) -> bool {
+        self.version >= 18
     }
 
     /// Whether the state has what [`EDIT_BASIS_VERSION`] adds.

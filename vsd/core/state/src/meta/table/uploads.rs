@@ -225,7 +225,12 @@ pub const TAKEOVER_AFTER_LEASES: u64 = 10;
 
 /// Whether nothing was heard of an upload for longer than any restart takes.
 pub fn is_silent(record: &UploadRecord, now: ClusterTime, lease_ms: u64) -> bool {
-    record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1)) < now
+    silent_after(record, lease_ms) < now
+}
+
+/// The last moment at which an upload is not [silent](is_silent) yet.
+pub(crate) fn silent_after(record: &UploadRecord, lease_ms: u64) -> ClusterTime {
+    record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1))
 }
 
 impl View<'_> {

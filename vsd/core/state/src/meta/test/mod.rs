@@ -2,6 +2,7 @@
 //! what the leader decides, so they are in `vsd-core-cluster`.
 
 mod access;
+mod daily_views;
 mod derived;
 mod edit_basis;
 mod events;

@@ -42,6 +42,7 @@ pub(super) fn restored_video() -> RestoredVideo {
         file_modified_ms: Some(1),
         views: 3,
         viewed_ms: Some(4),
+        days: Vec::new(),
         owner: Some(account(2)),
         viewers: Some([account(3).into()].into()),
         media: None,

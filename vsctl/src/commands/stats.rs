@@ -1,0 +1,128 @@
+//! `vsctl video stats`: the views of a video on each day.
+
+use clap::{Args, value_parser};
+use clap_complete::ArgValueCompleter;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::{counted, sanitize},
+    unit::format_length,
+};
+use vs_json::views::{DAYS_SHOWN, DayRow, date_of, last_days};
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    completion,
+    output::{
+        self,
+        schema::{Column, Schema, keys},
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl video stats @last
+  vsctl video stats \"Big Buck Bunny\" --days 365 -o csv";
+
+/// The length of the bar of the day with the most views.
+const BAR_CHARS: u64 = 40;
+
+/// Show a video's views and the time watched, by day
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct StatsArgs {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    id: String,
+    /// How many days to show, up to 365
+    #[arg(long, value_name = "N", default_value_t = DAYS_SHOWN, value_parser = value_parser!(u32).range(1..=365))]
+    days: u32,
+}
+
+static DAYS: Schema = Schema {
+    id: "day",
+    keys: keys::<DayRow>,
+    columns: &[
+        Column::text("day", "DAY"),
+        Column::number("views", "VIEWS"),
+        Column::duration("watched_ms", "WATCHED"),
+    ],
+};
+
+/// Runs `vsctl video stats`.
+pub(crate) async fn run(args: StatsArgs, app: &App) -> anyhow::Result<Exit> {
+    DAYS.check(&app.style)?;
+    let request = v1::GetVideoRequest {
+        video: app.resolve_video(&args.id).await?,
+        consistency: app.consistency(),
+        with_view_history: true,
+        ..Default::default()
+    };
+    let detail = app.query(request, rpc!(meta.get_video)).await?;
+    app.print_staleness(detail.age_ms);
+
+    let video = detail.video.unwrap_or_default();
+    let days = last_days(&detail.view_history.ok_or_else(|| no_history(&video))?, args.days);
+    if app.style.is_plain() && app.style.headers {
+        output::write(&chart(&video, &days))?;
+    } else {
+        output::list(&app.style, &DAYS, &Vec::from_iter(days.iter().map(DayRow::new)), None)?;
+    }
+    Ok(Exit::Ok)
+}
+
+fn no_history(video: &v1::Video) -> Failure {
+    // The settings of a video come only for a caller who may change it.
+    if video.settings.is_none() {
+        return Failure::new(ErrorCode::Denied, "only those who may change a video see its days")
+            .hint(format!("see its views of all time: `vsctl show {}`", video.id));
+    }
+    Failure::new(ErrorCode::NotSupported, "this library does not count views by day yet")
+        .because("that begins when the upgrade of all its nodes is finished")
+        .hint("vsctl status")
+}
+
+/// A line with a bar for each day, and the sums.
+fn chart(video: &v1::Video, days: &[v1::DayViews]) -> String {
+    let most = days.iter().map(|day| day.views).max().unwrap_or(0).max(1);
+    let line = |day: &v1::DayViews| {
+        let chars = day.views.saturating_mul(BAR_CHARS).div_ceil(most);
+        let bar = "█".repeat(usize::try_from(chars).unwrap_or(0));
+        let watched = format_length(day.watched_ms);
+        format!("{}  {:>7}  {watched:>9}  {bar}", date_of(day.day), day.views).trim_end().to_owned()
+    };
+    let sum = |of: fn(&v1::DayViews) -> u64| days.iter().map(of).fold(0, u64::saturating_add);
+
+    let mut lines = vec![sanitize(&video.title), "DAY (UTC)     VIEWS    WATCHED".to_owned()];
+    lines.extend(days.iter().map(line));
+    lines.push(format!(
+        "{} and {} watched in {}; {} of all time",
+        counted(sum(|day| day.views), "view"),
+        format_length(sum(|day| day.watched_ms)),
+        counted(days.len(), "day"),
+        counted(video.views, "view"),
+    ));
+    lines.join("\n") + "\n"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_single_view_has_a_bar_beside_a_thousand() {
+        let video = v1::Video { title: "Tide".to_owned(), views: 2_000, ..Default::default() };
+        let on = |day, views| v1::DayViews { day, views, watched_ms: views * 60_000 };
+
+        let expected = [
+            "Tide",
+            "DAY (UTC)     VIEWS    WATCHED",
+            "1970-01-01        1       1:00  █",
+            "1970-01-02        0       0:00",
+            &format!("1970-01-03     1000   16:40:00  {}", "█".repeat(40)),
+            "1001 views and 16:41:00 watched in 3 days; 2000 views of all time\n",
+        ];
+        assert_eq!(chart(&video, &[on(0, 1), on(1, 0), on(2, 1_000)]), expected.join("\n"));
+    }
+}
