@@ -8,6 +8,7 @@
 #   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds
+#   make soak [MINUTES=60]      five nodes under load and kills: the share of requests that succeed, and whether anything keeps growing
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make deployment             the samples for nginx and Prometheus with those servers, which it installs
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
@@ -24,13 +25,13 @@
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
 #   make nightly [MINUTES=60]   simulator, model, histories, lives and fuzzers for so long each, and one summary of it
-#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams and encoding are, beside peers measured in the same run
+#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams, encoding and a large library are, beside peers measured in the same run
 #   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
 #   make bench NO_SHA=1         the same with a build whose hashes do without the processor's SHA instructions
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -129,8 +130,11 @@ fix: need-lint
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
-	  --skip live::encoders::
+	  --skip live::encoders:: --skip operations::soak::
 	@$(CARGO) sim
+
+soak: test-build
+	@VS_SOAK_MINUTES=$(or $(MINUTES),60) && export VS_SOAK_MINUTES && $(CARGO) $(BLACK_BOX) --ignored --nocapture operations::soak::
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
@@ -184,7 +188,7 @@ fuzz: need
 
 # Benchmarks run the programs that people use. Both commands name the same packages, or cargo would compile the
 # libraries twice, with different features.
-BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding)
+BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding growth)
 # The hashes of this build use no SHA instructions, so it has a folder of its own.
 ifdef NO_SHA
 bench: export RUSTFLAGS += --cfg sha2_backend="soft"

@@ -104,7 +104,7 @@ pub(super) fn keep_sending(url: &str) -> Running {
     )
 }
 
-pub(super) fn publisher(
+pub(crate) fn publisher(
     ffmpeg: &str,
     input_args: &str,
     clip: Clip,

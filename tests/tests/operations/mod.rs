@@ -11,4 +11,5 @@ mod monitoring;
 mod nginx;
 mod prometheus;
 mod serve;
+mod soak;
 mod traces;
