@@ -28,12 +28,13 @@ use crate::{
 const SEEDS: u64 = 200;
 
 /// Mutants that are caught only after hundreds of seeds. The model of the chunk store catches
-/// `DuplicateAckedEarly` at once.
+/// `DuplicateAckedEarly` and `TombstoneResequenced` in every test run.
 const RARE: &[Mutant] = &[
     Mutant::VersionCommittedAtQuorum,
     Mutant::MissingReplicaUncounted,
     Mutant::SessionReopened,
     Mutant::DuplicateAckedEarly,
+    Mutant::TombstoneResequenced,
 ];
 
 /// Run the real code of V-Stack under simulated faults.

@@ -29,6 +29,8 @@ const SAMPLES_PER_KILL: usize = 18;
 const DOWN_SAMPLES: usize = 2;
 /// What purges leave is deleted within the run.
 const SETTINGS: [(&str, &str); 1] = [("drop.delay", "20s")];
+/// The default cache would take most of the run to fill, which looks like a leak.
+const SMALL_CACHE: &str = "gateway.cache=16MiB";
 const SUCCESS_PERCENT_AIM: f64 = 99.9;
 
 #[test]
@@ -36,7 +38,7 @@ const SUCCESS_PERCENT_AIM: f64 = 99.9;
 fn nothing_keeps_growing_under_load_and_kills() {
     let minutes = std::env::var("VS_SOAK_MINUTES")
         .map_or(60, |it| it.parse().expect("a whole number of minutes"));
-    let mut cluster = Cluster::start_timed(NODES, Timing::Standard, &[]);
+    let mut cluster = Cluster::start_timed(NODES, Timing::Standard, &[SMALL_CACHE]);
     cluster.any_node().configure(&SETTINGS);
     let load = Load::new(&cluster);
 

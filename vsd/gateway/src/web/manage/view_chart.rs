@@ -35,7 +35,8 @@ pub(super) fn view_chart(history: &v1::ViewHistory) -> Markup {
             }
             p.chart-axis.muted {
                 span { (days.first().map(|day| date_of(day.day)).unwrap_or_default()) }
-                span { "Today" }
+                span { "At most " (counted(most, "view")) " a day" }
+                span { "Today (UTC)" }
             }
         }
     }
