@@ -4,6 +4,9 @@
 
 use std::time::Duration;
 
+/// The milliseconds of a day.
+pub const DAY_MS: u64 = 86_400_000;
+
 /// A text is not a valid size, duration or rate.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{text}` is not a {kind}; write it like {example}")]

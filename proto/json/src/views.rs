@@ -32,6 +32,23 @@ pub fn last_days(history: &v1::ViewHistory, count: u32) -> Vec<v1::DayViews> {
     (0..count).rev().filter_map(|ago| history.today.checked_sub(ago)).map(counted).collect()
 }
 
+/// The sums of some days.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ViewTotals {
+    pub views: u64,
+    pub watched_ms: u64,
+}
+
+impl ViewTotals {
+    #[must_use]
+    pub fn of(days: &[v1::DayViews]) -> Self {
+        Self {
+            views: days.iter().map(|day| day.views).fold(0, u64::saturating_add),
+            watched_ms: days.iter().map(|day| day.watched_ms).fold(0, u64::saturating_add),
+        }
+    }
+}
+
 /// A day as `2026-07-14`.
 #[must_use]
 pub fn date_of(day: u32) -> String {

@@ -8,7 +8,7 @@ use vs_core::{
     text::{counted, sanitize},
     unit::format_length,
 };
-use vs_json::views::{DAYS_SHOWN, DayRow, date_of, last_days};
+use vs_json::views::{DAYS_SHOWN, DayRow, ViewTotals, date_of, last_days};
 use vs_wire::v1;
 
 use crate::{
@@ -92,14 +92,14 @@ fn chart(video: &v1::Video, days: &[v1::DayViews]) -> String {
         let watched = format_length(day.watched_ms);
         format!("{}  {:>7}  {watched:>9}  {bar}", date_of(day.day), day.views).trim_end().to_owned()
     };
-    let sum = |of: fn(&v1::DayViews) -> u64| days.iter().map(of).fold(0, u64::saturating_add);
+    let totals = ViewTotals::of(days);
 
     let mut lines = vec![sanitize(&video.title), "DAY (UTC)     VIEWS    WATCHED".to_owned()];
     lines.extend(days.iter().map(line));
     lines.push(format!(
         "{} and {} watched in {}; {} of all time",
-        counted(sum(|day| day.views), "view"),
-        format_length(sum(|day| day.watched_ms)),
+        counted(totals.views, "view"),
+        format_length(totals.watched_ms),
         counted(days.len(), "day"),
         counted(video.views, "view"),
     ));

@@ -473,6 +473,36 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_chunk_is_asked_for_again_while_its_disk_spins_up() {
+        use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let addr = listener.local_addr().expect("it is bound").to_string();
+        let node = tokio::spawn(async move {
+            let spinning = format!("503 Service Unavailable\r\n{SPIN_UP_HEADER}: 1");
+            let mut asked_not_to_wait = 0;
+            for status in [&spinning, &spinning, "200 OK"] {
+                let mut socket = BufReader::new(listener.accept().await.expect("a client").0);
+                let mut request = String::new();
+                while !request.ends_with("\r\n\r\n") {
+                    assert!(socket.read_line(&mut request).await.expect("a request") > 0);
+                }
+                asked_not_to_wait += u32::from(request.contains(SPIN_UP_HEADER));
+
+                let answer =
+                    format!("HTTP/1.1 {status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
+                socket.write_all(answer.as_bytes()).await.expect("it is sent");
+            }
+            asked_not_to_wait
+        });
+
+        let client = ChunkClient::new(&Connector::default());
+        let (response, _) = client.send_get(&addr, "/chunk", NEVER).await.expect("an answer");
+        assert_eq!(response.status(), StatusCode::OK);
+        assert_eq!(node.await.expect("no panic"), 3);
+    }
+
+    #[tokio::test]
     async fn trickling_body_times_out() {
         let mut progress = Vec::new();
         let whole = read_body(trickle(3), NEVER, NEVER, |bytes| progress.push(bytes)).await;

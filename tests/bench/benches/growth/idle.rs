@@ -20,7 +20,8 @@ const WATCHED: Duration = Duration::from_secs(600);
 const WATCHED_QUICKLY: Duration = Duration::from_secs(10);
 const LAST_INDEX: &str = "vsd_raft_last_index";
 
-/// Within the hours of the scrub, it reads the new chunks a minute after the upload.
+/// Within the hours of the scrub, it reads the new chunks 10 to 20 minutes after the upload, so
+/// measure outside them.
 pub(crate) fn measure(table: &mut Table, root: &Path, is_quick: bool) -> BenchResult<()> {
     let mut server = Server::vsd(&root.join("node"), &["--bootstrap"])?;
     server.start()?;

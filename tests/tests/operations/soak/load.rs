@@ -107,7 +107,7 @@ impl Load {
         let row = created.json();
         let id = text(&row["video_id"]);
 
-        // A publisher whose node is killed has to connect again, which is no failed request.
+        // A publisher ends when its node is killed, which is no failed request.
         let mut send =
             publisher("ffmpeg", FOR_A_MINUTE, Clip::Standard, AS_IT_IS, text(&row["rtmp_url"]));
         let mut sending = program::start(&mut send, None);

@@ -1,13 +1,8 @@
 //! Tells the subtitles and posters that an upload of a video's original would not bring back.
 
-use vs_client::{read::video::VideoManifest, rpc};
-use vs_core::{
-    error::Failure,
-    manifest::{ORIGINAL_TRACK, Track, TrackKind},
-};
+use vs_client::read::video::VideoManifest;
+use vs_core::manifest::{ORIGINAL_TRACK, Track, TrackKind};
 use vs_wire::v1;
-
-use crate::app::App;
 
 /// Which tracks of one video came with files of their own.
 #[derive(Debug)]
@@ -19,21 +14,14 @@ pub(super) struct AddedTracks {
 }
 
 impl AddedTracks {
-    pub(super) async fn of(manifest: &VideoManifest, app: &App) -> Result<Self, Failure> {
-        let request = v1::GetVideoRequest {
-            video: manifest.id.to_string(),
-            consistency: app.consistency(),
-            measure: false,
-            ..Default::default()
-        };
-        let detail = app.query(request, rpc!(meta.get_video)).await?;
+    pub(super) fn of(manifest: &VideoManifest, detail: v1::VideoDetail) -> Self {
         let lost = lost_tracks(&detail);
 
         let source = detail.source.filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
         let streams = source.unwrap_or_default().streams;
         let subtitles = streams.iter().filter(|stream| stream.kind == TrackKind::Subtitle.as_str());
         let embedded = subtitles.filter(|stream| !stream.is_left_out());
-        Ok(Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect(), lost })
+        Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect(), lost }
     }
 
     pub(super) fn is_lost(&self, sha256: &String) -> bool {

@@ -29,6 +29,7 @@ use vs_core::{
         rendition::Rendition,
     },
     text::{is_same_text, shell_quote_path},
+    unit::DAY_MS,
 };
 use vs_wire::v1;
 
@@ -184,25 +185,42 @@ impl OwnSettings {
     }
 }
 
-/// The views of one day: its number since 1970, the views, and the milliseconds watched.
+/// The views of one day. A record has it as a list of three numbers, which keeps a year short.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct SavedDay(u32, u64, u64);
+#[serde(from = "(u32, u64, u64)", into = "(u32, u64, u64)")]
+pub(super) struct SavedDay {
+    /// Counted from 1970.
+    day: u32,
+    views: u64,
+    watched_ms: u64,
+}
 
 impl SavedDay {
     pub(super) fn begins_ms(self) -> u64 {
-        const DAY_MS: u64 = 86_400_000;
-        u64::from(self.0) * DAY_MS
+        u64::from(self.day) * DAY_MS
+    }
+}
+
+impl From<(u32, u64, u64)> for SavedDay {
+    fn from((day, views, watched_ms): (u32, u64, u64)) -> Self {
+        Self { day, views, watched_ms }
+    }
+}
+
+impl From<SavedDay> for (u32, u64, u64) {
+    fn from(SavedDay { day, views, watched_ms }: SavedDay) -> Self {
+        (day, views, watched_ms)
     }
 }
 
 impl From<v1::DayViews> for SavedDay {
     fn from(v1::DayViews { day, views, watched_ms }: v1::DayViews) -> Self {
-        Self(day, views, watched_ms)
+        Self { day, views, watched_ms }
     }
 }
 
 impl From<SavedDay> for v1::DayViews {
-    fn from(SavedDay(day, views, watched_ms): SavedDay) -> Self {
+    fn from(SavedDay { day, views, watched_ms }: SavedDay) -> Self {
         Self { day, views, watched_ms }
     }
 }

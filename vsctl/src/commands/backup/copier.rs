@@ -248,14 +248,23 @@ impl<'a> Copier<'a> {
         removed_accounts: &[String],
     ) -> Result<VideoCopy, Failure> {
         let manifest = self.app.load_manifest(&id.to_string()).await?;
-        let mut record = self.describe(&manifest).await?;
+        let request = v1::GetVideoRequest {
+            video: id.to_string(),
+            consistency: self.app.consistency(),
+            with_view_history: true,
+            ..Default::default()
+        };
+        let mut detail = self.app.query(request, rpc!(meta.get_video)).await?;
+
+        let days = detail.view_history.take().unwrap_or_default().days;
+        let mut record = self.describe(&manifest, days).await?;
         if let Some(known) = known {
             record.keep_removed_accounts(known, removed_accounts);
             record.first_run_ms = known.first_run_ms;
         }
 
         Ok(VideoCopy {
-            added: AddedTracks::of(&manifest, self.app).await?,
+            added: AddedTracks::of(&manifest, detail),
             reader: Arc::new(VideoReader::new(manifest, self.app.connection.stale.value)),
             record,
             known_files: known.map(|known| known.files.clone()).unwrap_or_default(),
@@ -388,7 +397,11 @@ impl<'a> Copier<'a> {
     }
 
     /// The record of a video, still without its files.
-    async fn describe(&self, manifest: &VideoManifest) -> Result<Record, Failure> {
+    async fn describe(
+        &self,
+        manifest: &VideoManifest,
+        days: Vec<v1::DayViews>,
+    ) -> Result<Record, Failure> {
         let v1::RedundancyInfo { chosen: redundancy, chosen_tier: tier, .. } =
             self.chosen_redundancy(&manifest.video).await?;
         let renditions = manifest
@@ -417,7 +430,7 @@ impl<'a> Copier<'a> {
             files: Vec::new(),
             is_removed: false,
             views: video.views,
-            days: self.saved_days(&manifest.video).await?,
+            days: days.into_iter().map(SavedDay::from).collect(),
             viewed_at_ms: video.viewed_at_ms,
             file_modified_ms: video.file_modified_ms,
             source: None,
@@ -425,21 +438,6 @@ impl<'a> Copier<'a> {
             revision: video.revision,
             first_run_ms: self.run_ms,
         })
-    }
-
-    async fn saved_days(&self, video: &v1::Video) -> Result<Vec<SavedDay>, Failure> {
-        if video.views == 0 {
-            return Ok(Vec::new());
-        }
-
-        let request = v1::GetVideoRequest {
-            video: video.id.clone(),
-            consistency: self.app.consistency(),
-            with_view_history: true,
-            ..Default::default()
-        };
-        let history = self.app.query(request, rpc!(meta.get_video)).await?.view_history;
-        Ok(history.unwrap_or_default().days.into_iter().map(SavedDay::from).collect())
     }
 
     /// The redundancy that was chosen for a video. Every release of `vsd` sends `auto`,

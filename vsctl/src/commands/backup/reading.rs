@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use vs_core::{error::Failure, id::VideoId};
+use vs_core::{error::Failure, id::VideoId, unit::DAY_MS};
 
 use super::{
     contents::{Backup, read_checked, write_checked},
@@ -14,7 +14,6 @@ use super::{
 
 const FILE: &str = "reading.json";
 const KEY: &str = "reading";
-const DAY_MS: u64 = 86_400_000;
 /// Nightly runs read everything in so many days.
 const PASS_DAYS: u64 = 30;
 /// A run makes up for the days without one, but for no more than these.

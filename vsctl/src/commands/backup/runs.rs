@@ -2,10 +2,12 @@
 
 use jiff::{Timestamp, tz::TimeZone};
 use serde::{Deserialize, Serialize};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    unit::DAY_MS,
+};
 
 const SECOND_MS: u64 = 1_000;
-const DAY_MS: u64 = 86_400_000;
 /// The newest runs stay whatever their days are, since a mistake may lie between two of one day.
 const NEWEST_KEPT: usize = 10;
 /// For how long the run stays that a recovered library has claimed.

@@ -7,14 +7,13 @@ use vs_client::s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS};
 use vs_core::{
     limit::RECOVERY_VERSION,
     text::{counted, shell_quote},
-    unit::human_ago,
+    unit::{DAY_MS, human_ago},
 };
 use vs_wire::v1;
 use vsd_core_state::meta::table::notes::KnownBackup;
 
 use super::check::Check;
 
-const DAY_MS: u64 = 86_400_000;
 /// How long a place may go without a run before it counts as given up, unless it is the last one
 /// that was used.
 const IN_USE_MS: u64 = 60 * DAY_MS;

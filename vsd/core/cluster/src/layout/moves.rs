@@ -8,11 +8,14 @@
 mod tests;
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, HashMap},
     fmt,
 };
 
-use vs_core::{group::ChunkGroup, hash::ChunkHash, id::NodeId, layout::Layout, unit::human_bytes};
+use vs_core::{
+    group::ChunkGroup, hash::ChunkHash, id::NodeId, layout::Layout, manifest::ChunkRef,
+    unit::human_bytes,
+};
 
 use crate::cluster::view::DiskUsage;
 
@@ -46,24 +49,24 @@ pub struct LayoutDiff {
 impl LayoutDiff {
     /// Adds groups of one asset that moves from the layout `from` to `to`. A node stores a chunk of
     /// several groups once, so a part of a manifest has to be added in one call.
-    pub fn add<'a>(
-        &mut self,
-        from: &Layout,
-        to: &Layout,
-        groups: impl IntoIterator<Item = &'a ChunkGroup>,
-    ) {
-        let mut before = BTreeMap::new();
-        let mut after = BTreeMap::new();
+    pub fn add(&mut self, from: &Layout, to: &Layout, groups: &[ChunkGroup]) {
+        let locations = groups.iter().map(|group| group.width).sum();
+        let mut replicas = HashMap::<(NodeId, ChunkHash), Replica>::with_capacity(locations);
         for group in groups {
-            add_placements(&mut before, group, from);
-            add_placements(&mut after, group, to);
+            for (node, chunk) in group.replica_locations(from) {
+                replicas.entry((node, chunk.hash)).or_insert(Replica::of(chunk)).is_in_old = true;
+            }
+            for (node, chunk) in group.replica_locations(to) {
+                replicas.entry((node, chunk.hash)).or_insert(Replica::of(chunk)).is_in_new = true;
+            }
         }
 
-        for ((node, _), bytes) in after.iter().filter(|(copy, _)| !before.contains_key(*copy)) {
-            self.nodes.entry(*node).or_default().incoming.add(*bytes);
-        }
-        for ((node, _), bytes) in before.iter().filter(|(copy, _)| !after.contains_key(*copy)) {
-            self.nodes.entry(*node).or_default().outgoing.add(*bytes);
+        // The order does not matter, since they are only added up.
+        for ((node, _), replica) in replicas.into_iter().filter(|(_, replica)| replica.moves()) {
+            let transfer = self.nodes.entry(node).or_default();
+            let totals =
+                if replica.is_in_new { &mut transfer.incoming } else { &mut transfer.outgoing };
+            totals.add(replica.bytes.into());
         }
     }
 
@@ -91,17 +94,22 @@ impl LayoutDiff {
     }
 }
 
-/// Adds the chunks of a group by the node on which `layout` places them, with their lengths.
-fn add_placements(
-    copies: &mut BTreeMap<(NodeId, ChunkHash), u64>,
-    group: &ChunkGroup,
-    layout: &Layout,
-) {
-    copies.extend(
-        group
-            .replica_locations(layout)
-            .map(|(node, chunk)| ((node, chunk.hash), chunk.bytes.into())),
-    );
+/// A chunk on one node, and which of the two layouts place it there.
+#[derive(Clone, Copy, Debug)]
+struct Replica {
+    bytes: u32,
+    is_in_old: bool,
+    is_in_new: bool,
+}
+
+impl Replica {
+    fn of(chunk: &ChunkRef) -> Self {
+        Self { bytes: chunk.bytes, is_in_old: false, is_in_new: false }
+    }
+
+    fn moves(self) -> bool {
+        self.is_in_old != self.is_in_new
+    }
 }
 
 /// Whether a node has space for what moves to it.

@@ -59,6 +59,7 @@ pub(super) struct SurveyCache {
     totals: Totals,
     /// The assets whose report may be outdated by the next pass.
     revisit: BTreeSet<AssetId>,
+    /// The assets whose report has tasks, so that a pass need not go through all reports for them.
     with_tasks: BTreeSet<AssetId>,
 }
 

@@ -25,13 +25,18 @@ pub(crate) fn next_deadline(view: View<'_>) -> Result<Option<ClusterTime>, Table
 
     // Publishers and encoders go by cluster time to decide when they report.
     let is_live = view.open_streams()?.iter().any(|stream| stream.state() == StreamState::Live);
-    if is_live || view.encodings()?.iter().any(|encoding| !encoding.leases.is_empty()) {
+    let encodings = view.encodings()?;
+    if is_live || encodings.iter().any(|encoding| !encoding.leases.is_empty()) {
         return Ok(Some(now));
     }
 
     let mut deadlines = Vec::from_iter(aging::first_due_at(view.tables, ExpiryKind::Trash)?);
     deadlines.extend(of_uploads(view)?);
-    deadlines.extend(of_workers(view)?);
+    deadlines.extend(of_new_tracks(view)?);
+    // From these moments on, a rendition counts as no longer watched.
+    for encoding in encodings {
+        deadlines.extend([ACTIVE_MS, QUICK_KEEP_MS].map(|ms| encoding.last_active.plus_ms(ms)));
+    }
     Ok(deadlines.into_iter().filter(|deadline| *deadline >= now).min())
 }
 
@@ -51,13 +56,9 @@ fn of_uploads(view: View<'_>) -> Result<Vec<ClusterTime>, TableError> {
     Ok(deadlines)
 }
 
-/// When the leases on new tracks end, and when renditions are no longer watched.
-fn of_workers(view: View<'_>) -> Result<Vec<ClusterTime>, TableError> {
+/// When the leases on new tracks end.
+fn of_new_tracks(view: View<'_>) -> Result<Vec<ClusterTime>, TableError> {
     let mut deadlines = Vec::new();
-    for encoding in view.encodings()? {
-        deadlines.extend([ACTIVE_MS, QUICK_KEEP_MS].map(|ms| encoding.last_active.plus_ms(ms)));
-    }
-
     let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
     let running = jobs.iter().filter(|job| job.state == JobState::Running);
     for asset in running.filter_map(|job| job.asset) {

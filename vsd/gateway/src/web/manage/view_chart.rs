@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use maud::{Markup, html};
 use vs_core::text::counted;
-use vs_json::views::{DAYS_SHOWN, date_of, last_days};
+use vs_json::views::{DAYS_SHOWN, ViewTotals, date_of, last_days};
 use vs_wire::v1;
 
 use crate::web::parts::words::span;
@@ -16,13 +16,12 @@ const DAY_WIDTH: usize = 10;
 
 pub(super) fn view_chart(history: &v1::ViewHistory) -> Markup {
     let days = last_days(history, DAYS_SHOWN);
-    let sum = |of: fn(&v1::DayViews) -> u64| days.iter().map(of).fold(0, u64::saturating_add);
-    let total = figures(sum(|day| day.views), sum(|day| day.watched_ms));
+    let totals = ViewTotals::of(&days);
     let most = days.iter().map(|day| day.views).max().unwrap_or(0);
 
     html! {
         h2 { "Views" }
-        p { (total) " in the last " (DAYS_SHOWN) " days." }
+        p { (figures(totals.views, totals.watched_ms)) " in the last " (DAYS_SHOWN) " days." }
         @if most > 0 {
             svg.view-chart role="img" aria-label={ "Views by day, at most " (most) }
                 viewBox={ "0 0 " (days.len() * DAY_WIDTH) " " (HEIGHT) } {

@@ -1,7 +1,7 @@
 //! How much each video was watched on each day. The rows say nothing about who has watched.
 
 use serde::{Deserialize, Serialize};
-use vs_core::{id::VideoId, limit::PAGE_ITEMS_MAX};
+use vs_core::{id::VideoId, limit::PAGE_ITEMS_MAX, unit::DAY_MS};
 
 use crate::meta::{
     table_def::{KeyPart, TableDef, key, range},
@@ -10,7 +10,6 @@ use crate::meta::{
 
 /// How many of the days on which a video was watched are kept.
 pub const DAYS_KEPT: u32 = 365;
-const DAY_MS: u64 = 86_400_000;
 
 /// A day in UTC, counted from 1970-01-01.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
