@@ -23,7 +23,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::LIBRARY_VERSION,
+    limit::{KINDS_VERSION, LIBRARY_VERSION},
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
@@ -304,6 +304,11 @@ impl App {
     /// Whether the cluster has reached [`LIBRARY_VERSION`]. Any account may ask this.
     pub(crate) async fn has_library_version(&self) -> Result<bool, Failure> {
         Ok(self.stale_status().await?.cluster_version >= LIBRARY_VERSION)
+    }
+
+    /// Whether the cluster stores kinds, the details of media centres, and artwork.
+    pub(crate) async fn has_kinds_version(&self) -> Result<bool, Failure> {
+        Ok(self.stale_status().await?.cluster_version >= KINDS_VERSION)
     }
 
     /// The status without asking a quorum, for what does not change, such as the id of the cluster.

@@ -74,6 +74,8 @@ pub const RECOVERY_VERSION: u32 = 15;
 pub const GROUPS_VERSION: u32 = 16;
 /// The command version in which `apply` checks what an edit was decided on.
 pub const EDIT_BASIS_VERSION: u32 = 17;
+/// The command version that has kinds of videos, the details of media centres, and artwork.
+pub const KINDS_VERSION: u32 = 19;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

@@ -47,7 +47,7 @@ pub enum TrackKind {
     Video,
     Audio,
     Subtitle,
-    /// One image.
+    /// One image: the poster, or [other artwork](crate::library::artwork).
     Poster,
     /// It is stored, but not listed: the recipes of a derived original, a source of that which a
     /// user has removed, or a [draft](Track::is_draft).

@@ -31,6 +31,11 @@ impl NaturalKey {
         }
         Self(key.into())
     }
+
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
 }
 
 /// `amelie` for `Amélie`.

@@ -53,14 +53,33 @@ pub fn typed_words(text: &str) -> Vec<String> {
     items.iter().map(|item| item.trim_end().to_owned()).collect()
 }
 
-/// Without case, accents and ligatures, and with one kind of apostrophe.
+/// Without case, accents and ligatures, and with one kind of apostrophe, of alef and of kana.
 fn plain_text(text: &str) -> String {
     let text = text.replace(APOSTROPHES, "'");
     if text.is_ascii() {
         return text.to_ascii_lowercase();
     }
     let plain = without_case_and_accents(&String::from_iter(text.nfkc()));
+    let plain = plain.chars().filter(|c| !is_optional_in_arabic(*c)).map(usual_form);
     String::from_iter(plain.nfc()).replace('æ', "ae").replace('œ', "oe").replace('ı', "i")
+}
+
+/// The vowel signs, the hamza and the madda that a letter has been taken apart from, and the stroke that
+/// only stretches a word. People leave all of them out when they type.
+fn is_optional_in_arabic(c: char) -> bool {
+    matches!(c, '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}')
+}
+
+/// One of the letters that people type for one another.
+fn usual_form(c: char) -> char {
+    const KATAKANA_ABOVE_HIRAGANA: u32 = 0x60;
+
+    match c {
+        'ٱ' => 'ا',
+        'ى' => 'ي',
+        'ァ'..='ヶ' => char::from_u32(u32::from(c) - KATAKANA_ABOVE_HIRAGANA).unwrap_or(c),
+        other => other,
+    }
 }
 
 /// Words with their inner apostrophes. Where nothing marks the end of a word, each character is one.
@@ -107,6 +126,20 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn forms_of_alef_vowel_signs_and_both_kinds_of_kana_are_one() {
+        for (written, typed) in [
+            ("أكل", "اكل"),
+            ("إلى", "الى"),
+            ("آمَنَ", "امن"),
+            ("ラーメン", "らーめん"),
+            ("ｶﾞｲﾄﾞ", "がいど"),
+        ] {
+            assert_eq!(searchable_words(written), searchable_words(typed), "{written}");
+        }
+        assert_ne!(searchable_words("ガ"), searchable_words("か"));
+    }
 
     proptest! {
         /// Engines get these words, so none may have a character of their syntax.

@@ -8,7 +8,7 @@ use std::cmp::{Ordering, Reverse};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::folder::FolderPath,
+    library::{folder::FolderPath, naming::VideoKind},
     natural::NaturalKey,
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
@@ -99,6 +99,10 @@ impl Filter {
         if names_a_status && !status_names().any(|name| name == value) {
             let names = status_names().collect::<Vec<_>>().join(", ");
             return Err(invalid(part, &format!("the statuses are {names}")));
+        }
+
+        if key == "kind" && matches!(op, CompareOp::Is | CompareOp::IsNot) {
+            VideoKind::parse(value)?;
         }
 
         self.conditions.push(Condition { key: key.to_owned(), op, operand });

@@ -61,7 +61,28 @@ keyed_row! {
         place: PlaceInLibrary = PlaceInLibrary::new(video),
         /// The views of today and the six days before it.
         week_views: u64 = video.week_views,
+        #[serde(flatten)]
+        kind: KindOfVideo = KindOfVideo::new(video),
+        /// The day on which it was recorded, by the clocks of that place, such as `2024-07-14`.
+        recorded_on: Option<String> = recorded_on(video),
     }
+}
+
+keyed_row! {
+    /// What a video is.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct KindOfVideo(video: &v1::Video) {
+        /// `film`, `episode`, `clip` or `extra`.
+        kind: &'static str = video.video_kind().as_str(),
+        edition: Option<String> = non_empty(&video.edition),
+        /// For an extra, the name of its film or series.
+        extra_of: Option<String> = non_empty(&video.extra_of),
+    }
+}
+
+fn recorded_on(video: &v1::Video) -> Option<String> {
+    let local = timestamp(video.recorded_local_ms())?;
+    Some(local.0.strftime("%Y-%m-%d").to_string())
 }
 
 keyed_row! {
@@ -195,6 +216,40 @@ row! {
         audience: Option<AudienceRow> = detail.audience.as_ref().map(AudienceRow::new),
         /// The views of today and the six days before it.
         week_views: u64 = video.week_views,
+        #[serde(flatten)]
+        kind: KindOfVideo = KindOfVideo::new(&video),
+        /// The day on which it was recorded, by the clocks of that place, such as `2024-07-14`.
+        recorded_on: Option<String> = recorded_on(&video),
+        about: Option<AboutRow> = detail.about.as_ref().map(AboutRow::new),
+        about_series: Option<AboutRow> = detail.about_series.as_ref().map(AboutRow::new),
+    }
+}
+
+row! {
+    /// What the files of a media centre have told of a film, an episode or a series.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "About")]
+    pub struct AboutRow(about: &v1::About) {
+        /// Only of a series, like `year`.
+        plot: Option<String> = about.plot.clone(),
+        year: Option<u32> = about.year,
+        genres: Vec<String> = about.genres.clone(),
+        directors: Vec<String> = about.directors.clone(),
+        cast: Vec<ActorRow> = about.cast.iter().map(ActorRow::new).collect(),
+        /// From 0 to 10.
+        rating: Option<f64> = about.rating_tenths.map(|tenths| f64::from(tenths) / 10.0),
+        age_rating: Option<String> = about.age_rating.clone(),
+        /// The name of the films that it belongs with.
+        set: Option<String> = about.set.clone(),
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Actor")]
+    pub struct ActorRow(actor: &v1::Actor) {
+        name: String = actor.name.clone(),
+        role: Option<String> = non_empty(&actor.role),
     }
 }
 

@@ -1,8 +1,9 @@
 //! Conversions for folders, the facts of videos and the languages of viewers.
 
 use vs_core::library::{
+    about::{About, Actor},
     folder::{FOLDER_TAG, FolderPath},
-    naming::VideoFacts,
+    naming::{VideoFacts, VideoKind},
     watching::Languages,
 };
 
@@ -13,6 +14,27 @@ impl v1::Video {
     pub fn folder(&self) -> FolderPath {
         let tag = self.tags.iter().find(|tag| tag.key == FOLDER_TAG);
         tag.map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
+    }
+
+    /// Its kind. An earlier release does not say, and knows only episodes.
+    #[must_use]
+    pub fn video_kind(&self) -> VideoKind {
+        match self.kind {
+            Some(_) => self.kind().into(),
+            None if self.series.is_empty() => VideoKind::Clip,
+            None => VideoKind::Episode,
+        }
+    }
+
+    /// What the clocks showed where it was recorded, as if that were UTC. 0 if unknown.
+    #[must_use]
+    pub fn recorded_local_ms(&self) -> u64 {
+        let offset_ms = i64::from(self.recorded_offset_minutes) * 60_000;
+        if self.recorded_at_ms == 0 {
+            0
+        } else {
+            self.recorded_at_ms.saturating_add_signed(offset_ms)
+        }
     }
 
     /// What a search has found in it, the best first.
@@ -74,6 +96,7 @@ impl v1::BrowseResponse {
 impl From<v1::VideoFacts> for VideoFacts {
     fn from(facts: v1::VideoFacts) -> Self {
         Self {
+            kind: facts.kind.map(|_| facts.kind().into()),
             source_folder: facts.source_folder.as_deref().map(FolderPath::of_tag),
             is_title_set: facts.title_is_set,
             series: facts.series,
@@ -81,6 +104,12 @@ impl From<v1::VideoFacts> for VideoFacts {
             episode: facts.episode,
             year: facts.year,
             recorded_ms: facts.recorded_at_ms,
+            edition: facts.edition,
+            extra_of: facts.extra_of,
+            renamed_to: facts.renamed_to,
+            about: facts.about.map(|about| Box::new((*about).into())),
+            about_series: facts.about_series.map(|about| Box::new((*about).into())),
+            chapters: facts.chapters.iter().map(Into::into).collect(),
         }
     }
 }
@@ -95,7 +124,61 @@ impl From<VideoFacts> for v1::VideoFacts {
             episode: facts.episode,
             year: facts.year,
             recorded_at_ms: facts.recorded_ms,
+            kind: facts.kind.map(|kind| v1::VideoKind::from(kind).into()),
+            edition: facts.edition,
+            extra_of: facts.extra_of,
+            renamed_to: facts.renamed_to,
+            about: facts.about.map(|about| Box::new((*about).into())),
+            about_series: facts.about_series.map(|about| Box::new((*about).into())),
+            chapters: facts.chapters.iter().map(Into::into).collect(),
         }
+    }
+}
+
+impl From<v1::VideoKind> for VideoKind {
+    fn from(kind: v1::VideoKind) -> Self {
+        match kind {
+            v1::VideoKind::Clip => Self::Clip,
+            v1::VideoKind::Film => Self::Film,
+            v1::VideoKind::Episode => Self::Episode,
+            v1::VideoKind::Extra => Self::Extra,
+        }
+    }
+}
+
+impl From<VideoKind> for v1::VideoKind {
+    fn from(kind: VideoKind) -> Self {
+        match kind {
+            VideoKind::Clip => Self::Clip,
+            VideoKind::Film => Self::Film,
+            VideoKind::Episode => Self::Episode,
+            VideoKind::Extra => Self::Extra,
+        }
+    }
+}
+
+impl From<v1::About> for About {
+    fn from(about: v1::About) -> Self {
+        let v1::About { plot, year, genres, directors, cast, rating_tenths, age_rating, set } =
+            about;
+        let cast = cast.into_iter().map(|v1::Actor { name, role }| Actor { name, role }).collect();
+        Self { plot, year, genres, directors, cast, rating_tenths, age_rating, set }
+    }
+}
+
+impl From<About> for v1::About {
+    fn from(about: About) -> Self {
+        let About { plot, year, genres, directors, cast, rating_tenths, age_rating, set } = about;
+        let cast = cast.into_iter().map(|Actor { name, role }| v1::Actor { name, role }).collect();
+        Self { plot, year, genres, directors, cast, rating_tenths, age_rating, set }
+    }
+}
+
+impl v1::VideoSettings {
+    /// What was said of the video.
+    #[must_use]
+    pub fn video_facts(&self) -> VideoFacts {
+        self.facts.as_deref().cloned().unwrap_or_default().into()
     }
 }
 

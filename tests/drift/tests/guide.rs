@@ -401,6 +401,7 @@ test_pages! {
     architecture: "man/guide/architecture.md",
     backup: "man/guide/backup.md",
     browsing: "man/guide/browsing.md",
+    collections: "man/guide/collections.md",
     contributing: "man/guide/contributing.md",
     decisions: "man/guide/decisions.md",
     events: "man/guide/events.md",

@@ -1,5 +1,6 @@
 //! Folders, series and what was watched, on every surface that shows them.
 
+mod collections;
 mod family;
 mod folder_access;
 mod folders;

@@ -2,9 +2,9 @@
 
 use std::{fs, io::Write};
 
-use vs_tests::{Node, line::must, program, sha256, wait::poll_slowly};
+use vs_tests::{Node, line::must, program, secured::Library, sha256, wait::poll_slowly};
 
-use super::household::{SUBTITLES, titles, video_bytes, write, write_video};
+use super::household::{SUBTITLES, titles, tree, video_bytes, write, write_video};
 
 #[test]
 fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
@@ -53,4 +53,39 @@ fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
     let has_subtitles = |name| tools.show(name)["tracks"].to_string().contains("subtitle");
     assert!(has_subtitles("growing"), "a file that comes after its video is added");
     assert!(!has_subtitles("z1"));
+}
+
+#[test]
+fn a_video_follows_its_file_unless_somebody_has_named_it_or_more_people_would_see_it() {
+    let library = Library::start(&[]);
+    let ana = library.add_user("ana", "uploader");
+    let ben = library.add_user("ben", "viewer");
+    let await_title = |title: &str| {
+        poll_slowly(title, || titles(&ana, &[]).iter().any(|own| own == title).then_some(()));
+    };
+    let rename = |from: &str, to: &str| {
+        let to = write(&ana, to, "");
+        fs::rename(ana.home().join("videos").join(from), to).expect("the file is renamed");
+    };
+
+    for name in ["Diary/secret.mp4", "a81f03c2.mp4", "named.mp4", "z.mp4"] {
+        write_video(&ana, name);
+    }
+    let watcher =
+        program::start(ana.command("vsctl").args(["upload", "-r", "videos", "--watch"]), None);
+    poll_slowly("all four", || (ana.ls(&[]).len() == 4).then_some(()));
+    must(&ana, "folder viewers Diary --nobody");
+    must(&ana, "rename named Ours");
+
+    rename("named.mp4", "Heron Bay/Theirs.mp4");
+    rename("Diary/secret.mp4", "Open/shown.mp4");
+    rename("a81f03c2.mp4", "Heron Bay/Season 1/Heron Bay S01E01.mp4");
+    await_title("Heron Bay S01E01");
+    await_title("shown");
+    poll_slowly("the move", || (ana.show("Ours")["folder"] == "Heron Bay").then_some(()));
+    watcher.interrupt().says(&["more people would see it"]);
+
+    assert_eq!(tree(&ana), ["Diary 1", "Heron Bay 2", "Heron Bay/Season 1 1"]);
+    assert_eq!(titles(&ben, &["--sort", "title"]), ["Heron Bay S01E01", "Ours", "z"]);
+    assert_eq!(ana.show("a81f03c2")["kind"], "episode");
 }

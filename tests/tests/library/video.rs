@@ -59,6 +59,10 @@ const LS_KEYS: &[&str] = &[
     "position_ms",
     "watched",
     "week_views",
+    "kind",
+    "edition",
+    "extra_of",
+    "recorded_on",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -73,6 +73,9 @@ impl Owner {
 
     fn upload(&mut self, kind: ClipKind) {
         let file = files::clip(self.home.path(), self.step, kind);
+        if kind != ClipKind::Plain {
+            files::add_kodi_files(&file, self.step);
+        }
         let keeps_original = kind != ClipKind::Ac3;
         let id = self.upload_file(&file, &format!("--keep-original={keeps_original}"));
 
@@ -149,7 +152,7 @@ impl Owner {
 
     fn add_track(&mut self, id: &str) {
         let before = self.show(id);
-        let has_poster = tracks_in(&before).any(|track| track["kind"] == "poster");
+        let has_poster = tracks_in(&before).any(|track| track["name"] == "poster");
         let make =
             if has_poster || self.rng.below(3) > 0 { files::subtitles } else { files::poster };
         self.command(&format!("track add {id} {}", make(self.home.path(), self.step).display()));

@@ -37,6 +37,7 @@ pub(super) fn details_in(shown: &Value) -> Details {
     Details {
         title: text(&shown["title"]).to_owned(),
         description: text(&shown["description"]).to_owned(),
+        about: shown["about"].to_string(),
         owner: shown["owner"].as_str().map(str::to_owned),
         viewers: shown["viewers"].as_array().map(names),
         created_at: text(&shown["created_at"]).to_owned(),

@@ -39,6 +39,14 @@ pub(super) fn poster(folder: &Path, number: usize) -> PathBuf {
     generate(&args, folder.join(format!("poster-{number}.jpg")))
 }
 
+/// Puts a backdrop and a `.nfo` beside a clip.
+pub(super) fn add_kodi_files(clip: &Path, number: usize) {
+    let backdrop = clip.with_file_name(format!("clip-{number}-fanart.jpg"));
+    generate(&format!("-f lavfi -i smptebars=s=96x54,hue=h={} -frames:v 1", number * 7), backdrop);
+    let details = format!("<movie><genre>Genre {number}</genre></movie>");
+    fs::write(clip.with_extension("nfo"), details).expect("the file is written");
+}
+
 pub(super) fn subtitles(folder: &Path, number: usize) -> PathBuf {
     let path = folder.join(format!("text-{number}.en.srt"));
     let text = format!("1\n00:00:00,500 --> 00:00:03,000\nLine {number}\n");

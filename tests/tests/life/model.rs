@@ -12,7 +12,7 @@ pub(super) type Videos = BTreeMap<String, Video>;
 pub(super) struct Video {
     pub(super) media: Media,
     pub(super) details: Details,
-    /// The SHA-256 of its subtitles and of its poster.
+    /// The SHA-256 of its subtitles and of its pictures.
     pub(super) sidecars: BTreeSet<String>,
     pub(super) messages: BTreeSet<String>,
     pub(super) position_ms: u64,
@@ -31,6 +31,8 @@ pub(super) enum Media {
 pub(super) struct Details {
     pub(super) title: String,
     pub(super) description: String,
+    /// What its `.nfo` has said, as JSON.
+    pub(super) about: String,
     pub(super) owner: Option<String>,
     /// `None` stands for every account.
     pub(super) viewers: Option<Vec<String>>,

@@ -74,6 +74,7 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
             "a0 72p",
         ),
         ("ac3.mkv", format!("-t 3 {H264} -c:a ac3 -ac 6"), "a0-aac v0"),
+        ("combs.mts", format!("-t 2 {H264} -vf setfield=tff -flags +ildct+ilme"), "a0 72p"),
         ("open.mp4", format!("-t 26 {H264} -x264-params open-gop=1:keyint=22:b-adapt=0"), "a0 72p"),
     ];
 
@@ -82,7 +83,7 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
             .upload(&generate(&node, name, "128x72:r=10", args), &["--renditions", "none"])
             .id
     });
-    await_done(node.tools(), 3);
+    await_done(node.tools(), 4);
 
     for ((name, _, tracks), id) in cases.iter().zip(&ids) {
         assert_eq!(
@@ -99,6 +100,37 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
             assert_follows_source(&node, id, "72p");
         }
     }
+}
+
+/// Adds the box of Dolby Vision 5, level 6, to HEVC in an MP4 whose `moov` is at its end.
+fn mark_as_dolby_vision_5(mut file: Vec<u8>) -> Vec<u8> {
+    let mut record = b"\0\0\0\x20dvcC\x01\0\x0a\x35".to_vec();
+    record.resize(32, 0);
+
+    let mut at = file.windows(4).rposition(|name| name == b"moov").expect("it has a header");
+    let mut end = 0;
+    for name in [b"moov", b"trak", b"mdia", b"minf", b"stbl", b"stsd", b"hvc1"] {
+        at += file[at..].windows(4).position(|it| it == name).expect("it has the box");
+        let length = u32::from_be_bytes(*file[..at].last_chunk().expect("a length precedes it"));
+        file[at - 4..at].copy_from_slice(&(length + 32).to_be_bytes());
+        end = at - 4 + length as usize;
+    }
+    file.splice(end..end, record);
+    file
+}
+
+#[test]
+fn dolby_vision_5_is_named_in_the_playlist_and_warned_of() {
+    let node = Node::start(&[]);
+    let hevc = "-t 1 -c:v libx265 -preset ultrafast -x265-params log-level=none -tag:v hvc1";
+    let path = generate(&node, "dolby.mp4", "128x72:r=10", &format!("{hevc} -pix_fmt yuv420p10le"));
+    let marked = mark_as_dolby_vision_5(fs::read(&path).expect("the file is readable"));
+    fs::write(&path, marked).expect("the file is written");
+
+    let id = node.tools().upload(&path, &[]).id;
+    assert!(node.tools().show(&id)["warnings"].to_string().contains("Dolby Vision profile 5"));
+    let playlist = get_text(&node, &id, "source.m3u8");
+    assert!(playlist.contains("dvh1.05.06") && playlist.contains("VIDEO-RANGE=PQ"), "{playlist}");
 }
 
 #[test]

@@ -480,7 +480,7 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     vsctl(&tools, "cluster upgrade finish --yes")
         .ok()
         .says(&["not possible", "the upgrade is complete"]);
-    assert_eq!(version(&tools), json!([18, false]));
+    assert_eq!(version(&tools), json!([19, false]));
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
 }
@@ -490,7 +490,7 @@ fn the_cluster_version_rises_after_the_delay() {
     let began = Instant::now();
     let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
     poll_slowly("the version to rise", || {
-        (version(cluster.tools(0)) == json!([18, false])).then_some(())
+        (version(cluster.tools(0)) == json!([19, false])).then_some(())
     });
     assert!(began.elapsed().as_secs() >= 3);
 }

@@ -45,7 +45,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/cluster/src", &["testing", "tier", "join", "repair", "gc", "cluster"]),
     (
         "vsd/library/src",
-        &["testing", "grpc", "thumbnails", "encode", "library", "upload", "ffmpeg"],
+        &["testing", "grpc", "thumbnails", "encode", "library", "upload", "copies", "ffmpeg"],
     ),
     (
         "vsd/admin/src",

@@ -159,7 +159,7 @@ impl Bench<'_> {
                 description: Some(nth.to_string()),
                 ..Default::default()
             };
-            app.call_node("EditVideo", client.meta().edit_video(request)).await
+            Box::pin(app.call_node("EditVideo", client.meta().edit_video(request))).await
         };
 
         let api_ms = [

@@ -91,6 +91,33 @@ fn audience_lines(audience: &Value) -> Vec<String> {
     lines
 }
 
+/// A line for each of these keys that has a number, a text or a list of texts.
+fn value_lines(row: &Value, keys: &[&str]) -> Vec<String> {
+    let line = |key: &&str| {
+        let value = match &row[*key] {
+            Value::Number(number) => number.to_string(),
+            Value::String(_) => text(row, key),
+            Value::Array(items) if !items.is_empty() => human::comma_separated(row, key),
+            _ => return None,
+        };
+        Some(format!("  {:<11} {value}", key.replace('_', " ")))
+    };
+    keys.iter().filter_map(line).collect()
+}
+
+fn about_lines(about: &Value) -> Vec<String> {
+    let actor = |actor: &Value| match actor["role"] {
+        Value::String(_) => format!("{} ({})", text(actor, "name"), text(actor, "role")),
+        _ => text(actor, "name"),
+    };
+    let cast: Vec<_> = about["cast"].as_array().into_iter().flatten().map(actor).collect();
+
+    let mut lines =
+        value_lines(about, &["plot", "year", "genres", "set", "rating", "age_rating", "directors"]);
+    lines.extend((!cast.is_empty()).then(|| format!("  cast        {}", cast.join(", "))));
+    lines
+}
+
 fn render_text(video: &Value, style: &Style) -> String {
     let bytes = |key: &str| human::bytes(style, number(video, key));
     let mut lines = vec![
@@ -110,15 +137,19 @@ fn render_text(video: &Value, style: &Style) -> String {
     ];
 
     if human::time_ms(video, "recorded_at").is_some() {
-        lines.push(format!("  recorded    {}", text(video, "recorded_at")));
+        let [at, day] = ["recorded_at", "recorded_on"].map(|key| text(video, key));
+        let there =
+            if at.starts_with(&day) { String::new() } else { format!(" ({day} at that place)") };
+        lines.push(format!("  recorded    {at}{there}"));
     }
-    for key in ["series", "season", "episode", "year"] {
-        match &video[key] {
-            Value::Number(number) => lines.push(format!("  {key:<11} {number}")),
-            Value::String(_) => lines.push(format!("  {key:<11} {}", text(video, key))),
-            _ => {}
-        }
-    }
+    lines.extend(value_lines(
+        video,
+        &["kind", "extra_of", "edition", "series", "season", "episode", "year"],
+    ));
+    lines.extend(about_lines(&video["about"]));
+    let of_series = about_lines(&video["about_series"]);
+    lines.extend((!of_series.is_empty()).then(|| "  of the series".to_owned()));
+    lines.extend(of_series.iter().map(|line| format!("  {line}")));
     if video["watched"] == true || number(video, "position_ms") > 0 {
         lines.push(format!("  watched     {}", show_progress(video, style)));
     }
@@ -318,7 +349,7 @@ mod tests {
                     sha256 source redundancy width height missing_ms file_modified_at \
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
                     folder series season episode year private position_ms watched audience \
-                    week_views";
+                    week_views kind edition extra_of recorded_on about about_series";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

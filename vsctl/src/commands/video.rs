@@ -6,7 +6,10 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    library::folder::FOLDER_TAG,
+    library::{
+        folder::FOLDER_TAG,
+        naming::{VideoFacts, VideoKind},
+    },
     text::sanitize,
 };
 use vs_json::{filter::parse_time_ms, video::VideoRow};
@@ -103,7 +106,7 @@ pub(crate) struct WatchedArgs {
     not: bool,
 }
 
-/// Change a video's title, description, tags or series
+/// Change a video's title, description, tags, kind or series
 #[derive(Args, Debug, Default)]
 #[command(after_help = EDIT_AFTER_HELP)]
 pub(crate) struct EditArgs {
@@ -122,6 +125,15 @@ pub(crate) struct EditArgs {
     /// Remove a tag; may be repeated
     #[arg(long, value_name = "K")]
     pub(super) untag: Vec<String>,
+    /// film, episode, clip or extra
+    #[arg(long, value_parser = VideoKind::parse)]
+    pub(super) kind: Option<VideoKind>,
+    /// Its cut, such as Extended; empty for none
+    #[arg(long, value_name = "NAME")]
+    pub(super) edition: Option<String>,
+    /// Make it an extra of this film or series
+    #[arg(long, value_name = "NAME")]
+    pub(super) extra_of: Option<String>,
     /// The series that it belongs to; empty for none
     #[arg(long, value_name = "NAME")]
     pub(super) series: Option<String>,
@@ -187,12 +199,16 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 }
 
 async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
+    let is_extra_of = args.extra_of.as_ref().is_some_and(|name| !name.is_empty());
     let facts = v1::VideoFacts {
         series: args.series,
         season: args.season,
         episode: args.episode,
         year: args.year,
         recorded_at_ms: args.recorded,
+        kind: args.kind.map(|kind| v1::VideoKind::from(kind).into()),
+        edition: args.edition,
+        extra_of: args.extra_of,
         ..Default::default()
     };
     let facts = Some(facts).filter(|facts| *facts != v1::VideoFacts::default());
@@ -205,6 +221,25 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
             .hint("say what to change: `vsctl video edit ID --title TITLE`")
             .into());
+    }
+
+    if is_extra_of && args.kind.is_some_and(|kind| kind != VideoKind::Extra) {
+        let what = "only an extra belongs to a film or a series";
+        return Err(Failure::new(ErrorCode::Invalid, what)
+            .hint("leave out --kind or --extra-of")
+            .into());
+    }
+
+    // An earlier release would ignore them, and report success.
+    let needs_kinds = facts.clone().is_some_and(|facts| VideoFacts::from(facts).needs_kinds());
+    if needs_kinds && !app.has_kinds_version().await? {
+        return Err(Failure::new(
+            ErrorCode::NotSupported,
+            "this library stores no kinds and editions yet",
+        )
+        .because("that begins when the upgrade of all its nodes is finished")
+        .hint("vsctl cluster upgrade status")
+        .into());
     }
 
     let set_tags: Vec<_> = args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect();

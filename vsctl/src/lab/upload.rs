@@ -50,6 +50,7 @@ pub(crate) async fn upload_test_video(
         verifies_duplicates: false,
         encoding: None,
         options: VideoOptions {
+            is_watched: false,
             title: Some(title),
             description: String::new(),
             tags: vec![tag],

@@ -48,8 +48,9 @@ const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
 /// The key of an opened video in the cache. Besides the version, it has the number of tracks and
-/// the size of an unfinished video, because both grow within one version.
-type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>);
+/// the size of an unfinished video, because both grow within one version. So do the chapters
+/// that are added from a file beside the video.
+type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>, usize);
 
 /// The gateway, as a handler takes it.
 pub(crate) type Shared = State<Arc<Gateway>>;
@@ -181,6 +182,7 @@ impl Gateway {
             asset.version,
             asset.tracks.len(),
             (!asset.is_finished()).then(|| asset.track_bytes()),
+            found.video.facts.chapters.len(),
         );
         let load = async {
             tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, &found))

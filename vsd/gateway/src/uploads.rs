@@ -8,7 +8,7 @@ use vs_core::{
     id::UploadId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
-        naming::{stem_of, stored_title::title_of_file},
+        naming::{database_tags, stem_of, stored_title::title_of_file},
     },
 };
 use vs_json::video::SessionRow;
@@ -59,6 +59,9 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
         if request.title.is_empty() {
             request.title = title_of_file(&folder, stem_of(&request.file_name)).unwrap_or_default();
         }
+        let mut ids = database_tags(&folder, &request.file_name);
+        ids.retain(|(key, _)| request.tags.iter().all(|tag| tag.key != *key));
+        request.tags.extend(ids.into_iter().map(|(key, value)| v1::Tag { key, value }));
         if !folder.is_top() {
             request.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.to_string() });
         }

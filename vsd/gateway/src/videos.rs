@@ -10,7 +10,7 @@ use vs_core::{
     id::VideoId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
-        naming::VideoFacts,
+        naming::{VideoFacts, VideoKind},
     },
     manifest::{Track, TrackKind},
 };
@@ -100,6 +100,12 @@ pub(crate) struct EditBody {
     year: Option<u32>,
     /// A day such as `2024-07-14`, or a time.
     recorded_at: Option<String>,
+    /// `film`, `episode`, `clip` or `extra`.
+    kind: Option<String>,
+    /// Such as `Extended`. Empty for none.
+    edition: Option<String>,
+    /// Makes it an extra of the film or the series with this name.
+    extra_of: Option<String>,
 }
 
 impl TryFrom<EditBody> for Edit {
@@ -113,6 +119,9 @@ impl TryFrom<EditBody> for Edit {
             episode: body.episode,
             year: body.year,
             recorded_ms: body.recorded_at.as_deref().map(parse_time_ms).transpose()?,
+            kind: body.kind.as_deref().map(VideoKind::parse).transpose()?,
+            edition: body.edition,
+            extra_of: body.extra_of,
             ..VideoFacts::default()
         };
         if let Some(folder) = body.folder.as_deref().map(FolderPath::parse).transpose()? {

@@ -32,7 +32,7 @@ impl TempLibrary {
     #[boxed]
     pub async fn new() -> Self {
         let node = TempNode::new().await;
-        let library = Library::start(node.meta.clone(), node.host.clone());
+        let library = Library::start(node.meta.clone(), node.host.clone(), &node.config.node);
 
         let tiers = TierReader::new(&node.config, node.host.clone(), None);
         let chunks = ChunkClient::new(node.meta.connector());

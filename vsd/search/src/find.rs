@@ -153,6 +153,12 @@ impl Search<'_> {
             match step {
                 _ if self.is_full() => break,
                 Step::Names => self.add_named(with_series).await?,
+                Step::Recorded(month) => {
+                    let zone = |at_ms| self.service.library.zone_offset_minutes(at_ms);
+                    let ids =
+                        self.in_catalog(|listings| listings.recorded_in(&month, zone)).await?;
+                    self.add(&ids).await?;
+                }
                 Step::Index(clause) => self.add_indexed(&clause).await?,
                 Step::Phrase { whole, unfinished } => {
                     let found_before = self.found();

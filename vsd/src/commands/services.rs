@@ -63,7 +63,7 @@ pub(super) fn start_services(
     } = parts;
     let id = meta.node();
 
-    let library = Library::start(meta.clone(), host.clone());
+    let library = Library::start(meta.clone(), host.clone(), &config.node);
     let tiers = TierReader::new(config, host.clone(), key.clone());
     let reader = Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
 

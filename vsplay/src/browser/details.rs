@@ -132,7 +132,7 @@ fn series_facts(series: &v1::Series) -> Vec<String> {
 fn video_facts(video: &v1::Video) -> Vec<String> {
     let mut summary = vec![format_length(video.duration_ms)];
     summary.extend((video.width > 0).then(|| format!("{}×{}", video.width, video.height)));
-    let recorded = day(video.recorded_at_ms).filter(|_| video.series.is_empty());
+    let recorded = day(video.recorded_local_ms()).filter(|_| video.series.is_empty());
     summary.extend(video.year.map(|year| year.to_string()).or(recorded));
     let mut facts = vec![summary.join(" · ")];
 

@@ -190,7 +190,7 @@ fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
         _ if video.status() != VideoStatus::Ready || video.damaged => {
             video.status_name().to_owned()
         }
-        Place::Shelf(Shelf::Recorded, _) => day(video.recorded_at_ms).unwrap_or_default(),
+        Place::Shelf(Shelf::Recorded, _) => day(video.recorded_local_ms()).unwrap_or_default(),
         _ if let Some(moment) = &video.best_moment => {
             format!("at {}", format_length(moment.start_ms))
         }

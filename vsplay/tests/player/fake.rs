@@ -364,6 +364,7 @@ fn manifest(
     };
 
     v1::Manifest {
+        artwork: Vec::new(),
         growing: Vec::new(),
         last_parts: Default::default(),
         languages: Default::default(),

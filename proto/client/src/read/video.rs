@@ -181,8 +181,9 @@ impl VideoManifest {
         let parse_tracks = |tracks: Vec<v1::ManifestTrack>| {
             tracks.into_iter().map(Track::try_from).collect::<Result<_, _>>().map_err(invalid)
         };
+        let pictures = manifest.poster.into_iter().chain(manifest.artwork);
         let tracks = parse_tracks(
-            manifest.tracks.into_iter().chain(manifest.growing).chain(manifest.poster).collect(),
+            manifest.tracks.into_iter().chain(manifest.growing).chain(pictures).collect(),
         )?;
         let hidden = parse_tracks(manifest.hidden)?;
         let layouts = manifest

@@ -75,6 +75,7 @@ pub fn convert(
         data: to_webvtt(&text).ok_or("it has no subtitles")?.into(),
         language: name.code.clone(),
         details: details.as_ref().map(Into::into),
+        artwork: String::new(),
     };
     Ok(ReadSidecar { message, notice })
 }

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::artwork::{Artwork, series_folder};
 use crate::{
     manifest::{ORIGINAL_TRACK, POSTER_TRACK, Track},
     subtitles::file_name::{UNKNOWN_LANGUAGE, ending_for},
@@ -39,12 +40,12 @@ pub fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) 
         .trim_start_matches(['.', '-', ' ']);
     let split =
         name.rsplit_once('.').filter(|(_, extension)| extension.len() <= EXTENSION_BYTES_MAX);
-    let ending = match (track.name.as_str(), split) {
-        (ORIGINAL_TRACK, Some((_, extension))) => format!(".{}", safe_name(extension)),
-        (ORIGINAL_TRACK, None) => String::new(),
-        (POSTER_TRACK, _) => format!("-poster.{}", safe_name(&track.codec.replace("mjpeg", "jpg"))),
-        (name, _) if track.init.is_empty() => format!(".{name}.vtt"),
-        (name, _) => format!(".{name}.mp4"),
+    let ending = match (track.name.as_str(), split, picture_word(track)) {
+        (ORIGINAL_TRACK, Some((_, extension)), _) => format!(".{}", safe_name(extension)),
+        (ORIGINAL_TRACK, None, _) => String::new(),
+        (.., Some(word)) => format!("-{word}.{}", picture_extension(track)),
+        (name, ..) if track.init.is_empty() => format!(".{name}.vtt"),
+        (name, ..) => format!(".{name}.mp4"),
     };
     (split.map_or(name, |(stem, _)| stem), ending)
 }
@@ -52,13 +53,12 @@ pub fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) 
 /// `Heat.en.forced.vtt`, `Heat.en.forced.2.vtt`, … or `Heat-poster.jpg`, … beside `Heat.mkv`.
 pub fn paths_beside(video_file: &Path, track: &Track) -> impl Iterator<Item = PathBuf> + use<> {
     let stem = video_file.with_extension("").into_os_string();
-    let (words, extension) = if track.name == POSTER_TRACK {
-        ("-poster".to_owned(), safe_name(&track.codec.replace("mjpeg", "jpg")))
-    } else {
-        (ending_for(track), "vtt".to_owned())
+    let (words, extension) = match picture_word(track) {
+        Some(word) => (format!("-{word}"), picture_extension(track)),
+        None => (ending_for(track), "vtt".to_owned()),
     };
 
-    let needs_language = track.name != POSTER_TRACK && track.language_tag().is_none();
+    let needs_language = picture_word(track).is_none() && track.language_tag().is_none();
 
     (1_u64..).map(move |nth| {
         let number = match nth {
@@ -70,4 +70,27 @@ pub fn paths_beside(video_file: &Path, track: &Track) -> impl Iterator<Item = Pa
         path.push(format!("{words}{number}.{extension}"));
         path.into()
     })
+}
+
+/// Where media centres look for a picture of a series, such as `Coast/season01-poster.jpg`. `None` for
+/// any other track. The episode's file lies below `root`.
+#[must_use]
+pub fn path_in_series_folder(
+    root: &Path,
+    episode_file: &Path,
+    track: &Track,
+    season: Option<u32>,
+) -> Option<PathBuf> {
+    let name = Artwork::of_track(&track.name)?.name_in_series_folder(season)?;
+    Some(series_folder(root, episode_file).join(format!("{name}.{}", picture_extension(track))))
+}
+
+fn picture_extension(track: &Track) -> String {
+    safe_name(&track.codec.replace("mjpeg", "jpg"))
+}
+
+/// The word that ends the name of a picture. `None` for any other track.
+fn picture_word(track: &Track) -> Option<&'static str> {
+    let of_poster = (track.name == POSTER_TRACK).then_some(POSTER_TRACK);
+    of_poster.or_else(|| Artwork::of_track(&track.name).map(Artwork::word_beside))
 }

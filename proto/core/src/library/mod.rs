@@ -1,7 +1,15 @@
 //! How a library is organised: its folders, what the names of files say, and what counts as
 //! watched.
 
+pub mod about;
+pub mod artwork;
 pub mod file_names;
 pub mod folder;
 pub mod naming;
 pub mod watching;
+
+/// The tag of the few seconds of video that belong to a Live Photo. Lists of new videos leave those out.
+pub const LIVE_PHOTO_TAG: &str = "live-photo";
+/// The tags for the site from which a video was downloaded, and for its id there.
+pub const SOURCE_TAG: &str = "source";
+pub const SOURCE_ID_TAG: &str = "source-id";

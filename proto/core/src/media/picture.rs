@@ -79,6 +79,17 @@ pub fn is_turned(init: &[u8]) -> bool {
     tail.is_some_and(|matrix| u32_at(matrix, 0) != Some(1 << 16))
 }
 
+/// The level of a video track in Dolby Vision's profile 5, by its init segment. Unlike the other
+/// profiles it has colours of its own, which look green and purple to an ordinary decoder.
+#[must_use]
+pub fn dolby_vision_5_level(init: &[u8]) -> Option<u8> {
+    let record = find_in_visual_entry(find(find(init, b"moov")?, b"trak")?, b"dvcC")?;
+
+    // Two bytes of version come before seven bits of profile and six of level.
+    let [_, _, first, second] = *record.first_chunk()?;
+    (first >> 1 == 5).then_some((first & 1) << 5 | second >> 3)
+}
+
 impl Picture {
     /// The nearest even size at the scale `to` / `from`, which is 1 at most.
     #[must_use]

@@ -3,6 +3,7 @@
 
 mod cue;
 pub mod file_name;
+mod rolling;
 mod subrip;
 mod substation;
 pub mod webvtt;
@@ -15,7 +16,9 @@ pub fn to_webvtt(text: &str) -> Option<String> {
     let text = text.replace(['\0', '\u{1a}', '\u{feff}'], "");
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     if text.trim_start().starts_with("WEBVTT") {
-        return Some(text.trim_start().to_owned());
+        return Some(
+            rolling::merged_cues(&text).map_or_else(|| text.trim_start().to_owned(), cue::write),
+        );
     }
 
     let mut cues = subrip::cues(&text);

@@ -55,7 +55,7 @@ pub fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
     lines.split(|line| line.is_empty()).filter_map(plain_cue).collect()
 }
 
-fn without_markup(payload: &str) -> String {
+pub(super) fn without_markup(payload: &str) -> String {
     let mut pieces = payload.split('<');
     let mut text = pieces.next().unwrap_or_default().to_owned();
     text.extend(pieces.map(|piece| piece.split_once('>').map_or(piece, |(_tag, after)| after)));

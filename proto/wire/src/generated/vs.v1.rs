@@ -137,7 +137,7 @@ pub struct BeginRequest {
     pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VideoFacts {
     /// The folders that the file came from, as far as they tell its show or film.
     #[prost(string, optional, tag = "1")]
@@ -157,6 +157,63 @@ pub struct VideoFacts {
     pub year: ::core::option::Option<u32>,
     #[prost(uint64, optional, tag = "7")]
     pub recorded_at_ms: ::core::option::Option<u64>,
+    /// The others need cluster version 19. An upload ignores them before that.
+    #[prost(enumeration = "VideoKind", optional, tag = "8")]
+    pub kind: ::core::option::Option<i32>,
+    /// Empty for a video that only looks like an edition.
+    #[prost(string, optional, tag = "9")]
+    pub edition: ::core::option::Option<::prost::alloc::string::String>,
+    /// The name of the film or the series that an extra belongs to.
+    #[prost(string, optional, tag = "10")]
+    pub extra_of: ::core::option::Option<::prost::alloc::string::String>,
+    /// The name that its file was given after the upload.
+    #[prost(string, optional, tag = "11")]
+    pub renamed_to: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, boxed, tag = "12")]
+    pub about: ::core::option::Option<::prost::alloc::boxed::Box<About>>,
+    #[prost(message, optional, boxed, tag = "13")]
+    pub about_series: ::core::option::Option<::prost::alloc::boxed::Box<About>>,
+    /// They count if the file has none.
+    #[prost(message, repeated, tag = "14")]
+    pub chapters: ::prost::alloc::vec::Vec<Chapter>,
+}
+/// What media centres tell of a film, an episode or a series. A list has at most 100 items, and a name 200 characters.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct About {
+    /// These two only of a series.
+    #[prost(string, optional, tag = "1")]
+    pub plot: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint32, optional, tag = "2")]
+    pub year: ::core::option::Option<u32>,
+    #[prost(string, repeated, tag = "3")]
+    pub genres: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "4")]
+    pub directors: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, repeated, tag = "5")]
+    pub cast: ::prost::alloc::vec::Vec<Actor>,
+    /// From 0 to 100.
+    #[prost(uint32, optional, tag = "6")]
+    pub rating_tenths: ::core::option::Option<u32>,
+    #[prost(string, optional, tag = "7")]
+    pub age_rating: ::core::option::Option<::prost::alloc::string::String>,
+    /// The name of the films that it belongs with.
+    #[prost(string, optional, tag = "8")]
+    pub set: ::core::option::Option<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Actor {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+}
+/// It lasts until the next one begins.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Chapter {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub start_ms: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BeginResponse {
@@ -205,6 +262,9 @@ pub struct Sidecar {
     pub language: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "3")]
     pub details: ::core::option::Option<TrackDetails>,
+    /// Makes a picture the backdrop, thumb, series-poster, season-poster or series-backdrop. It needs cluster version 19.
+    #[prost(string, tag = "4")]
+    pub artwork: ::prost::alloc::string::String,
 }
 /// What tells an audio or subtitle track from others of its kind.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -340,6 +400,39 @@ pub struct StoredVerdict {
     /// Why it cannot be read. Empty if all of it was read, and matches its hashes.
     #[prost(string, tag = "1")]
     pub failure: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum VideoKind {
+    Clip = 0,
+    Film = 1,
+    Episode = 2,
+    /// A trailer, a sample or the like.
+    Extra = 3,
+}
+impl VideoKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Clip => "VIDEO_KIND_CLIP",
+            Self::Film => "VIDEO_KIND_FILM",
+            Self::Episode => "VIDEO_KIND_EPISODE",
+            Self::Extra => "VIDEO_KIND_EXTRA",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "VIDEO_KIND_CLIP" => Some(Self::Clip),
+            "VIDEO_KIND_FILM" => Some(Self::Film),
+            "VIDEO_KIND_EPISODE" => Some(Self::Episode),
+            "VIDEO_KIND_EXTRA" => Some(Self::Extra),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -1431,6 +1524,17 @@ pub struct Video {
     /// The views of today and the six days before it.
     #[prost(uint64, tag = "41")]
     pub week_views: u64,
+    /// Absent in the answers of earlier releases.
+    #[prost(enumeration = "VideoKind", optional, tag = "42")]
+    pub kind: ::core::option::Option<i32>,
+    #[prost(string, tag = "43")]
+    pub edition: ::prost::alloc::string::String,
+    /// For an extra, the name of its film or series.
+    #[prost(string, tag = "44")]
+    pub extra_of: ::prost::alloc::string::String,
+    /// How far the clocks were ahead of UTC where it was recorded.
+    #[prost(sint32, tag = "45")]
+    pub recorded_offset_minutes: i32,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1444,10 +1548,10 @@ pub struct Moment {
     pub track: ::prost::alloc::string::String,
 }
 /// What was set for the video itself, apart from what follows from its name and its folders.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VideoSettings {
-    #[prost(message, optional, tag = "1")]
-    pub facts: ::core::option::Option<VideoFacts>,
+    #[prost(message, optional, boxed, tag = "1")]
+    pub facts: ::core::option::Option<::prost::alloc::boxed::Box<VideoFacts>>,
     /// Absent: every account.
     #[prost(message, optional, tag = "2")]
     pub viewers: ::core::option::Option<Viewers>,
@@ -1615,6 +1719,10 @@ pub struct VideoDetail {
     /// Only if it was asked for, days are counted, and the caller may change the video.
     #[prost(message, optional, tag = "12")]
     pub view_history: ::core::option::Option<ViewHistory>,
+    #[prost(message, optional, tag = "13")]
+    pub about: ::core::option::Option<About>,
+    #[prost(message, optional, tag = "14")]
+    pub about_series: ::core::option::Option<About>,
 }
 /// The views of the last year. Days are in UTC, and are counted from 1970-01-01.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1634,14 +1742,6 @@ pub struct DayViews {
     /// For how long it was played, by all viewers together.
     #[prost(uint64, tag = "3")]
     pub watched_ms: u64,
-}
-/// It lasts until the next one begins.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Chapter {
-    #[prost(string, tag = "1")]
-    pub title: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub start_ms: u64,
 }
 /// Probe results for the uploaded file.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1823,6 +1923,9 @@ pub struct Manifest {
     /// The last part of each of those, since it may have changed before it is asked for.
     #[prost(bytes = "vec", repeated, tag = "15")]
     pub last_parts: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
+    /// Backdrops and the like. They have the kind `poster` and names of their own.
+    #[prost(message, repeated, tag = "16")]
+    pub artwork: ::prost::alloc::vec::Vec<ManifestTrack>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {

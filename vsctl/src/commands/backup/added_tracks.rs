@@ -14,10 +14,10 @@ pub(super) struct AddedTracks {
 }
 
 impl AddedTracks {
-    pub(super) fn of(manifest: &VideoManifest, detail: v1::VideoDetail) -> Self {
-        let lost = lost_tracks(&detail);
+    pub(super) fn of(manifest: &VideoManifest, detail: &v1::VideoDetail) -> Self {
+        let lost = lost_tracks(detail);
 
-        let source = detail.source.filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
+        let source = detail.source.clone().filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
         let streams = source.unwrap_or_default().streams;
         let subtitles = streams.iter().filter(|stream| stream.kind == TrackKind::Subtitle.as_str());
         let embedded = subtitles.filter(|stream| !stream.is_left_out());

@@ -21,7 +21,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
-    library::naming::VideoFacts,
+    library::{artwork::Artwork, naming::VideoFacts},
     limit::ID_PREFIX_MIN,
     manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind},
     media::{
@@ -171,7 +171,7 @@ impl OwnSettings {
         };
         Self {
             stored_title: Some(video.stored_title.clone()).filter(|title| !title.is_empty()),
-            facts: settings.facts.unwrap_or_default().into(),
+            facts: video.settings.as_ref().map(v1::VideoSettings::video_facts).unwrap_or_default(),
             own_viewers,
         }
     }
@@ -542,12 +542,12 @@ impl Backup {
     }
 }
 
-/// Whether the track of this name is subtitles or the poster. Of a track that could not be saved, a
+/// Whether the track of this name is subtitles or a picture. Of a track that could not be saved, a
 /// record has only the name, and not the kind.
 fn is_subtitles_or_poster(track: &str) -> bool {
     // Subtitles are named `s0`, `s1` and so on.
     let is_subtitles = track.starts_with('s');
-    is_subtitles || track == POSTER_TRACK
+    is_subtitles || track == POSTER_TRACK || Artwork::of_track(track).is_some()
 }
 
 /// The form in which paths are compared, since USB disks ignore the case.

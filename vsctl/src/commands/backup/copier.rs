@@ -13,7 +13,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
-    library::{file_names::paths_beside, folder::FOLDER_TAG},
+    library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
     text::sanitize,
@@ -27,6 +27,7 @@ use super::{
     contents::{Backup, OwnSettings, Record, SavedDay, SavedSource, TrackFile, lower_case},
     history::History,
     last_run::MissingVideo,
+    media_centre,
     report::{Outcome, Report, Status},
     sidecars,
 };
@@ -55,6 +56,7 @@ pub(super) struct Copier<'a> {
 struct VideoCopy {
     reader: Arc<VideoReader>,
     added: AddedTracks,
+    detail: v1::VideoDetail,
     /// It gets its files one by one.
     record: Record,
     known_files: Vec<TrackFile>,
@@ -237,7 +239,12 @@ impl<'a> Copier<'a> {
             copy.keep_whole_media(earlier);
         }
 
-        self.write_record(copy, known).await
+        let detail = std::mem::take(&mut copy.detail);
+        let outcome = self.write_record(copy, known).await?;
+        if let Some(record) = self.backup.records.get(&id).filter(|_| !self.app.dry_run) {
+            media_centre::write_beside(&self.backup, record, &manifest, &detail).await?;
+        }
+        Ok(outcome)
     }
 
     /// Loads the manifest of a video and makes its new record. `known` is its present record.
@@ -264,7 +271,8 @@ impl<'a> Copier<'a> {
         }
 
         Ok(VideoCopy {
-            added: AddedTracks::of(&manifest, detail),
+            added: AddedTracks::of(&manifest, &detail),
+            detail,
             reader: Arc::new(VideoReader::new(manifest, self.app.connection.stale.value)),
             record,
             known_files: known.map(|known| known.files.clone()).unwrap_or_default(),
@@ -386,10 +394,13 @@ impl<'a> Copier<'a> {
             path: self.backup.path_by_hash(track.sha256),
         };
 
-        let known = copy.known_files.iter().find(|old| old.sha256 == file.sha256);
+        // Episodes share the pictures of their series, so those are named by their hash.
+        let is_of_series = Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series);
+        let alike = || copy.known_files.iter().filter(|old| old.sha256 == file.sha256);
+        let known = alike().find(|old| old.track == file.track).or_else(|| alike().next());
         if let Some(old) = known {
             file.path.clone_from(&old.path);
-        } else if self.backup.header.as_files {
+        } else if self.backup.header.as_files && !is_of_series {
             let names = names_by_title(&copy.reader.manifest(), track, &copy.record);
             self.take_free_name(&mut file, names).await?;
         }

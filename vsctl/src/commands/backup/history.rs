@@ -23,6 +23,7 @@ use super::{
     medium::folder::FileMode,
     runs::{Run, Runs},
 };
+use crate::commands::download::nfo::remove_own_nfo;
 
 const RUNS_FILE: &str = "runs.json";
 const RUNS_KEY: &str = "runs";
@@ -228,6 +229,12 @@ impl History {
         unused: &[PathBuf],
     ) -> Result<(), Failure> {
         let used_before = self.used_files(backup);
+        let records = ids.iter().filter_map(|id| backup.records.get(id));
+        let with_nfo = records.filter(|_| backup.header.as_files && !backup.medium.is_bucket());
+        for (record, main) in with_nfo.filter_map(|record| Some((record, record.files.first()?))) {
+            remove_own_nfo(&backup.root.join(&main.path), &record.id.to_string())?;
+        }
+
         for id in ids {
             self.earlier.remove(id);
             self.save_earlier(backup, *id).await?;

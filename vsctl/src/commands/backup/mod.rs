@@ -21,6 +21,7 @@ mod joined;
 mod known;
 mod last_run;
 mod ls;
+mod media_centre;
 mod medium;
 mod prune;
 mod reading;

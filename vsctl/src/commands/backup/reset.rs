@@ -9,8 +9,12 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::folder::FOLDER_TAG,
-    manifest::{POSTER_TRACK, TrackKind},
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{StoredNames, VideoFacts},
+    },
+    limit::KINDS_VERSION,
+    manifest::POSTER_TRACK,
     text::sanitize,
 };
 use vs_wire::v1;
@@ -28,6 +32,7 @@ pub(super) struct Reset<'a> {
     pub(super) video: &'a v1::Video,
     /// The viewers of the record that have an account here.
     pub(super) viewers: Option<Vec<String>>,
+    pub(super) version: u32,
     pub(super) app: &'a App,
 }
 
@@ -132,15 +137,22 @@ impl Reset<'_> {
         app.mutate(confirmed, rpc!(meta.edit_video)).await.map(drop)
     }
 
-    /// `None` if the video has the record's title, description and tags.
+    /// `None` if the video has the record's title, description, tags and facts.
     fn edit(&self) -> Option<v1::EditVideoRequest> {
         let Self { record, video, .. } = *self;
         let mut set_tags = record.tags_to_wire();
         set_tags.retain(|tag| !video.tags.contains(tag));
         let keys = video.tags.iter().map(|tag| tag.key.clone());
 
+        // A title that nobody has set may be shown otherwise than by the release that saved it.
+        let has_own_title = video.settings.as_ref().is_none_or(|it| it.has_own_title);
+        let stored = if video.stored_title.is_empty() { &video.title } else { &video.stored_title };
+        let is_stored_alike = record.own.stored_title.as_ref().unwrap_or(&record.title) == stored;
+        let is_same_title = record.title == video.title || (is_stored_alike && !has_own_title);
+
         let edit = v1::EditVideoRequest {
-            title: Some(record.title.clone()).filter(|title| *title != video.title),
+            title: (!is_same_title).then(|| record.title.clone()),
+            facts: self.other_facts().map(Into::into),
             description: Some(record.description.clone()).filter(|text| *text != video.description),
             set_tags,
             unset_tags: keys.filter(|key| !record.tags.contains_key(key)).collect(),
@@ -148,6 +160,27 @@ impl Reset<'_> {
         };
         let is_needed = edit != v1::EditVideoRequest::default();
         is_needed.then(|| v1::EditVideoRequest { video: record.id.to_string(), ..edit })
+    }
+
+    /// The record's facts, if the video has others. An edit cannot remove a fact, so a kind and an
+    /// edition that were set later are set to what they were by the path.
+    fn other_facts(&self) -> Option<VideoFacts> {
+        let Record { own, title, file_name, tags, .. } = self.record;
+        let present = self.video.settings.as_ref().filter(|_| self.version >= KINDS_VERSION)?;
+        let present = present.video_facts();
+
+        let title = own.stored_title.as_ref().unwrap_or(title);
+        let folder = &FolderPath::of_tag(tags.get(FOLDER_TAG).map_or("", String::as_str));
+        let naming = StoredNames { title, file_name, folder, facts: &own.facts }.naming();
+        let wanted = VideoFacts {
+            kind: own.facts.kind.or(present.kind.map(|_| naming.kind)),
+            edition: (own.facts.edition.clone())
+                .or(present.edition.as_ref().map(|_| naming.edition.unwrap_or_default())),
+            is_title_set: false,
+            source_folder: None,
+            ..own.facts.clone()
+        };
+        Some(wanted).filter(|wanted| wanted.clone().or(present.clone()) != present)
     }
 
     fn present_viewers(&self) -> Option<&[String]> {
@@ -164,7 +197,7 @@ impl Reset<'_> {
         let Self { backup, record, app, .. } = *self;
         let video = record.id.to_string();
         let mut posters = app.load_manifest(&video).await?.tracks;
-        posters.retain(|track| track.kind == TrackKind::Poster);
+        posters.retain(|track| track.name == POSTER_TRACK);
 
         let wanted = record.files.iter().find(|file| file.track == POSTER_TRACK);
         let Some(wanted) =

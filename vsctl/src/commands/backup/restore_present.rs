@@ -68,7 +68,7 @@ impl Restorer<'_> {
             names.iter().filter(|name| self.has_account(name, record)).cloned().collect()
         };
         let viewers = record.viewers.as_ref().map(known);
-        Reset { backup: self.backup, record, video, viewers, app: self.app }
+        Reset { backup: self.backup, record, video, viewers, version: self.version, app: self.app }
     }
 
     /// A recovery brings back what was deleted after its snapshot, perhaps after it was made private.

@@ -2,7 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::{RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+    limit::{KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_wire::v1;
 
@@ -69,7 +69,11 @@ impl Restorer<'_> {
     ) -> Result<Vec<v1::Sidecar>, Failure> {
         let mut read = Vec::new();
         let mut bytes = 0;
-        for file in record.files.iter().filter(|file| file.is_sidecar && is_wanted(file)) {
+        let is_storable =
+            |file: &TrackFile| self.version >= KINDS_VERSION || !sidecars::is_artwork(file);
+        for file in
+            record.files.iter().filter(|it| it.is_sidecar && is_wanted(it) && is_storable(it))
+        {
             bytes += file.bytes;
             if read.len() == SIDECARS_MAX || bytes > SIDECAR_BYTES_MAX as u64 {
                 break;
@@ -134,6 +138,7 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
     VideoOptions {
         title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
         facts: record.own.facts.clone(),
+        is_watched: false,
         base_folder: Default::default(),
         description: record.description.clone(),
         tags: record.tags_to_wire(),

@@ -7,7 +7,9 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    library::artwork::Artwork,
     manifest::{Track, TrackKind},
+    text::sanitize,
 };
 use vs_wire::v1;
 
@@ -29,7 +31,16 @@ pub(super) async fn read(backup: &Backup, file: &TrackFile) -> Result<v1::Sideca
     if Hash::of(&data) != content.sha256 {
         return Err(damaged_or_missing(&path));
     }
-    Ok(v1::Sidecar { data, language: file.language.clone(), details: Some((&file.details).into()) })
+    Ok(v1::Sidecar {
+        data,
+        language: file.language.clone(),
+        details: Some((&file.details).into()),
+        artwork: if is_artwork(file) { file.track.clone() } else { String::new() },
+    })
+}
+
+pub(super) fn is_artwork(file: &TrackFile) -> bool {
+    Artwork::of_track(&file.track).is_some()
 }
 
 /// Whether one of the tracks has the bytes of this file.
@@ -37,7 +48,7 @@ pub(super) fn is_among(file: &TrackFile, tracks: &[Track]) -> bool {
     tracks.iter().any(|track| track.sha256.to_string() == file.sha256)
 }
 
-/// Adds the wanted files that the video does not have. A poster that it has stays. Returns whether
+/// Adds the wanted files that the video does not have. A picture that it has stays. Returns whether
 /// there are any.
 pub(super) async fn add_missing(
     backup: &Backup,
@@ -47,11 +58,20 @@ pub(super) async fn add_missing(
 ) -> Result<bool, Failure> {
     let video = record.id.to_string();
     let tracks = app.load_manifest(&video).await?.tracks;
-    let has_poster = tracks.iter().any(|track| track.kind == TrackKind::Poster);
-    let has_room = |file: &TrackFile| file.kind != TrackKind::Poster.as_str() || !has_poster;
-
+    let is_missing = |file: &TrackFile| match file.kind == TrackKind::Poster.as_str() {
+        true => tracks.iter().all(|track| track.name != file.track),
+        false => !is_among(file, &tracks),
+    };
     let mut missing: Vec<_> = record.files.iter().collect();
-    missing.retain(|file| is_wanted(file) && has_room(file) && !is_among(file, &tracks));
+    missing.retain(|file| is_wanted(file) && is_missing(file));
+
+    if missing.iter().any(|file| is_artwork(file)) && !app.has_kinds_version().await? {
+        missing.retain(|file| !is_artwork(file));
+        let title = sanitize(&record.title);
+        app.print_message(&format!(
+            "! {title}: restore again for its artwork once the upgrade is finished"
+        ));
+    }
     for file in missing.iter().filter(|_| !app.dry_run) {
         let sidecar = Some(read(backup, file).await?);
         add(v1::AddTrackRequest { video: video.clone(), sidecar, ..Default::default() }, app)

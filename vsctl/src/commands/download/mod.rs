@@ -3,6 +3,7 @@
 pub(crate) mod file;
 pub(crate) mod join;
 pub(crate) mod names;
+pub(crate) mod nfo;
 mod recording;
 pub(crate) mod sink;
 mod source;
@@ -25,7 +26,10 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    library::{file_names::paths_beside, folder::FOLDER_TAG},
+    library::{
+        file_names::{path_in_series_folder, paths_beside},
+        folder::FOLDER_TAG,
+    },
     manifest::{ORIGINAL_TRACK, Track},
     text::{fold, is_same_text, sanitize},
 };
@@ -42,6 +46,7 @@ use crate::{
     tables::video::short_id,
 };
 use file::{WriteMode, check_free, is_already_downloaded};
+use nfo::NfoFile;
 use sink::file_error;
 
 const AFTER_HELP: &str = "\
@@ -328,7 +333,7 @@ async fn download_into_folder(
     exit_for_batch(failures, rows.len(), app)
 }
 
-/// Downloads one video with its added subtitles and its poster. `taken` holds the paths of the
+/// Downloads one video with its added subtitles, its pictures and its details. `taken` holds the paths of the
 /// files before it.
 async fn download_by_title(
     id: &str,
@@ -345,8 +350,15 @@ async fn download_by_title(
     let source = Source::open(&reader, &args.track, root, app).await?;
     let track = source.track();
 
+    let request = v1::GetVideoRequest {
+        video: manifest.id.to_string(),
+        consistency: app.consistency(),
+        ..Default::default()
+    };
+    let detail = app.query(request, rpc!(meta.get_video)).await?;
+    let has_sidecars = manifest.tracks.iter().any(Track::may_be_added) || nfo::is_needed(&detail);
+
     // A file that an earlier run has written keeps its name.
-    let has_sidecars = manifest.tracks.iter().any(Track::may_be_added);
     let paths = names::paths_by_title(root, &args.folder_tag, &with_file_name(&manifest), track)
         .filter(|path| path.exists() || !taken.would_share_sidecars(path, has_sidecars));
     let dest = free_name(track, paths, taken).await;
@@ -355,7 +367,8 @@ async fn download_by_title(
 
     let mut row = FileRow::new(&dest, &manifest, track);
     if track.name == ORIGINAL_TRACK {
-        row.sidecars = download_sidecars(&reader, &dest, taken, app).await?;
+        row.sidecars = download_sidecars(&reader, root, &dest, taken, app).await?;
+        row.sidecars.extend(write_nfo_files(&detail, root, &dest, app)?);
     }
 
     if app.style.is_plain() && !app.dry_run {
@@ -368,10 +381,11 @@ async fn download_by_title(
     Ok(row)
 }
 
-/// Writes the added subtitles and the poster beside the file of their video, under names by which
+/// Writes the added subtitles and the pictures beside the file of their video, under names by which
 /// players and `vsctl upload` find them. Returns their paths.
 async fn download_sidecars(
     reader: &Arc<VideoReader>,
+    root: &Path,
     video_file: &Path,
     taken: &mut TakenNames,
     app: &App,
@@ -380,9 +394,43 @@ async fn download_sidecars(
 
     let mut written = Vec::new();
     for track in manifest.tracks.iter().filter(|track| track.may_be_added()) {
-        let dest = free_name(track, paths_beside(video_file, track), taken).await;
+        // The episodes of a series share its pictures, unless another picture has the name.
+        let shared = path_in_series_folder(root, video_file, track, manifest.video.season);
+        if let Some(path) = &shared {
+            taken.paths.remove(path);
+        }
+        let dest =
+            free_name(track, shared.into_iter().chain(paths_beside(video_file, track)), taken)
+                .await;
         write_unless_there(reader, &Source::Stored(track.clone()), &dest, taken, app).await?;
         written.push(dest.display().to_string());
+    }
+    Ok(written)
+}
+
+/// Writes the `.nfo` of a video and that of its series. Returns the paths of those that say what the
+/// library does.
+fn write_nfo_files(
+    detail: &v1::VideoDetail,
+    root: &Path,
+    video_file: &Path,
+    app: &App,
+) -> Result<Vec<String>, Failure> {
+    let mut written = Vec::new();
+    let files =
+        [NfoFile::of_video(detail, video_file), NfoFile::of_series(detail, root, video_file)];
+    for file in files.into_iter().flatten() {
+        let path = file.path.display().to_string();
+        if app.dry_run {
+            app.print_plan(&format!("plan: write the details to {}", sanitize(&path)));
+        } else if file.write_new()? {
+            written.push(path);
+        } else {
+            app.print_message(&sanitize(&format!(
+                "! {path} says something else than the library does of {}, and stays as it is",
+                video_file.display()
+            )));
+        }
     }
     Ok(written)
 }

@@ -16,7 +16,7 @@ use futures::{StreamExt, stream};
 use vs_client::cli::{OutputFormat, config_file, print_failure};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::{counted, sanitize},
+    text::sanitize,
     unit::human_bytes,
 };
 
@@ -27,6 +27,7 @@ use super::{
     },
     options::{Redundancy, VideoOptions},
     resume::{delete_finished, records_of_other_clusters},
+    skipped::SkippedFiles,
     source::FileSource,
     turn::Turn,
 };
@@ -96,8 +97,8 @@ pub(crate) struct Batch {
     pub(crate) jobs: usize,
     pub(crate) continue_on_error: bool,
     pub(crate) id_file: Option<Mutex<File>>,
-    /// How many files in the folders are not videos.
-    pub(crate) other_files: usize,
+    /// The files in the folders that are no videos.
+    pub(crate) skipped: SkippedFiles,
 }
 
 #[derive(Default)]
@@ -179,7 +180,7 @@ impl Batch {
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
-        if total > 1 || self.other_files > 0 {
+        if total > 1 || !self.skipped.is_empty() {
             app.print_message(&self.summary(&result, total));
         }
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
@@ -244,16 +245,11 @@ impl Batch {
             }
         }
 
-        let sidecars =
-            result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len();
-        if sidecars > 0 {
-            text += &format!(", {sidecars} kept as subtitles or posters");
+        let sidecars: HashSet<_> = result.rows.iter().flat_map(|row| &row.sidecars).collect();
+        if !sidecars.is_empty() {
+            text += &format!(", {} kept as subtitles or posters", sidecars.len());
         }
-
-        let skipped = self.other_files.saturating_sub(sidecars);
-        if skipped > 0 {
-            text += &format!(", {} skipped", counted(skipped, "other file"));
-        }
+        text.extend(self.skipped.summary(&sidecars).map(|skipped| format!(", {skipped}")));
         text + &result.notes
     }
 

@@ -8,19 +8,28 @@ use std::{
     io::{self, Read},
     os::unix::ffi::OsStringExt,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 use globset::{GlobBuilder, GlobMatcher};
 use vs_client::sidecar::is_text_subtitles;
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::{counted, sanitize},
+    text::sanitize,
 };
 
 use super::{
     content::{is_media, is_media_extension, lowercase_extension},
-    dvd,
-    sidecars::find::{SidecarFile, SidecarFinder},
+    discs::{
+        bluray,
+        dvd::{self, Dvd},
+        piece::command_to_print,
+    },
+    sidecars::{
+        detail_files::DetailFiles,
+        find::{SidecarFile, SidecarFinder},
+    },
+    skipped::{SkippedFiles, SkippedKind},
 };
 use crate::output::human::shell_quote_path;
 
@@ -41,15 +50,13 @@ const SYSTEM_FOLDERS: [&str; 11] = [
     "__macosx",
 ];
 
-/// The small copies that cameras make for their own screens.
-const PREVIEW_EXTENSIONS: [&str; 3] = ["lrv", "lrf", "thm"];
 /// The index of VobSub, and PGS.
 const BITMAP_SUBTITLE_EXTENSIONS: [&str; 2] = ["idx", "sup"];
 
 /// Where the bytes of one upload come from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
-    /// A file or the folder of a DVD, with the subtitles and the poster beside it.
+    /// A file or a DVD, with the subtitles and the pictures beside it.
     File(PathBuf, Vec<SidecarFile>),
     Stdin,
 }
@@ -106,9 +113,9 @@ pub(crate) type InputResult = Result<Input, (String, Failure)>;
 #[derive(Debug, Default)]
 pub(crate) struct FoundFiles {
     pub(crate) inputs: Vec<InputResult>,
-    /// How many files in folders are not videos, or are hidden. Of a hidden folder only the top
-    /// level is counted.
-    pub(crate) others: usize,
+    /// The files in folders that are no videos, or are hidden. Of a hidden folder it has only the top
+    /// level.
+    pub(crate) skipped: SkippedFiles,
     pub(crate) warnings: Vec<String>,
     /// The text subtitles among the other files.
     subtitles: Vec<PathBuf>,
@@ -116,8 +123,26 @@ pub(crate) struct FoundFiles {
     unselected: Vec<PathBuf>,
 }
 
-/// All inputs in the order of the command line; those in folders are sorted by name.
+/// All inputs in the order of the command line; those in folders are sorted by name. It fails if there
+/// is none.
 pub(crate) fn collect_inputs(
+    paths: &[PathBuf],
+    files_from: Option<&Path>,
+    options: &FolderOptions,
+) -> Result<FoundFiles, Failure> {
+    let found = find_inputs(paths, files_from, options)?;
+    if found.inputs.is_empty() {
+        let skipped = found.skipped.summary(&HashSet::new()).map(|it| format!("; {it}"));
+        let mut failure = Failure::new(ErrorCode::NotFound, "no file to upload")
+            .because(format!("no folder or list has a video{}", skipped.unwrap_or_default()));
+        failure.why.extend(found.unfinished_warnings(Duration::ZERO).chain(found.warnings.clone()));
+        return Err(failure);
+    }
+    Ok(found)
+}
+
+/// The same for folders that may have no video yet.
+pub(super) fn find_inputs(
     paths: &[PathBuf],
     files_from: Option<&Path>,
     options: &FolderOptions,
@@ -128,10 +153,12 @@ pub(crate) fn collect_inputs(
         if path.as_os_str() == "-" {
             found.inputs.push(Ok(Input::Stdin));
         } else if !path.is_dir() {
-            found.add(path.clone());
+            if !found.add_dvd(path, |_| true) {
+                found.add(path.clone());
+            }
         } else if options.recursive {
             found.add_tree(path, options);
-        } else if !found.add_dvd(path, |_| true) {
+        } else if !found.add_dvd(path, |_| true) && !found.add_bluray_in(path) {
             let shown = path.display().to_string();
             let failure = Failure::new(ErrorCode::Invalid, format!("{shown} is a directory")).hint(
                 format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)),
@@ -143,20 +170,15 @@ pub(crate) fn collect_inputs(
     if found.inputs.iter().filter(|found| matches!(found, Ok(Input::Stdin))).count() > 1 {
         return Err(Failure::new(ErrorCode::Invalid, "standard input can be uploaded once only"));
     }
-    if found.inputs.is_empty() {
-        let why = format!(
-            "no folder or list has a video; {} skipped",
-            counted(found.others, "other file")
-        );
-        return Err(Failure::new(ErrorCode::NotFound, "no file to upload").because(why));
-    }
 
     let mut finder = SidecarFinder::default();
     let mut taken = HashSet::new();
+    let mut with_details = HashSet::new();
     for input in found.inputs.iter_mut().flatten() {
         if let Input::File(path, sidecars) = input {
             let root = paths.iter().find(|root| path.starts_with(root)).unwrap_or(path);
             *sidecars = finder.find(path);
+            with_details.extend(DetailFiles::of(path).into_paths());
             taken.extend(sidecars.iter().map(|sidecar| sidecar.path.clone()));
             sidecars.retain(|sidecar| !matches_any(&options.exclude, root, &sidecar.path));
         }
@@ -164,7 +186,8 @@ pub(crate) fn collect_inputs(
     for video in &found.unselected {
         taken.extend(finder.find(video).into_iter().map(|sidecar| sidecar.path));
     }
-    found.warnings.extend(finder.warnings);
+    found.warnings.extend(finder.into_warnings());
+    found.skipped.remove(&with_details);
 
     for path in found.subtitles.iter().filter(|path| !taken.contains(*path)) {
         found.warnings.push(sanitize(&format!(
@@ -220,6 +243,21 @@ fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
 }
 
 impl FoundFiles {
+    /// A line for each file that looks unfinished, and has not changed for so long. A watched folder has
+    /// such files all the time, so they are not among the other warnings.
+    pub(crate) fn unfinished_warnings(&self, age_min: Duration) -> impl Iterator<Item = String> {
+        let age = |path: &Path| path.metadata().ok()?.modified().ok()?.elapsed().ok();
+        let is_old = move |path: &&PathBuf| age(path).unwrap_or_default() >= age_min;
+        self.skipped.of_kind(SkippedKind::Unfinished).filter(is_old).map(|path| {
+            sanitize(&format!(
+                "{} is left out: its name says that it is unfinished; to upload it all the same: \
+                 vsctl upload {}",
+                path.display(),
+                shell_quote_path(path)
+            ))
+        })
+    }
+
     fn add(&mut self, path: PathBuf) {
         self.inputs.push(Ok(Input::File(path, Vec::new())));
     }
@@ -235,37 +273,52 @@ impl FoundFiles {
         self.inputs.push(Err((shown, failure)));
     }
 
-    /// Adds the main title of a DVD, or a failure if the folder cannot be listed. Returns false if
-    /// it has added nothing: the folder holds no DVD, or that is not selected.
-    fn add_dvd(&mut self, folder: &Path, is_selected: impl Fn(&PathBuf) -> bool) -> bool {
-        let sets = match dvd::title_sets(folder) {
-            Ok(sets) => sets,
-            Err(error) => {
-                self.add_unlistable(folder, error);
+    /// Adds the main title of a DVD, or a failure if it cannot be read. Returns false if it has added
+    /// nothing: the path is no DVD, or that is not selected.
+    fn add_dvd(&mut self, path: &Path, is_selected: impl Fn(&PathBuf) -> bool) -> bool {
+        let shown = path.display();
+        let dvd = match Dvd::open(path) {
+            Ok(Some(dvd)) if dvd.main_title.iter().all(|part| is_selected(&part.path)) => dvd,
+            Ok(_) => return false,
+            Err(failure) => {
+                self.inputs.push(Err((shown.to_string(), failure)));
                 return true;
             }
         };
-        let Some((main_title, extras)) =
-            sets.split_first().filter(|(main_title, _)| main_title.iter().all(is_selected))
-        else {
-            return false;
-        };
 
-        self.add(folder.to_owned());
-        if let Some(part) = dvd::missing_part(main_title) {
-            self.warnings.push(sanitize(&format!("{} lacks {part}", folder.display())));
+        self.add(path.to_owned());
+        if let Some(part) = dvd.missing_part() {
+            self.warnings.push(sanitize(&format!("{shown} has no {part}")));
         }
-        if dvd::is_cut_off(main_title) {
-            let folder = folder.display();
+        if dvd.is_cut_off() {
             self.warnings.push(sanitize(&format!(
-                "{folder} is cut off: its video files end before their index does"
+                "{shown} is cut off: its video files end before their index does"
             )));
         }
-        for parts in extras {
-            let parts: Vec<_> = parts.iter().map(|part| shell_quote_path(part)).collect();
+        for parts in &dvd.other_titles {
             self.warnings.push(sanitize(&format!(
-                "a shorter title of the DVD is left out; to keep it: cat {} | vsctl upload -",
-                parts.join(" ")
+                "a shorter title of the DVD is left out; to keep it: {} | vsctl upload -",
+                command_to_print(parts)
+            )));
+        }
+        true
+    }
+
+    /// Adds the film of the Blu-ray that this folder is, or has the `BDMV` of. Returns whether it is one.
+    fn add_bluray_in(&mut self, folder: &Path) -> bool {
+        let streams = ["STREAM", "BDMV/STREAM"].map(|below| folder.join(below));
+        streams.iter().any(|stream| self.add_bluray(&bluray::clips(stream)))
+    }
+
+    /// Adds the first of these clips, and names the others. Returns whether there is one.
+    fn add_bluray(&mut self, clips: &[PathBuf]) -> bool {
+        let Some((film, others)) = clips.split_first() else { return false };
+        self.add(film.clone());
+        if !others.is_empty() {
+            let names: Vec<_> = others.iter().map(|clip| shell_quote_path(clip)).collect();
+            self.warnings.push(sanitize(&format!(
+                "the shorter clips of the Blu-ray are left out; to keep them: vsctl upload {}",
+                names.join(" ")
             )));
         }
         true
@@ -286,7 +339,9 @@ impl FoundFiles {
         while let Some(folder) = folders.pop().or_else(|| links.pop_front()) {
             if folder != root && is_hidden(&folder) {
                 let files = entries(&folder).map(|entries| entries.files).unwrap_or_default();
-                self.others += files.into_iter().filter(is_selected).count();
+                for file in files.into_iter().filter(is_selected) {
+                    self.skipped.add(file, SkippedKind::Hidden);
+                }
                 continue;
             }
             if let Some(why) =
@@ -304,11 +359,15 @@ impl FoundFiles {
                 }
             };
             let is_dvd = self.add_dvd(&folder, is_selected);
+            let clips = bluray::clips(&folder);
+            let is_bluray = clips.first().is_some_and(is_selected) && self.add_bluray(&clips);
             for file in entries.files {
+                let is_on_disc =
+                    (is_dvd && dvd::is_disc_file(&file)) || (is_bluray && clips.contains(&file));
                 if !is_selected(&file) {
                     let is_video = is_media_extension(&lowercase_extension(&file));
                     self.unselected.extend(is_video.then_some(file));
-                } else if !(is_dvd && dvd::is_disc_file(&file)) {
+                } else if !is_on_disc {
                     self.add_found(file, &mut visited);
                 }
             }
@@ -321,25 +380,33 @@ impl FoundFiles {
 
     /// Adds a file of a folder if it is a video, and counts it otherwise.
     fn add_found(&mut self, file: PathBuf, visited: &mut HashSet<PathBuf>) {
-        let extension = lowercase_extension(&file);
-        let is_skipped = is_hidden(&file) || PREVIEW_EXTENSIONS.contains(&extension.as_str());
-        if !is_skipped && is_media(&file) {
+        let kind = if is_hidden(&file) { SkippedKind::Hidden } else { SkippedKind::of(&file) };
+        if matches!(kind, SkippedKind::Hidden | SkippedKind::Unfinished | SkippedKind::Preview) {
+            return self.skipped.add(file, kind);
+        }
+
+        // Folders also have images of discs with data, which is no reason to fail.
+        if let Some(failure) = dvd::other_disc(&file) {
+            let hint = failure.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+            self.warnings.push(sanitize(&format!("{failure}{hint}")));
+        } else if !matches!(Dvd::open(&file), Ok(None)) || is_media(&file) {
             match reason_to_skip(&file, None, visited) {
                 Some(why) => self.warn_left_out(&file, &why),
+                None if self.add_dvd(&file, |_| true) => {}
                 None => self.add(file),
             }
             return;
         }
 
-        self.others += 1;
-        if !is_skipped && is_text_subtitles(&file) {
-            self.subtitles.push(file);
-        } else if !is_skipped && BITMAP_SUBTITLE_EXTENSIONS.contains(&extension.as_str()) {
+        if is_text_subtitles(&file) {
+            self.subtitles.push(file.clone());
+        } else if BITMAP_SUBTITLE_EXTENSIONS.contains(&lowercase_extension(&file).as_str()) {
             let file = file.display();
             self.warnings.push(sanitize(&format!(
                 "{file} is not stored: only files with text subtitles are"
             )));
         }
+        self.skipped.add(file, kind);
     }
 }
 
@@ -451,6 +518,30 @@ mod tests {
         let found =
             collect_inputs(&[root.to_owned()], None, &FolderOptions::default()).unwrap().inputs;
         assert_eq!(found[0].as_ref().unwrap_err().1.code, ErrorCode::Invalid);
+    }
+
+    #[test]
+    fn a_bluray_gives_its_largest_clip_and_a_camcorder_all() {
+        let dir = tempfile::tempdir().unwrap();
+        for (file, bytes) in [
+            ("Card/AVCHD/BDMV/INDEX.BDM", 1),
+            ("Card/AVCHD/BDMV/STREAM/00000.MTS", 1),
+            ("Card/AVCHD/BDMV/STREAM/00001.MTS", 9),
+            ("Film/BDMV/index.bdmv", 1),
+            ("Film/BDMV/STREAM/00000.m2ts", 1),
+            ("Film/BDMV/STREAM/00800.m2ts", 9),
+        ] {
+            let path = dir.path().join(file);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, vec![0; bytes]).unwrap();
+        }
+
+        let options = FolderOptions { recursive: true, ..FolderOptions::default() };
+        let found = collect_inputs(&[dir.path().to_owned()], None, &options).unwrap();
+        let names: Vec<_> = found.inputs.iter().flatten().map(Input::name).collect();
+        let names: Vec<_> = names.iter().filter_map(|name| name.rsplit('/').next()).collect();
+        assert_eq!(names, ["00000.MTS", "00001.MTS", "00800.m2ts"]);
+        assert!(matches!(&found.warnings[..], [only] if only.ends_with("STREAM/00000.m2ts")));
     }
 
     #[test]

@@ -10,10 +10,13 @@ pub(crate) mod batch;
 mod beside;
 mod content;
 mod details;
+mod discs;
 mod duplicate;
-mod dvd;
 pub(crate) mod files;
+mod fill_in;
+mod forecast;
 pub(crate) mod limits;
+mod live_photo;
 pub(crate) mod naming;
 pub(crate) mod one_file;
 pub(crate) mod options;
@@ -21,6 +24,7 @@ pub(crate) mod resume;
 pub(crate) mod send;
 pub(crate) mod session;
 pub(super) mod sidecars;
+mod skipped;
 pub(crate) mod source;
 pub(crate) mod turn;
 mod watch;
@@ -58,7 +62,7 @@ The same command resumes. Exits 9 when only some files were uploaded.";
 /// Most uploads of one command at the same time.
 const JOBS_MAX: u16 = 64;
 
-/// Upload videos, with the subtitles and posters beside them
+/// Upload videos, with the subtitles and other files beside them
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct UploadArgs {
@@ -140,6 +144,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     let mut options = VideoOptions {
         base_folder: FolderPath::parse(args.folder.as_deref().unwrap_or_default())?,
         facts: Default::default(),
+        is_watched: false,
         title: args.title,
         description: args.description,
         tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
@@ -154,14 +159,17 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
     let folders =
         FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
-    let FoundFiles { inputs, others, warnings, .. } = if args.watch && !app.dry_run {
+    let found = if args.watch && !app.dry_run {
         FoundFiles::default()
     } else {
         collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?
     };
-    for warning in &warnings {
+    for warning in
+        found.unfinished_warnings(std::time::Duration::ZERO).chain(found.warnings.iter().cloned())
+    {
         app.print_message(&format!("! {warning}"));
     }
+    let FoundFiles { inputs, skipped, .. } = found;
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
     if options.title.is_some() && inputs.len() > 1 {
         return Err(Failure::new(
@@ -173,7 +181,12 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     if app.dry_run {
-        return print_upload_plan(inputs, &options, app);
+        let files: Vec<_> = inputs.iter().flatten().cloned().collect();
+        let exit = print_upload_plan(inputs, &options, app);
+        if args.recursive {
+            forecast::print(&files, &options, args.transfer.bwlimit, app).await;
+        }
+        return exit;
     }
 
     let id_file = args.id_file.map(open_id_file).transpose()?;
@@ -216,7 +229,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         jobs: args.jobs.into(),
         continue_on_error: args.continue_on_error,
         id_file,
-        other_files: others,
+        skipped,
     };
     if args.watch {
         Box::pin(watch::run(&batch, &folders, app)).await

@@ -4,18 +4,30 @@ use std::path::{Path, PathBuf};
 
 use vs_core::library::{
     folder::FolderPath,
-    naming::stored_title::{title_of_file, title_of_folder},
+    naming::{
+        Naming, StoredNames, VideoFacts, stem_of,
+        stored_title::{title_of_file, title_of_folder},
+    },
 };
 
 /// A better title than the name of the file, if its path has one.
 pub(crate) fn title_from_path(path: &Path) -> Option<String> {
     let path = std::path::absolute(path).ok()?;
 
-    // The only folders that are uploaded as one video are DVDs.
+    // The only folders that are uploaded as one video are discs.
     if path.is_dir() {
         return title_of_folder(&folder_on_disk(&path));
     }
     title_of_file(&folder_on_disk(path.parent()?), path.file_stem()?.to_str()?)
+}
+
+/// What the path of a file says of its video, whichever folder that gets in the library.
+pub(super) fn naming_on_disk(path: &Path) -> Naming {
+    let absolute = std::path::absolute(path).unwrap_or_default();
+    let file_name = &path.file_name().unwrap_or_default().to_string_lossy();
+    let title = &title_from_path(path).unwrap_or_else(|| stem_of(file_name).trim().to_owned());
+    let folder = &absolute.parent().map(folder_on_disk).unwrap_or_default();
+    StoredNames { title, file_name, folder, facts: &VideoFacts::default() }.naming()
 }
 
 /// The names of a folder and of those above it, as far up as they are known and are text.

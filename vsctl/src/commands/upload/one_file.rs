@@ -13,14 +13,14 @@ use vs_json::values::non_empty;
 use vs_wire::v1::{self, SessionState};
 
 use super::{
-    details::fill_in,
     duplicate::{age_of_proof, not_replaced, read_stored_copy},
     files::Input,
+    fill_in::{fill_in, mark_as_watched},
     limits::{RateLimiter, RetryBudget},
     options::{OnDuplicate, VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning},
     send::{Source, Uploader, session_failure},
-    sidecars::read::read_sidecars,
+    sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
     source::{FileSource, StreamSource},
     turn::Turn,
 };
@@ -78,6 +78,8 @@ pub(crate) struct UploadOutcome {
     pub(crate) notices: Vec<String>,
     /// Whether bytes that the library has already become another video.
     pub(crate) is_new_video: bool,
+    /// Whether a file beside the video says that it was watched.
+    pub(crate) is_watched: bool,
 }
 
 /// Uploads one input with its subtitles and poster. If it is alone in its command, it also sets
@@ -93,8 +95,8 @@ pub(crate) async fn upload_file(
     let is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
     let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
 
-    let files = if let Input::File(_, files) = input { files.as_slice() } else { &[] };
-    let sidecars = read_sidecars(files, transfer.encoding);
+    let (files, artwork_warning) = storable_files(input, app).await;
+    let sidecars = read_sidecars(&files, transfer.encoding);
     let sent = sidecars
         .iter()
         .flatten()
@@ -121,6 +123,7 @@ pub(crate) async fn upload_file(
     outcome.sha256 = stored.or(outcome.sha256);
     outcome.warnings.extend(truncation_note(session.duration_ms, session.missing_ms));
     outcome.warnings.extend_from_slice(&session.warnings);
+    outcome.warnings.extend(artwork_warning);
     outcome
         .notices
         .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
@@ -142,21 +145,7 @@ pub(crate) async fn upload_file(
         outcome.session = Some(session);
         return outcome;
     }
-    if let Input::File(path, _) = input
-        && session.deduplicated
-        && !is_new_video
-    {
-        let (found, _) = transfer.options.for_file(path, &transfer.roots);
-        match Box::pin(fill_in(&session.video, &transfer.options, &found, app)).await {
-            Ok(added) if added.is_empty() => {}
-            Ok(added) => {
-                outcome.notices.push(format!("{}: added {}", input.name(), added.join(", ")))
-            }
-            Err(failure) => outcome
-                .warnings
-                .push(format!("its folder and details were not filled in: {failure}")),
-        }
-    }
+    Box::pin(add_details(input, &session, transfer, app, &mut outcome)).await;
     if session.deduplicated && transfer.options.private && !is_new_video {
         let id = short_id(&session.video);
         outcome.notices.push(format!(
@@ -185,6 +174,55 @@ pub(crate) async fn upload_file(
     outcome
 }
 
+/// The files beside an input that the library can store, and a warning if those are not all.
+async fn storable_files(input: &Input, app: &App) -> (Vec<SidecarFile>, Option<String>) {
+    let mut files = if let Input::File(_, files) = input { files.clone() } else { Vec::new() };
+
+    // An earlier release would take each picture for the poster.
+    let has_artwork = files.iter().any(|file| file.artwork.is_some());
+    let has_details =
+        matches!(input, Input::File(path, _) if DetailFiles::of(path).into_paths().count() > 0);
+    if !(has_artwork || has_details) || app.has_kinds_version().await.unwrap_or(true) {
+        return (files, None);
+    }
+    files.retain(|file| file.artwork.is_none());
+    let warning = "artwork and details such as the cast are not stored yet; upload it again once \
+                   `vsctl cluster upgrade status` says that the upgrade is finished";
+    (files, Some(warning.to_owned()))
+}
+
+/// Adds what the upload itself has not carried: the details of a video that the library had already,
+/// and the mark of one that was watched.
+async fn add_details(
+    input: &Input,
+    session: &v1::Session,
+    transfer: &TransferOptions,
+    app: &App,
+    outcome: &mut UploadOutcome,
+) {
+    let Input::File(path, _) = input else { return };
+    if session.deduplicated && !outcome.is_new_video {
+        let (found, _) = transfer.options.for_file(path, &transfer.roots);
+        match fill_in(&session.video, &transfer.options, &found, app).await {
+            Ok(added) if added.is_empty() => {}
+            Ok(added) => {
+                outcome.notices.push(format!("{}: added {}", input.name(), added.join(", ")))
+            }
+            Err(failure) => outcome
+                .warnings
+                .push(format!("its folder and details were not filled in: {failure}")),
+        }
+    }
+
+    if outcome.is_watched && outcome.failure.is_none() {
+        let why = match session.video.as_str() {
+            "" => Some("it is not listed yet; upload it again when it is".to_owned()),
+            video => mark_as_watched(video, app).await.err().map(|failure| failure.to_string()),
+        };
+        outcome.warnings.extend(why.map(|why| format!("it was not marked as watched: {why}")));
+    }
+}
+
 /// Checks that a finished upload has stored a sidecar, and adds it to a video that the library had
 /// already. Returns what the user should know of it, or why it is not stored.
 async fn ensure_stored(
@@ -196,8 +234,10 @@ async fn ensure_stored(
     let mut notices = Vec::from_iter(notice);
     let is_stored = session.sidecar_hashes.contains(&Hash::of(&message.data).0.to_vec());
 
-    // A file that is stored may have come without the details in its name.
-    if session.deduplicated && (!is_stored || message.details.is_some()) {
+    // A file that is stored may have come without the details in its name, or as another picture.
+    if session.deduplicated
+        && (!is_stored || message.details.is_some() || !message.artwork.is_empty())
+    {
         let request = v1::AddTrackRequest {
             video: session.video.clone(),
             sidecar: Some(message),
@@ -269,7 +309,9 @@ async fn upload_input(
 ) -> Result<v1::Session, Failure> {
     let (source, file_name) = match input {
         Input::File(path, _) => {
-            let file = FileSource::open(path)?;
+            let is_original = transfer.options.restored.file_name.is_some();
+            let file =
+                if is_original { FileSource::open_whole(path) } else { FileSource::open(path) }?;
             file.wait_until_quiet().await?;
             let file_name = file.file_name();
             (Source::File(file), file_name)
@@ -295,6 +337,7 @@ async fn upload_input(
     let mut record = None;
     if let Source::File(file) = &source {
         (options, outcome.warnings) = transfer.options.for_file(&file.path, &transfer.roots);
+        outcome.is_watched = options.is_watched;
         new_record.path = file.path.canonicalize().unwrap_or_default();
 
         outcome.bytes = file.version.size;

@@ -138,6 +138,8 @@ pub(crate) struct VideoOptions {
     /// `--folder`. The subfolder of each file is below it.
     pub(crate) base_folder: FolderPath,
     pub(crate) facts: VideoFacts,
+    /// Whether a file beside the video says that the uploader has watched it.
+    pub(crate) is_watched: bool,
     /// Set only for a video that is restored from a backup.
     pub(crate) restored: RestoredVideo,
 }
@@ -245,6 +247,7 @@ mod tests {
             restored: Default::default(),
             base_folder: Default::default(),
             facts: Default::default(),
+            is_watched: false,
         }
     }
 

@@ -162,6 +162,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         restored: Default::default(),
         base_folder: Default::default(),
         facts: Default::default(),
+        is_watched: false,
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
 
@@ -183,9 +184,15 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         roots: Vec::new(),
         session: Some(id),
     };
-    Batch { transfer, jobs: 1, continue_on_error: false, id_file: None, other_files: 0 }
-        .run(inputs, app)
-        .await
+    Batch {
+        transfer,
+        jobs: 1,
+        continue_on_error: false,
+        id_file: None,
+        skipped: Default::default(),
+    }
+    .run(inputs, app)
+    .await
 }
 
 /// The session in flight whose id starts with `prefix`.

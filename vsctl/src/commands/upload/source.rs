@@ -11,7 +11,7 @@
 use std::{
     collections::VecDeque,
     fs::{self, File, Metadata},
-    io::{self, Read, Seek, SeekFrom},
+    io::{self, Read},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{Arc, Mutex},
@@ -27,7 +27,10 @@ use vs_core::{
     sync::lock,
 };
 
-use super::{dvd, naming::title_from_path};
+use super::{
+    discs::{bluray, dvd::Dvd, piece::Piece},
+    naming::title_from_path,
+};
 use crate::output::human::shell_quote_path;
 
 /// Files below this are hashed before they are sent.
@@ -67,13 +70,13 @@ pub(crate) struct FileVersion {
 }
 
 impl FileVersion {
-    fn of(parts: &[PathBuf]) -> Result<Self, Failure> {
+    fn of(parts: &[Piece]) -> Result<Self, Failure> {
         let mut version = Self { size: 0, modified_ns: 0 };
         for part in parts {
-            let metadata = metadata(part)?;
+            let metadata = metadata(&part.path)?;
             let nanos =
                 i128::from(metadata.mtime()) * 1_000_000_000 + i128::from(metadata.mtime_nsec());
-            version.size += metadata.len();
+            version.size += part.range.as_ref().map_or(metadata.len(), |it| it.end - it.start);
             version.modified_ns = version.modified_ns.max(u64::try_from(nanos).unwrap_or(0));
         }
         Ok(version)
@@ -84,8 +87,8 @@ impl FileVersion {
 #[derive(Clone, Debug)]
 pub(crate) struct FileSource {
     pub(crate) path: PathBuf,
-    /// The files that are sent as one: `path` itself, or those of the DVD in it.
-    parts: Vec<PathBuf>,
+    /// What is sent as one: `path` itself, or the files of the DVD that it is.
+    parts: Vec<Piece>,
     pub(crate) version: FileVersion,
     running_hash: Arc<Mutex<RunningHash>>,
 }
@@ -114,14 +117,23 @@ impl RunningHash {
 impl FileSource {
     /// Checks that the path is a readable file with contents, or a DVD.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
-        let shown = path.display();
-        let sets = dvd::title_sets(path).map_err(|error| unreadable(path, &error))?;
-        let parts = sets.into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
+        match Dvd::open(path)? {
+            Some(dvd) => Self::of_parts(path, dvd.main_title),
+            None => Self::open_whole(path),
+        }
+    }
 
+    /// The same for a file that is sent as it is, even if it is the image of a DVD.
+    pub(crate) fn open_whole(path: &Path) -> Result<Self, Failure> {
+        Self::of_parts(path, vec![Piece::whole(path)])
+    }
+
+    fn of_parts(path: &Path, parts: Vec<Piece>) -> Result<Self, Failure> {
+        let shown = path.display();
         if path.try_exists().is_ok_and(|exists| !exists) {
             return Err(Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")));
         }
-        let metadata = metadata(&parts[0])?;
+        let metadata = metadata(&parts[0].path)?;
         if metadata.is_dir() {
             return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is a directory")).hint(
                 format!("upload the files in it: `vsctl upload -r {}`", shell_quote_path(path)),
@@ -149,7 +161,14 @@ impl FileSource {
 
     /// The name that it is stored with.
     pub(crate) fn file_name(&self) -> String {
-        if self.parts[0] != self.path {
+        if self.parts[0].range.is_some() {
+            return format!("{}.vob", self.path.file_stem().unwrap_or_default().to_string_lossy());
+        }
+        let place = bluray::place_of(&self.path);
+        if place != self.path {
+            return format!("{}.m2ts", title_from_path(place).as_deref().unwrap_or("Blu-ray"));
+        }
+        if self.parts[0].path != self.path {
             return format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD"));
         }
         self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned()
@@ -161,8 +180,8 @@ impl FileSource {
         let age = (UNIX_EPOCH + Duration::from_nanos(self.version.modified_ns))
             .elapsed()
             .unwrap_or_default();
-        let is_open =
-            age < QUIET_TIME_WHILE_OPEN && self.parts.iter().any(|part| is_open_for_writing(part));
+        let is_open = age < QUIET_TIME_WHILE_OPEN
+            && self.parts.iter().any(|part| is_open_for_writing(&part.path));
         let quiet_time = if is_open { QUIET_TIME_WHILE_OPEN } else { QUIET_TIME };
         let left = quiet_time.saturating_sub(age);
 
@@ -266,9 +285,9 @@ impl FileSource {
     fn reader_at(&self, mut skip: u64) -> io::Result<Box<dyn Read>> {
         let mut reader: Box<dyn Read> = Box::new(io::empty());
         for part in &self.parts {
-            let mut file = File::open(part)?;
-            skip -= file.seek(SeekFrom::Start(skip.min(file.metadata()?.len())))?;
-            reader = Box::new(reader.chain(file));
+            let skipped = skip.min(part.bytes()?);
+            skip -= skipped;
+            reader = Box::new(reader.chain(part.reader_at(skipped)?));
         }
         Ok(reader)
     }

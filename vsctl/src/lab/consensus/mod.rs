@@ -220,7 +220,7 @@ async fn edit(
             ..Default::default()
         };
         let sent = own_step(StepKind::Request, *id, "sends an edit to");
-        match app.call_node("EditVideo", client.meta().edit_video(request)).await {
+        match Box::pin(app.call_node("EditVideo", client.meta().edit_video(request))).await {
             Ok(_) => Ok([sent, own_step(StepKind::Done, *id, "is told that it is done, by")]),
             Err(failure) if failure.code.exit_status() == Exit::Conflict => {
                 Ok([sent, own_step(StepKind::Refused, *id, "is told of a conflict, by")])

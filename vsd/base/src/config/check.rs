@@ -191,6 +191,9 @@ impl Findings {
         let why = "needs node.roles without metadata, storage and uploader, which keep data";
         self.require(!(node.ephemeral && keeps_data), "node.ephemeral", why);
 
+        let why = "is no time zone like \"Europe/Berlin\", or the package tzdata is missing";
+        self.require(node.time_zone().is_some(), "node.time_zone", why);
+
         let why = not_host_port(advertise);
         self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);
         let addr = node.advertised_addr();

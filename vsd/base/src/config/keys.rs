@@ -52,6 +52,19 @@ pub struct NodeConfig {
     /// The file with a join token. Empty means none.
     pub token_file: PathBuf,
     pub ephemeral: bool,
+    /// A name such as `Europe/Berlin`. Empty means that of the machine.
+    pub time_zone: String,
+}
+
+impl NodeConfig {
+    /// The zone that `time_zone` names. `None` if this machine does not know it.
+    #[must_use]
+    pub fn time_zone(&self) -> Option<jiff::tz::TimeZone> {
+        match self.time_zone.as_str() {
+            "" => Some(jiff::tz::TimeZone::system()),
+            name => jiff::tz::TimeZone::get(name).ok(),
+        }
+    }
 }
 
 /// The section `[log]`.
@@ -354,6 +367,7 @@ impl Default for NodeConfig {
             insecure: false,
             token_file: PathBuf::new(),
             ephemeral: false,
+            time_zone: String::new(),
         }
     }
 }

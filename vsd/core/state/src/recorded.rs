@@ -1,30 +1,88 @@
 //! When a video was recorded, by what was set or by the name and the date of its file.
 
-use crate::meta::table::VideoRecord;
+use std::ops::Range;
+
+use vs_core::unit::DAY_MS;
+
+use crate::meta::table::{AssetRecord, VideoRecord};
 
 /// Other numbers of eight digits in a name are no dates.
 const YEARS_IN_NAMES: std::ops::RangeInclusive<u64> = 1971..=2099;
 
-/// What the record of a video says of its date of recording, in wall time.
+/// The moment of a recording.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Recording {
+    /// Wall time.
+    pub at_ms: u64,
+    /// How far the clocks of its place were ahead of UTC. `None` if that is not known, and the time
+    /// zone of the library has to tell.
+    pub offset_minutes: Option<i16>,
+}
+
+impl Recording {
+    /// What the tags of a container say.
+    #[must_use]
+    pub fn of_container(asset: &AssetRecord) -> Option<Self> {
+        let source = asset.source.as_ref()?;
+        let at_ms = source.recorded_ms?;
+        Some(match source.recorded_offset_minutes {
+            None => Self::without_offset(at_ms),
+            offset_minutes => Self { at_ms, offset_minutes },
+        })
+    }
+
+    /// Midnight in UTC stands for a day without a time, which no zone may change.
+    fn without_offset(at_ms: u64) -> Self {
+        Self { at_ms, offset_minutes: at_ms.is_multiple_of(DAY_MS).then_some(0) }
+    }
+
+    /// A time that was read from a clock or a calendar. It counts as UTC, so it keeps its day.
+    fn as_written(at_ms: u64) -> Self {
+        Self { at_ms, offset_minutes: Some(0) }
+    }
+
+    /// Its own offset, or else the one that `zone` gives for its moment.
+    pub fn offset_in(self, zone: impl FnOnce(u64) -> i16) -> i16 {
+        self.offset_minutes.unwrap_or_else(|| zone(self.at_ms))
+    }
+
+    /// What the clocks showed, as if that were UTC.
+    pub fn local_ms(self, zone: impl FnOnce(u64) -> i16) -> u64 {
+        self.at_ms.saturating_add_signed(i64::from(self.offset_in(zone)) * 60_000)
+    }
+}
+
+/// What the record of a video says of its date of recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordingDates {
     set_ms: Option<u64>,
     /// By the name of the file, or else by its date.
-    guessed_ms: Option<u64>,
+    guessed: Option<Recording>,
 }
 
 impl RecordingDates {
     #[must_use]
     pub fn of(video: &VideoRecord) -> Self {
-        let guessed_ms = from_file_name(&video.file_name).or(video.file_modified_ms);
-        Self { set_ms: video.facts.recorded_ms, guessed_ms }
+        let modified =
+            video.file_modified_ms.map(|at_ms| Recording { at_ms, offset_minutes: None });
+        let guessed = from_file_name(&video.file_name).map(Recording::as_written).or(modified);
+        Self { set_ms: video.facts.recorded_ms, guessed }
     }
 
     /// The date that counts, given the one in the container's tags.
     #[must_use]
-    pub fn best_ms(self, by_container_ms: Option<u64>) -> Option<u64> {
-        self.set_ms.or(by_container_ms).or(self.guessed_ms)
+    pub fn best(self, by_container: Option<Recording>) -> Option<Recording> {
+        self.set_ms.map(Recording::without_offset).or(by_container).or(self.guessed)
     }
+}
+
+/// The times of a month, which counts from 1. `None` for a year in which nothing was recorded.
+#[must_use]
+pub fn month_ms(year: u64, month: u64) -> Option<Range<u64>> {
+    let start_ms =
+        |year: u64, month: u64| Some(days_since_1970(year * 10_000 + month * 100 + 1)? * DAY_MS);
+    let end_ms = if month == 12 { start_ms(year + 1, 1)? } else { start_ms(year, month + 1)? };
+    Some(start_ms(year, month)?..end_ms)
 }
 
 /// The time in a name such as `VID_20240714_101502.mp4` or `2024-07-14 10.15.02.mkv`. A name has no

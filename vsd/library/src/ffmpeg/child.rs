@@ -342,7 +342,9 @@ pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan,
     let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
     let mut plan = plan_media(&report).map_err(|why| ProcessError::Failed(why.to_string()))?;
 
-    plan.source.recorded_ms = recorded::from_tags(&plan.date_tags);
+    let recording = recorded::from_tags(&plan.date_tags);
+    plan.source.recorded_ms = recording.map(|it| it.at_ms);
+    plan.source.recorded_offset_minutes = recording.and_then(|it| it.offset_minutes);
     Ok(plan)
 }
 

@@ -67,15 +67,25 @@ impl Library {
 
         answer.total = page.total as u64;
         answer.entries = self.describe_entries(&state.view(), caller, page.entries)?;
+        let videos = answer.entries.iter_mut().filter_map(|entry| match &mut entry.item {
+            Some(Item::Video(video)) => Some(video),
+            _ => None,
+        });
+        let videos = videos.collect();
+        self.take_progress_of_copies(caller, videos).await?;
         Ok(answer)
     }
 
     /// The episodes around a video, by this node's state.
     #[boxed]
     pub async fn neighbours(&self, caller: &Caller, name: &str) -> Result<v1::Neighbours, Failure> {
-        let id = find_playable(&self.meta.local().view(), caller, name)?.id;
+        let video = find_playable(&self.meta.local().view(), caller, name)?;
+        let history = match caller.viewer().filter(|_| video.naming().season == Some(0)) {
+            Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
+            None => History::new(),
+        };
         let (state, found) = self
-            .with_listings(caller, &History::new(), |listings| Ok(listings.neighbours(id)))
+            .with_listings(caller, &history, |listings| Ok(listings.neighbours(video.id)))
             .await?;
         let Some(found) = found else { return Ok(v1::Neighbours::default()) };
 

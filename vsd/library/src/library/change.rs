@@ -7,7 +7,7 @@ use vs_core::{
     id::VideoId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
-        naming::VideoFacts,
+        naming::{VideoFacts, VideoKind},
     },
 };
 use vs_wire::v1;
@@ -64,6 +64,22 @@ impl Edit {
         set.or_else(|| self.unset_tags.contains(FOLDER_TAG).then(FolderPath::default))
     }
 
+    /// The kind that its facts need in order to count, if the video has been given another.
+    fn implied_kind(&self, record: &VideoRecord) -> Option<VideoKind> {
+        let is_named = |name: &Option<String>| name.as_ref().is_some_and(|name| !name.is_empty());
+        if is_named(&self.facts.extra_of) {
+            Some(VideoKind::Extra)
+        } else if self.facts.series == record.facts.series {
+            None
+        } else if is_named(&self.facts.series) {
+            record.facts.kind.map(|_| VideoKind::Episode)
+        } else {
+            let leaves_series = self.facts.series.is_some();
+            (leaves_series && record.facts.kind == Some(VideoKind::Episode))
+                .then_some(VideoKind::Clip)
+        }
+    }
+
     fn into_command(
         mut self,
         view: &View<'_>,
@@ -71,6 +87,7 @@ impl Edit {
         basis: Option<EditBasis>,
     ) -> Result<Command, Failure> {
         self.facts.check()?;
+        self.facts.kind = self.facts.kind.or(self.implied_kind(record));
         if self.new_folder().is_some() {
             view.folder_rules()?.respell_tag(&mut self.set_tags);
         }
@@ -78,8 +95,10 @@ impl Edit {
             check_move(view, std::slice::from_ref(record), &folder)?;
         }
 
-        // A title that looks like one from the path would be replaced when it is shown.
+        // A title that looks like one from the path would be replaced when it is shown. That of a
+        // renamed file is meant to be.
         if let Some(title) = &self.title
+            && self.facts.renamed_to.is_none()
             && view.upgrade()?.has_library_commands()
         {
             let renamed = VideoRecord { title: title.clone(), ..record.clone() };
@@ -108,7 +127,7 @@ impl Edit {
                 description,
                 tags_set,
                 tags_unset,
-                facts,
+                facts: Box::new(facts),
                 basis,
             }
             .into()
@@ -164,12 +183,16 @@ impl Library {
             return Err(Failure::new(ErrorCode::Denied, what)
                 .hint("leave it in the trash, which empties itself, or ask an operator"));
         }
+        let is_removal = matches!(change, Change::Trash | Change::Purge);
         let command = change.into_command(&state.view(), &record)?;
         let as_before = || self.describe_changed(&state.view(), &call.caller, &record);
         if dry_run {
             return as_before();
         }
         let purged = is_purge.then(as_before).transpose()?;
+        if is_removal {
+            self.hand_progress_to_copies(&record).await?;
+        }
 
         let response = self.meta.propose_for(call, command).await?;
         let changed = self.changed_video(&call.caller, response).await?;

@@ -1,7 +1,7 @@
 //! A video as callers see it, made from its records.
 
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     id::VideoId,
     library::naming::Naming,
     manifest::{Track, TrackKind},
@@ -26,7 +26,7 @@ use vsd_core_state::{
             tiers::LossCause,
         },
     },
-    recorded::RecordingDates,
+    recorded::{Recording, RecordingDates},
 };
 use vsd_meta::meta::StateRead;
 
@@ -95,7 +95,7 @@ impl Library {
         let view = state.view();
 
         let context = self.describe_context(&view, caller)?;
-        let (mut video, asset) = self.describe(&view, &record, &context)?;
+        let (mut video, asset) = self.describe_fully(&view, &record, &context)?;
         if video.note.is_empty() && video.status() == VideoStatus::Ready {
             let mut notes = vec![Self::scheme_change(&view, &asset, &context.policy)?];
             notes.extend(unfinished_renditions(&asset));
@@ -108,20 +108,23 @@ impl Library {
             .iter()
             .filter(|track| !track.is_draft())
             .partition(|track| track.kind == TrackKind::Hidden);
-        let detail = v1::VideoDetail {
+        let mut detail = v1::VideoDetail {
             source: asset.source.as_ref().map(|source| source_to_wire(source, asset.bytes)),
             tracks: shown.into_iter().map(track_info).collect(),
             hidden: hidden.into_iter().map(track_info).collect(),
             redundancy: None,
             sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
-            chapters: asset.chapters().iter().map(Into::into).collect(),
+            chapters: record.chapters(asset.chapters()).iter().map(Into::into).collect(),
             warnings: source_warnings(&asset),
             lost_tracks: asset.lost_tracks.iter().map(|hash| hash.0.to_vec()).collect(),
             video: Some(video),
             age_ms,
             audience: None,
             view_history: None,
+            about: record.facts.about.clone().map(|about| (*about).into()),
+            about_series: record.facts.about_series.clone().map(|about| (*about).into()),
         };
+        self.take_progress_of_copies(caller, detail.video.iter_mut().collect()).await?;
         Ok((detail, state, asset))
     }
 
@@ -134,13 +137,27 @@ impl Library {
         name: &str,
     ) -> Result<VideoRecord, Failure> {
         let exact = find_video_among(&state.view(), caller, name, Some(&[]));
-        let is_missing = exact.as_ref().is_err_and(|failure| failure.code == ErrorCode::NotFound);
-        if !is_missing || caller.is_guest() || name.parse::<VideoId>().is_ok() {
+        let is_sure = exact.as_ref().is_ok_and(|video| !video.is_only_stored_as(name));
+        if is_sure || caller.is_guest() || name.parse::<VideoId>().is_ok() {
             return exact;
         }
 
         let alike = self.meta.catalog().await?.1.named_alike(name);
         find_video_among(&state.view(), caller, name, Some(&alike))
+    }
+
+    /// Like [`Self::describe`], with the facts that are too long for a list, such as the cast.
+    pub(super) fn describe_fully(
+        &self,
+        view: &View<'_>,
+        record: &VideoRecord,
+        context: &DescribeContext<'_>,
+    ) -> Result<(v1::Video, AssetRecord), Failure> {
+        let (mut video, asset) = self.describe(view, record, context)?;
+        if let Some(settings) = &mut video.settings {
+            settings.facts = Some(Box::new(record.facts.clone().into()));
+        }
+        Ok((video, asset))
     }
 
     /// A video as lists show it, and its asset.
@@ -152,13 +169,7 @@ impl Library {
     ) -> Result<(v1::Video, AssetRecord), Failure> {
         let asset = asset_of(view, record)?;
         let stream = view.stream(record.id)?.as_ref().map_or(v1::StreamState::None, stream_state);
-        let note = match &asset.status {
-            _ if stream.is_open() => format!("it is a stream, and is {}", stream.name()),
-            IngestStatus::Uploading | IngestStatus::Processing => String::new(),
-            IngestStatus::Ready if asset.damaged => damage_note(&asset, context.caller),
-            IngestStatus::Ready => Self::deferral_reason(view, &asset, &context.policy)?,
-            IngestStatus::Failed { reason } => reason.clone(),
-        };
+        let note = Self::note_of(view, &asset, stream, context)?;
 
         let mut status = video_status(&asset.status);
         let mut purge_at_ms = 0;
@@ -192,6 +203,8 @@ impl Library {
             .then(|| settings_of(view, record, &naming))
             .transpose()?;
         let stored_title = Some(&record.title).filter(|stored| **stored != naming.title);
+        let recording = RecordingDates::of(record).best(Recording::of_container(&asset));
+        let offset = recording.map(|it| it.offset_in(|at_ms| self.zone_offset_minutes(at_ms)));
 
         let tags = record.tags.iter();
         let video = v1::Video {
@@ -224,7 +237,11 @@ impl Library {
             owner: owner.map(|account| account.name).unwrap_or_default(),
             private: viewers.is_some(),
             viewers: viewers.unwrap_or_default().names,
-            recorded_at_ms: RecordingDates::of(record).best_ms(asset.recorded_ms()).unwrap_or(0),
+            recorded_at_ms: recording.map_or(0, |recording| recording.at_ms),
+            recorded_offset_minutes: offset.unwrap_or(0).into(),
+            kind: Some(v1::VideoKind::from(naming.kind).into()),
+            edition: naming.edition.unwrap_or_default(),
+            extra_of: naming.extra_of.unwrap_or_default(),
             series: naming.series.unwrap_or_default(),
             season: naming.season,
             episode: naming.episode,
@@ -241,6 +258,22 @@ impl Library {
         };
         Ok((video, asset))
     }
+
+    /// Why a video has no tracks, or is not stored as it should be.
+    fn note_of(
+        view: &View<'_>,
+        asset: &AssetRecord,
+        stream: v1::StreamState,
+        context: &DescribeContext<'_>,
+    ) -> Result<String, Failure> {
+        Ok(match &asset.status {
+            _ if stream.is_open() => format!("it is a stream, and is {}", stream.name()),
+            IngestStatus::Uploading | IngestStatus::Processing => String::new(),
+            IngestStatus::Ready if asset.damaged => damage_note(asset, context.caller),
+            IngestStatus::Ready => Self::deferral_reason(view, asset, &context.policy)?,
+            IngestStatus::Failed { reason } => reason.clone(),
+        })
+    }
 }
 
 fn settings_of(
@@ -249,7 +282,7 @@ fn settings_of(
     naming: &Naming,
 ) -> Result<v1::VideoSettings, Failure> {
     Ok(v1::VideoSettings {
-        facts: Some(video.facts.clone().into()),
+        facts: Some(Box::new(video.facts.for_naming().into())),
         viewers: video.access.viewers.as_ref().map(|ids| viewer_names(view, ids)).transpose()?,
         has_own_title: naming.is_title_set,
     })

@@ -111,6 +111,16 @@ impl Library {
         };
         let caller = looking_as.as_ref().unwrap_or(caller);
 
+        let mut page = self.read_page(caller, request).await?;
+        self.take_progress_of_copies(caller, page.items.iter_mut().collect()).await?;
+        Ok(page)
+    }
+
+    async fn read_page(
+        &self,
+        caller: &Caller,
+        request: v1::ListVideosRequest,
+    ) -> Result<v1::ListVideosResponse, Failure> {
         let limit = check_limit(request.limit)?;
         if request.words.len() > WORDS_MAX {
             let what = format!("a search has at most {WORDS_MAX} words and tags");

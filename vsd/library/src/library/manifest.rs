@@ -8,7 +8,7 @@ use vs_client::read::video::ManifestSource;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Ballot, Version},
-    manifest::TrackKind,
+    manifest::{POSTER_TRACK, TrackKind},
     media::index::PAGE_SEGMENTS,
 };
 use vs_wire::{
@@ -39,7 +39,9 @@ impl Library {
     ) -> Result<v1::Manifest, Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
         let record = find_video(&state.view(), caller, name)?;
-        Ok(v1::Manifest { age_ms, ..self.manifest_of(&state.view(), caller, &record)? })
+        let mut manifest = self.manifest_of(&state.view(), caller, &record)?;
+        self.take_progress_of_copies(caller, manifest.video.iter_mut().collect()).await?;
+        Ok(v1::Manifest { age_ms, ..manifest })
     }
 
     /// The same for a video that was found in this state.
@@ -49,7 +51,8 @@ impl Library {
         caller: &Caller,
         record: &VideoRecord,
     ) -> Result<v1::Manifest, Failure> {
-        let (video, asset) = self.describe(view, record, &self.describe_context(view, caller)?)?;
+        let (video, asset) =
+            self.describe_fully(view, record, &self.describe_context(view, caller)?)?;
         let layouts = self.meta.layouts().for_reader(view, asset.placement_epoch)?;
 
         // Earlier clients refuse kinds of tracks that they do not know.
@@ -61,7 +64,8 @@ impl Library {
             .tracks
             .iter()
             .filter(|track| track.kind == TrackKind::Hidden && !track.is_draft());
-        let poster = asset.tracks.iter().find(|track| track.kind == TrackKind::Poster);
+        let pictures = asset.tracks.iter().filter(|track| track.kind == TrackKind::Poster);
+        let artwork = pictures.filter(|track| track.name != POSTER_TRACK);
 
         let (growing, tracks): (Vec<_>, Vec<_>) = tracks.partition(|_| asset.is_open_stream());
         let mut last_parts = Vec::new();
@@ -84,9 +88,10 @@ impl Library {
             tracks: tracks.into_iter().map(Into::into).collect(),
             growing: growing.into_iter().map(Into::into).collect(),
             last_parts,
-            poster: poster.map(Into::into),
+            poster: asset.track(POSTER_TRACK).map(Into::into),
+            artwork: artwork.map(Into::into).collect(),
             hidden: hidden.map(Into::into).collect(),
-            chapters: asset.chapters().iter().map(Into::into).collect(),
+            chapters: record.chapters(asset.chapters()).iter().map(Into::into).collect(),
             layouts: layouts.iter().map(|layout| v1::Layout::from(&**layout)).collect(),
             nodes: self.meta.node_infos(view)?,
             video: Some(video),

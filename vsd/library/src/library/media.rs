@@ -61,7 +61,7 @@ impl Media {
         let shown = found.asset.tracks.iter().filter(|track| track.kind != TrackKind::Hidden);
         Ok(Arc::new(Self {
             tracks: shown.cloned().collect(),
-            chapters: found.asset.chapters().to_vec(),
+            chapters: found.video.chapters(found.asset.chapters()).to_vec(),
             presentation: found.presentation()?,
             video: library.open_playable(found)?,
             reader: reader.clone(),

@@ -11,6 +11,7 @@
 pub mod audience;
 pub mod browse;
 pub mod change;
+mod copies;
 pub mod describe;
 pub mod files;
 pub mod find;

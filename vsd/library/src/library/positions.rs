@@ -82,6 +82,13 @@ impl Positions {
         Ok(later(waiting.unwrap_or_default(), stored.unwrap_or_default()))
     }
 
+    /// The reports about a video that are not committed yet.
+    pub(super) fn waiting_in(&self, video: VideoId) -> Vec<(ViewerId, Progress)> {
+        let waiting = lock(&self.waiting);
+        let own = waiting.iter().filter(|((_, id), _)| *id == video);
+        own.map(|((viewer, _), progress)| (*viewer, *progress)).collect()
+    }
+
     /// All that a viewer has played. This blocks.
     pub fn history(&self, viewer: ViewerId) -> Result<History, Failure> {
         let own = (viewer, VideoId(Uuid::nil()))..=(viewer, VideoId(Uuid::max()));

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use jiff::{Timestamp, tz::TimeZone};
 use vs_core::{error::Failure, id::VideoId};
-use vsd_base::boxed;
+use vsd_base::{boxed, config::NodeConfig};
 use vsd_cluster::DaemonHost;
 use vsd_meta::Meta;
 
@@ -19,22 +20,32 @@ pub struct Library {
     /// Writes the chunks of subtitles and posters that are added later.
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,
+    time_zone: TimeZone,
     pub positions: Arc<Positions>,
     pub watch_time: Arc<WatchTime>,
     pub piece_waits: Arc<PieceWaits>,
 }
 
 impl Library {
-    pub fn start(meta: Meta, host: Arc<DaemonHost>) -> Self {
+    pub fn start(meta: Meta, host: Arc<DaemonHost>, config: &NodeConfig) -> Self {
         let positions = Arc::new(Positions::new(meta.clone()));
         Self {
             positions,
             watch_time: Arc::new(WatchTime::new(meta.clone())),
             piece_waits: Arc::default(),
             views: ViewCounter::start(meta.clone()),
+            time_zone: config.time_zone().unwrap_or(TimeZone::UTC),
             meta,
             host,
         }
+    }
+
+    /// How far the clocks of the library's time zone were ahead of UTC at a wall time.
+    #[must_use]
+    pub fn zone_offset_minutes(&self, at_ms: u64) -> i16 {
+        let at = i64::try_from(at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
+        let seconds = at.map_or(0, |at| self.time_zone.to_offset(at).seconds());
+        i16::try_from(seconds / 60).unwrap_or(0)
     }
 
     /// Counts a view, and returns once that is committed. The answer is the same for an unknown

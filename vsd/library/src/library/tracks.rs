@@ -4,7 +4,7 @@ use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    manifest::POSTER_TRACK,
+    manifest::{POSTER_TRACK, Track},
     media::{
         details::TrackDetails, picture::poster_codec, rendition::Rendition, transcript::Transcript,
     },
@@ -94,9 +94,12 @@ impl Library {
         video: &str,
         dry_run: bool,
     ) -> Result<Vec<String>, Failure> {
-        // This also covers a repeated call.
+        // This also covers a repeated call. One picture may be both a poster and a season's poster.
         let sha256 = Hash::of(&sidecar.data);
-        if let Some(known) = asset.tracks.iter().find(|track| track.sha256 == sha256) {
+        let picture = sidecar.picture_name();
+        let is_same =
+            |track: &&Track| track.sha256 == sha256 && picture.is_none_or(|it| it == track.name);
+        if let Some(known) = asset.tracks.iter().find(is_same) {
             // An earlier release has stored it without the flags and the region in its name.
             if known.details.is_empty() && !sidecar.details.is_empty() && !dry_run {
                 check_no_worker_writes(asset)?;
@@ -154,8 +157,12 @@ impl Library {
         check_no_worker_writes(&asset)?;
 
         call.audit(format!("{} {POSTER_TRACK}", asset.id));
-        let poster =
-            Sidecar { data: picture, language: String::new(), details: TrackDetails::default() };
+        let poster = Sidecar {
+            data: picture,
+            language: String::new(),
+            details: TrackDetails::default(),
+            artwork: None,
+        };
         Box::pin(add_sidecar(&*self.host, asset.id, poster)).await
     }
 

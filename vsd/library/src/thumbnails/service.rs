@@ -16,7 +16,8 @@ use vs_core::{
     error::Failure,
     hash::Hash,
     id::{AssetId, VideoId},
-    manifest::{Track, TrackKind},
+    library::artwork::Artwork,
+    manifest::{POSTER_TRACK, Track, TrackKind},
 };
 use vs_wire::v1;
 use vsd_base::{boxed, metrics::Metrics};
@@ -50,10 +51,13 @@ pub struct Thumbnails {
     made: AtomicU64,
 }
 
-/// The poster that was uploaded, or else the video track to make one of.
+/// The poster or the still that was uploaded, or else the video track to make one of.
 pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
-    let first = |kind| found.asset.tracks.iter().find(|track| track.kind == kind);
-    first(TrackKind::Poster).or(first(TrackKind::Video)).ok_or_else(no_picture)
+    let asset = &found.asset;
+    let uploaded = asset.track(POSTER_TRACK).or(asset.track(Artwork::Thumb.track_name()));
+    uploaded
+        .or(asset.tracks.iter().find(|track| track.kind == TrackKind::Video))
+        .ok_or_else(no_picture)
 }
 
 /// Changes whenever the thumbnail of this source would.

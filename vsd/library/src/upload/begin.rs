@@ -60,8 +60,11 @@ pub(super) fn begin_command(
 
     let repaired = repaired_asset(&state.view(), &request.repairs)?;
     let keeps_facts = state.view().upgrade()?.has_library_commands();
-    let facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
+    let mut facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
     facts.check()?;
+    if !state.view().upgrade()?.has_kinds() {
+        facts = facts.before_kinds();
+    }
 
     Ok(UploadBegin {
         upload: described.upload,

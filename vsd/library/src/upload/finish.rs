@@ -64,7 +64,10 @@ impl Uploader {
         }
 
         // The sidecars are in the spool before the commit, since any later attempt needs them.
-        let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
+        let mut sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
+        if !self.meta().local().view().upgrade()?.has_kinds() {
+            sidecars.retain(|sidecar| sidecar.artwork.is_none());
+        }
         sidecar_tracks(&sidecars, 0)?;
         let spool = self.spool().clone();
         blocking(move || spool.write_sidecars(upload, &sidecars)).await?;

@@ -18,6 +18,7 @@ use super::{
     sessions::{Uploader, UploaderOptions},
     spool::blocking,
 };
+use crate::copies::inherit_progress;
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
@@ -104,6 +105,9 @@ impl Uploader {
                 Ok(UploadOutcome::Finished) => {
                     lock(&uploader.inner.processing_times).add(began.elapsed());
                     uploader.discard(upload);
+                    if let Err(failure) = uploader.inherit_progress(upload).await {
+                        tracing::debug!(%upload, %failure, "marks of copies were not taken over");
+                    }
                 }
                 Ok(UploadOutcome::Declined) => uploader.decline(upload),
                 Ok(UploadOutcome::Cancelled) => {}
@@ -111,6 +115,14 @@ impl Uploader {
             }
             lock(&uploader.inner.running).remove(&upload);
         });
+    }
+
+    /// The video of a finished upload may be a better copy of one that people have watched.
+    async fn inherit_progress(&self, upload: UploadId) -> Result<(), Failure> {
+        match read_record(self, upload).await? {
+            Some(record) => inherit_progress(self.meta(), record.video).await,
+            None => Ok(()),
+        }
     }
 
     /// This node has no room for another node's upload: removes its files, so that others may try.

@@ -1,53 +1,51 @@
-//! Finds the subtitles and the poster of a video: beside it, and in a folder `Subs` beside it.
+//! Finds the subtitles and the pictures of a video. Subtitles lie beside it, or in a folder `Subs`.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    fs, io,
-    path::{Path, PathBuf},
-    rc::Rc,
-};
+use std::path::{Path, PathBuf};
 
 use vs_client::sidecar::{SUBTITLE_FOLDERS, is_text_subtitles};
-use vs_core::{
-    subtitles::file_name::SubtitleName,
-    text::{fold, sanitize},
+use vs_core::{library::artwork::Artwork, subtitles::file_name::SubtitleName, text::fold};
+
+use super::{
+    listing::{Listing, Listings, videos},
+    pictures::pictures,
 };
+use crate::commands::upload::discs::bluray::place_of;
 
-use crate::commands::upload::content::{is_media_extension, lowercase_extension};
-
-const POSTER_EXTENSIONS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
-/// `poster.jpg` belongs to a video with its trailer or its parts, but not to a whole collection.
-const FOLDER_POSTER_VIDEOS_MAX: usize = 3;
 /// Short videos beside the main one have one of these words in their names.
 const EXTRA_WORDS: [&str; 2] = ["sample", "trailer"];
 /// The music that media centres play in their menus has this name.
 const THEME_PREFIX: &str = "theme.";
 
-/// The entries of a folder by their folded names.
-type Listing = BTreeMap<String, PathBuf>;
-
-/// A subtitle file or a poster of a video.
+/// A subtitle file or a picture of a video.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SidecarFile {
     pub(crate) path: PathBuf,
-    /// Empty for a poster.
+    /// Empty for a picture.
     pub(crate) name: SubtitleName,
+    /// What a picture is, unless it is the poster.
+    pub(crate) artwork: Option<Artwork>,
+}
+
+impl SidecarFile {
+    pub(super) fn new(path: &Path, name: SubtitleName) -> Self {
+        Self { path: path.to_owned(), name, artwork: None }
+    }
 }
 
 /// Finds the files of videos, and lists each folder only once.
 #[derive(Debug, Default)]
 pub(crate) struct SidecarFinder {
-    folders: HashMap<PathBuf, Rc<Listing>>,
-    /// One for each folder that cannot be listed.
-    pub(crate) warnings: Vec<String>,
+    listings: Listings,
 }
 
 impl SidecarFinder {
-    /// The files that belong to a video: its subtitles, then its poster.
+    /// The files that belong to a video: its subtitles, then its poster, then its other artwork.
     pub(crate) fn find(&mut self, video: &Path) -> Vec<SidecarFile> {
+        let video = place_of(video);
         let folder = video.parent().unwrap_or(Path::new(""));
-        let beside = self.list(folder);
-        let stem = if video.ends_with("VIDEO_TS") { folder.file_name() } else { video.file_stem() };
+        let beside = self.listings.of(folder);
+        let is_disc = video.ends_with("VIDEO_TS") || video.ends_with("BDMV");
+        let stem = if is_disc { folder.file_name() } else { video.file_stem() };
         let stem = fold(&stem.unwrap_or_default().to_string_lossy());
 
         let mut found = named_after(&stem, &beside);
@@ -58,10 +56,17 @@ impl SidecarFinder {
                 is_only_video(video, &beside),
             ));
         }
-        found.extend(poster(&stem, &beside));
+        for (artwork, path) in pictures(video, &stem, &mut self.listings) {
+            found.push(SidecarFile { path, name: SubtitleName::default(), artwork });
+        }
 
         found.retain(|file| file.path.is_file() && file.path != video);
         found
+    }
+
+    /// One for each folder that cannot be listed.
+    pub(crate) fn into_warnings(self) -> Vec<String> {
+        self.listings.warnings
     }
 
     /// The subtitles in `Subs` that are named after the video or lie in a folder that is. All
@@ -72,10 +77,10 @@ impl SidecarFinder {
         stem: &str,
         is_only_video: bool,
     ) -> Vec<SidecarFile> {
-        let listing = self.list(folder);
+        let listing = self.listings.of(folder);
         let mut found = named_after(stem, &listing);
 
-        let own_folder = listing.get(stem).map(|own| self.list(own)).unwrap_or_default();
+        let own_folder = listing.get(stem).map(|own| self.listings.of(own)).unwrap_or_default();
         let fits = |name: &str| episode_in(name).is_none_or(|its| episode_in(stem) == Some(its));
         let shared = listing.iter().filter(|(name, _)| is_only_video && fits(name));
         for (name, path) in own_folder.iter().chain(shared) {
@@ -85,38 +90,11 @@ impl SidecarFinder {
             {
                 // The title of the video may have a word that is the code of a language.
                 let name = SubtitleName::parse_any(words.strip_prefix(stem).unwrap_or(words));
-                found.push(SidecarFile { path: path.clone(), name });
+                found.push(SidecarFile::new(path, name));
             }
         }
         found
     }
-
-    fn list(&mut self, folder: &Path) -> Rc<Listing> {
-        let listing = self.folders.entry(folder.to_owned()).or_insert_with(|| {
-            let listed = read_listing(folder).unwrap_or_else(|error| {
-                // Without the folder there is no video either, and its upload says so.
-                if folder.is_dir() {
-                    self.warnings.push(sanitize(&format!(
-                        "cannot list {}, so no subtitles or posters are taken from it: {error}",
-                        folder.display()
-                    )));
-                }
-                Listing::new()
-            });
-            Rc::new(listed)
-        });
-        listing.clone()
-    }
-}
-
-/// An empty path is the working directory.
-fn read_listing(folder: &Path) -> io::Result<Listing> {
-    let mut listing = Listing::new();
-    for entry in fs::read_dir(Path::new(".").join(folder))? {
-        let name = entry?.file_name();
-        listing.insert(fold(&name.to_string_lossy()), folder.join(&name));
-    }
-    Ok(listing)
 }
 
 /// The subtitles whose names are that of the video with a language and flags.
@@ -133,22 +111,9 @@ fn named_after(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
     alike.sort_by_key(|(ending, _)| (ending.len(), *ending));
     let read = |(ending, path): (&str, &PathBuf)| {
         let words = ending.rsplit_once('.').map_or("", |(words, _)| words);
-        Some(SidecarFile { path: path.clone(), name: SubtitleName::parse_ending(words)? })
+        Some(SidecarFile::new(path, SubtitleName::parse_ending(words)?))
     };
     alike.into_iter().filter_map(read).collect()
-}
-
-fn poster(stem: &str, listing: &Listing) -> Option<SidecarFile> {
-    // The first two names are the video's own. The others count only in a folder with few videos.
-    let names = [&format!("{stem}-poster"), stem, "poster", "folder", "cover"];
-    let has_many = videos(listing).nth(FOLDER_POSTER_VIDEOS_MAX).is_some();
-    let names = if has_many { &names[..2] } else { &names };
-
-    let mut names = names
-        .iter()
-        .flat_map(|name| POSTER_EXTENSIONS.map(|extension| format!("{name}.{extension}")));
-    let path = names.find_map(|name| listing.get(&name))?;
-    Some(SidecarFile { path: path.clone(), name: SubtitleName::default() })
 }
 
 /// Whether the folder has no other video than this one, apart from samples and trailers.
@@ -176,12 +141,10 @@ fn words(name: &str) -> impl Iterator<Item = &str> {
     name.split(|c: char| !c.is_alphanumeric())
 }
 
-fn videos(listing: &Listing) -> impl Iterator<Item = (&String, &PathBuf)> {
-    listing.iter().filter(|(_, path)| is_media_extension(&lowercase_extension(path)))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     /// Requires that of all these files the video gets its `own`, with these codes and tags.
@@ -197,7 +160,8 @@ mod tests {
             let tag = file.name.language.iter().map(ToString::to_string);
             let words: Vec<_> =
                 tag.chain(file.name.flags.iter().map(|flag| flag.as_str().to_owned())).collect();
-            (file.path, file.name.code, words.join(" "))
+            let code = file.artwork.map_or(file.name.code, |it| it.track_name().to_owned());
+            (file.path, code, words.join(" "))
         };
         let found = SidecarFinder::default().find(&dir.path().join(video));
         let expected = own
@@ -245,6 +209,26 @@ mod tests {
             ("Subtitles/It.(2017)_SDH.srt", "", "hearing_impaired"),
         ];
         assert_finds("It.(2017).mkv", &own, &["It-sample.mkv", "theme.mp3", "Subtitles/notes.txt"]);
+    }
+
+    #[test]
+    fn an_episode_gets_the_pictures_of_its_series_and_of_its_season() {
+        let own = [
+            ("Coast/Season 2/02-thumb.jpg", "thumb", ""),
+            ("Coast/poster.jpg", "series-poster", ""),
+            ("Coast/season02-poster.png", "season-poster", ""),
+            ("Coast/backdrop.jpg", "series-backdrop", ""),
+        ];
+        assert_finds("Coast/Season 2/02.mkv", &own, &["Coast/season01-poster.jpg", "fanart.jpg"]);
+        assert_finds("Coast Guard/Coast S01E01.mkv", &[], &["Coast Guard/fanart.jpg"]);
+    }
+
+    #[test]
+    fn a_film_gets_the_pictures_of_its_folder_however_many_cuts_it_has() {
+        let own = [("Heat (1995)/folder.jpg", "", ""), ("Heat (1995)/fanart.jpg", "backdrop", "")];
+        let others = ["1080p", "Extended", "Trailer"]
+            .map(|it| format!("Heat (1995)/Heat (1995) - {it}.mkv"));
+        assert_finds("Heat (1995)/Heat (1995).mkv", &own, &others.each_ref().map(String::as_str));
     }
 
     #[test]

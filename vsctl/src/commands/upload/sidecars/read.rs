@@ -5,6 +5,7 @@ use std::{fs::File, io::Read, path::Path};
 use encoding_rs::Encoding;
 use vs_client::sidecar::{ReadSidecar, convert, subtitle_name};
 use vs_core::{
+    library::artwork::Artwork,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     subtitles::file_name::SubtitleName,
     text::fold,
@@ -25,7 +26,7 @@ pub(crate) fn read_sidecar(
             .ok_or_else(|| format!("`{given}` is no language"))?;
         name = SubtitleName { flags: &name.flags | &given_name.flags, ..given_name };
     }
-    read_file(&SidecarFile { path: path.to_owned(), name }, encoding)
+    read_file(&SidecarFile::new(path, name), encoding)
 }
 
 /// Reads the files of one video, or tells for each why it cannot be sent.
@@ -46,7 +47,7 @@ pub(crate) fn read_sidecars(
 }
 
 fn read_file(
-    SidecarFile { path, name }: &SidecarFile,
+    SidecarFile { path, name, artwork }: &SidecarFile,
     encoding: Option<&'static Encoding>,
 ) -> Result<ReadSidecar, String> {
     let mut data = Vec::new();
@@ -56,7 +57,9 @@ fn read_file(
         return Err(too_much());
     }
 
-    convert(path, data, name, encoding)
+    let mut read = convert(path, data, name, encoding)?;
+    artwork.map_or("", Artwork::track_name).clone_into(&mut read.message.artwork);
+    Ok(read)
 }
 
 fn too_much() -> String {

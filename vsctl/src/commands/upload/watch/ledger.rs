@@ -19,7 +19,7 @@ use crate::commands::upload::source::FileVersion;
 /// One state of one file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct FileState {
-    path: String,
+    pub(super) path: String,
     pub(super) size_bytes: u64,
     modified_ns: u64,
 }
@@ -52,6 +52,9 @@ pub(super) struct Ledger {
     /// The videos for which each file was sent. A poster may be that of several.
     by_state: HashMap<FileState, Vec<String>>,
     by_sha256: HashMap<String, Vec<String>>,
+    /// The content of each file, and where each content was seen last.
+    sha256_by_state: HashMap<FileState, String>,
+    last_paths: HashMap<String, String>,
     sizes: HashSet<u64>,
 }
 
@@ -77,6 +80,8 @@ impl Ledger {
             file,
             by_state: HashMap::new(),
             by_sha256: HashMap::new(),
+            sha256_by_state: HashMap::new(),
+            last_paths: HashMap::new(),
             sizes: HashSet::new(),
         };
         for sent in bytes.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice) {
@@ -91,6 +96,16 @@ impl Ledger {
 
     pub(super) fn videos_with_content(&self, sha256: &str) -> &[String] {
         self.by_sha256.get(sha256).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn sha256_of(&self, file: &FileState) -> Option<&String> {
+        self.sha256_by_state.get(file)
+    }
+
+    /// Where this content was, if it has left that place for this one. A copy has left nothing.
+    pub(super) fn renamed_from(&self, file: &FileState, sha256: &str) -> Option<PathBuf> {
+        let last = self.last_paths.get(sha256).filter(|last| **last != file.path)?;
+        Some(PathBuf::from(last)).filter(|last| last.try_exists().is_ok_and(|exists| !exists))
     }
 
     /// Only a file of a known size can be a known one under another name or date.
@@ -110,6 +125,8 @@ impl Ledger {
 
     fn remember(&mut self, Sent { file, sha256, video }: Sent) {
         self.sizes.insert(file.size_bytes);
+        self.last_paths.insert(sha256.clone(), file.path.clone());
+        self.sha256_by_state.insert(file.clone(), sha256.clone());
         self.by_state.entry(file).or_default().push(video.clone());
         self.by_sha256.entry(sha256).or_default().push(video);
     }

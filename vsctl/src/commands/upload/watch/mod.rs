@@ -4,10 +4,12 @@
 //! Invariants:
 //! - Nothing is deleted, here or in the library.
 //! - Content that is in the [`Ledger`] is never sent again, so what was purged or removed stays away.
-//! - A video that the library has already is left as it is, even in the trash.
+//! - A video that the library has already is left as it is, even in the trash. Only a title and a folder
+//!   that came from the path [follow](rename) the file.
 
 mod cut_off;
 mod ledger;
+mod rename;
 
 use std::{
     collections::{HashMap, HashSet},
@@ -19,18 +21,18 @@ use std::{
 use vs_client::{cli::print_failure, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::LIBRARY_VERSION,
+    limit::{KINDS_VERSION, LIBRARY_VERSION},
     text::sanitize,
 };
 use vs_wire::v1;
 
 use super::{
     batch::Batch,
-    details::fill_in,
-    files::{FolderOptions, Input, collect_inputs},
+    files::{FolderOptions, Input, find_inputs},
+    fill_in::{fill_in, mark_as_watched},
     one_file::upload_file,
     resume::delete_finished,
-    sidecars::{find::SidecarFile, nfo::find_nfo, read::read_sidecars},
+    sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
     source::{FileSource, is_open_for_writing},
 };
 use crate::{
@@ -49,14 +51,11 @@ const CUT_OFF_QUIET_TIME: Duration = Duration::from_secs(6 * 3600);
 /// The wait before a file is tried again, after a failure that may pass and after any other.
 const RETRY_SOON: Duration = Duration::from_secs(15);
 const RETRY_LATE: Duration = Duration::from_secs(3600);
-/// What browsers and programs that copy call a file until it is whole.
-const UNFINISHED_EXTENSIONS: [&str; 7] =
-    ["part", "partial", "crdownload", "download", "tmp", "filepart", "!sync"];
 
 /// A file that belongs to a video.
 enum Companion<'a> {
     Track(&'a SidecarFile),
-    Nfo,
+    Details,
 }
 
 struct Watcher<'a> {
@@ -67,6 +66,8 @@ struct Watcher<'a> {
     /// files that have changed or gone are forgotten.
     due: HashMap<FileState, Instant>,
     due_before: HashMap<FileState, Instant>,
+    /// When a file that several videos share, such as a poster, is tried again for one of them.
+    retries: HashMap<(FileState, String), Instant>,
     /// When this round began. Its files were in their state by then, or are new.
     round_began: Instant,
     /// The warnings of the last round, which are not repeated.
@@ -89,6 +90,7 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
         ledger: Ledger::open(&app.stale_status().await?.cluster_id)?,
         due: HashMap::new(),
         due_before: HashMap::new(),
+        retries: HashMap::new(),
         round_began: Instant::now(),
         warnings: HashSet::new(),
     };
@@ -110,11 +112,13 @@ impl Watcher<'_> {
     fn scan(&mut self, folders: &FolderOptions) -> Vec<Input> {
         self.round_began = Instant::now();
         self.due_before = std::mem::take(&mut self.due);
+        self.retries.retain(|_, at| *at > self.round_began);
 
-        // It fails only if there is no video yet.
+        // Without a list or standard input it does not fail.
         let roots = &self.batch.transfer.roots;
-        let found = collect_inputs(roots, None, folders).unwrap_or_default();
-        let mut warnings: HashSet<_> = found.warnings.into_iter().collect();
+        let found = find_inputs(roots, None, folders).unwrap_or_default();
+        let mut warnings: HashSet<_> = found.unfinished_warnings(CUT_OFF_QUIET_TIME).collect();
+        warnings.extend(found.warnings);
         let gone = roots.iter().filter(|root| !root.is_dir());
         warnings.extend(gone.map(|root| format!("{} is gone; waiting for it", root.display())));
 
@@ -137,15 +141,12 @@ impl Watcher<'_> {
 
     async fn keep_uploaded(&mut self, input: &Input) -> anyhow::Result<()> {
         let Input::File(path, sidecars) = input else { return Ok(()) };
-        let is_unfinished = UNFINISHED_EXTENSIONS
-            .iter()
-            .any(|name| path.extension().is_some_and(|own| own == *name));
-        let Some(state) = state_of(path).filter(|_| !is_unfinished) else { return Ok(()) };
+        let Some(state) = state_of(path) else { return Ok(()) };
 
-        let nfo = find_nfo(path);
+        let details: Vec<_> = DetailFiles::of(path).into_paths().collect();
         let tracks = sidecars.iter().map(|file| (file.path.as_path(), Companion::Track(file)));
         let companions: Vec<_> =
-            tracks.chain(nfo.as_deref().map(|path| (path, Companion::Nfo))).collect();
+            tracks.chain(details.iter().map(|path| (path.as_path(), Companion::Details))).collect();
 
         let Some(video) = self.ledger.videos_of(&state).first().cloned() else {
             if self.is_due(path, &state) && !self.recognise(path, &state).await? {
@@ -155,10 +156,19 @@ impl Watcher<'_> {
             return Ok(());
         };
 
+        // A file may be given an earlier name again.
+        if let Some(sha256) = self.ledger.sha256_of(&state).cloned()
+            && self.ledger.renamed_from(&state, &sha256).is_some()
+            && self.is_due(path, &state)
+        {
+            self.note_known(path, Sent { file: state, sha256, video: video.clone() }).await?;
+        }
+
         for (beside, companion) in companions {
             if let Some(state) = state_of(beside)
                 && !self.ledger.videos_of(&state).contains(&video)
                 && self.is_due(beside, &state)
+                && !self.retries.contains_key(&(state.clone(), video.clone()))
                 && let Some(sha256) = sha256_of(beside).await
             {
                 self.add_companion(
@@ -189,10 +199,30 @@ impl Watcher<'_> {
             && let Some(sha256) = sha256_of(path).await
             && let Some(video) = self.ledger.videos_with_content(&sha256).first().cloned()
         {
-            self.ledger.add(Sent { file: state.clone(), sha256, video })?;
+            self.note_known(path, Sent { file: state.clone(), sha256, video }).await?;
             return Ok(true);
         }
         Ok(false)
+    }
+
+    /// Notes the new place of known content. If it has moved there, its video follows first.
+    async fn note_known(&mut self, path: &Path, sent: Sent) -> Result<(), Failure> {
+        if let Some(from) = self.ledger.renamed_from(&sent.file, &sent.sha256) {
+            match Box::pin(rename::follow(&sent.video, &from, path, &self.batch.transfer, self.app))
+                .await
+            {
+                // Its video may have been purged, or be that of another account.
+                Err(failure)
+                    if !matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied) =>
+                {
+                    self.try_later(sent.file, &failure);
+                    self.report(path, failure);
+                    return Ok(());
+                }
+                _ => {}
+            }
+        }
+        self.ledger.add(sent)
     }
 
     async fn upload(
@@ -244,10 +274,9 @@ impl Watcher<'_> {
                 ))),
                 // Its video was purged.
                 Err(failure) if failure.code == ErrorCode::NotFound => {}
-                Err(mut failure) => {
-                    failure.what = format!("{}: {}", video_file.display(), failure.what);
-                    print_failure(&failure, self.app.connection.color.value);
-                    self.try_later(sent.file, &failure);
+                Err(failure) => {
+                    self.retries.insert((sent.file, sent.video), retry_time(&failure));
+                    self.report(video_file, failure);
                     return Ok(());
                 }
             }
@@ -268,8 +297,18 @@ impl Watcher<'_> {
             for warning in warnings {
                 self.app.print_message(&format!("! {}", sanitize(&warning)));
             }
+            if found.is_watched {
+                mark_as_watched(video, self.app).await?;
+            }
             return Ok(fill_in(video, &transfer.options, &found, self.app).await?.join(", "));
         };
+
+        if file.artwork.is_some() && !self.app.has_kinds_version().await? {
+            let what = format!("artwork needs cluster version {KINDS_VERSION}");
+            return Err(
+                Failure::new(ErrorCode::NotSupported, what).hint("vsctl cluster upgrade status")
+            );
+        }
 
         let read = read_sidecars(std::slice::from_ref(file), transfer.encoding).remove(0);
         let read = read.map_err(|why| {
@@ -284,10 +323,18 @@ impl Watcher<'_> {
         Ok(self.app.mutate(request, rpc!(meta.add_track)).await?.tracks.join(", "))
     }
 
-    fn try_later(&mut self, state: FileState, failure: &Failure) {
-        let wait = if failure.code.is_retryable() { RETRY_SOON } else { RETRY_LATE };
-        self.due.insert(state, Instant::now() + wait);
+    fn report(&self, video_file: &Path, mut failure: Failure) {
+        failure.what = format!("{}: {}", video_file.display(), failure.what);
+        print_failure(&failure, self.app.connection.color.value);
     }
+
+    fn try_later(&mut self, state: FileState, failure: &Failure) {
+        self.due.insert(state, retry_time(failure));
+    }
+}
+
+fn retry_time(failure: &Failure) -> Instant {
+    Instant::now() + if failure.code.is_retryable() { RETRY_SOON } else { RETRY_LATE }
 }
 
 /// A file that is empty or has gone needs no warning, since a sync leaves such files for a moment.

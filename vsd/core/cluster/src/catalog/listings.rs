@@ -20,6 +20,7 @@ use vs_core::{
 use vsd_core_state::{
     access::visibility::Visibility,
     meta::table::{IngestStatus, Progress},
+    recorded::Recording,
 };
 
 use super::{store::Catalog, video::VideoSummary};
@@ -36,8 +37,9 @@ pub enum Shelf {
     NextEpisodes,
     /// These streams, which are live.
     Live(Vec<VideoId>),
+    /// Without the moving halves of Live Photos.
     RecentlyAdded,
-    /// What is no episode, by date of recording, the latest first.
+    /// What is no episode and no extra, by date of recording, the latest first.
     Recorded,
     /// The subfolders of a folder, and then its videos.
     Folder(FolderPath),
@@ -63,7 +65,7 @@ pub struct FolderSummary {
     pub path: FolderPath,
     /// In it and below it.
     pub videos: usize,
-    /// The video whose poster stands for it: the first by name that has a picture.
+    /// The video whose poster stands for it: the first by name that has a picture and is no extra.
     pub cover: Option<VideoId>,
 }
 
@@ -207,9 +209,10 @@ impl<'a> Listings<'a> {
             Shelf::Continue => pager.add_by_time(self.begun()),
             Shelf::NextEpisodes => pager.add_by_time(self.next_episodes()),
             Shelf::RecentlyAdded => {
-                let videos = self.videos().skip(pager.wanted.start).take(pager.wanted.len());
+                let new = || self.videos().filter(|it| !it.is_live_photo && self.is_best_copy(it));
+                let videos = new().skip(pager.wanted.start).take(pager.wanted.len());
                 let entries = videos.map(|video| Entry::Video(video.id)).collect();
-                return ShelfPage { entries, total: self.videos().count() };
+                return ShelfPage { entries, total: new().count() };
             }
             Shelf::Live(ids) if ids.is_empty() => {}
             Shelf::Live(ids) => {
@@ -264,23 +267,28 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn is_begun(&self, video: &VideoSummary) -> bool {
-        let Some(progress) = self.history.get(&video.id) else { return false };
+        let Some(progress) = self.progress(video) else { return false };
         let asset = self.catalog.asset(video.asset);
         asset.is_some_and(|asset| is_begun(progress.position_ms, asset.duration_ms))
     }
 
     fn begun(&self) -> impl Iterator<Item = (u64, VideoId)> {
-        self.history.iter().filter_map(|(id, progress)| {
-            let is_listed = progress.position_ms > 0 && self.is_begun(self.video(*id)?);
-            is_listed.then_some((progress.at_ms, *id))
-        })
+        let best = self.history.keys().filter_map(|id| self.best_copy(*id));
+        let begun = best.filter(|video| self.is_begun(video));
+        let begun = begun.filter_map(|video| Some((self.progress(video)?.at_ms, video.id)));
+        begun.collect::<BTreeSet<_>>().into_iter()
     }
 
     fn recorded(&self) -> impl Iterator<Item = (u64, VideoId)> {
-        self.videos().filter(|video| video.sequence.is_none()).map(|video| {
-            let by_container = self.catalog.asset(video.asset).and_then(|asset| asset.recorded_ms);
-            (video.dates.best_ms(by_container).unwrap_or(0), video.id)
-        })
+        let is_listed = |video: &&'a VideoSummary| {
+            video.sequence.is_none() && !video.is_extra && self.is_best_copy(video)
+        };
+        let at_ms = |video| self.recording(video).map_or(0, |recording| recording.at_ms);
+        self.videos().filter(is_listed).map(move |video| (at_ms(video), video.id))
+    }
+
+    pub(super) fn recording(&self, video: &VideoSummary) -> Option<Recording> {
+        video.dates.best(self.catalog.asset(video.asset).and_then(|asset| asset.recorded))
     }
 
     /// The folder that a typed path means: itself, or else the only one that differs from it just in
@@ -337,12 +345,14 @@ impl<'a> Listings<'a> {
         for video in self.videos().rev() {
             match path.way_to(&video.folder) {
                 None => {}
+                Some(_) if self.better_copies(video).any(|it| it.folder == video.folder) => {}
                 Some("") => videos.push(video),
                 Some(way) => {
                     let name = way.split_once('/').map_or(way, |(name, _)| name);
                     let (count, cover) = below.entry(name).or_default();
                     *count += 1;
-                    let is_first = cover.is_none_or(|cover| video.cmp_by_name(cover).is_lt());
+                    let is_first = !video.is_extra
+                        && cover.is_none_or(|cover| video.cmp_by_name(cover).is_lt());
                     if is_first && self.catalog.asset(video.asset).is_some_and(|it| it.has_picture)
                     {
                         *cover = Some(video);

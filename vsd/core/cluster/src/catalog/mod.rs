@@ -1,6 +1,8 @@
 //! A summary of the library in memory, so that a search or a status decodes no records. It is not
 //! replicated.
 
+mod copies;
+mod copy_index;
 mod episode_query;
 mod limit_index;
 pub mod listings;

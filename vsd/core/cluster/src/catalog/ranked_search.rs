@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use vs_core::{
     id::VideoId,
     text::fold,
+    unit::DAY_MS,
     words::{BOUNDARY, searchable_words},
 };
 
@@ -15,6 +16,7 @@ use super::{
     video::VideoSummary,
 };
 use crate::search::{
+    month::Month,
     query::{Query, Term},
     typo::Misspelt,
 };
@@ -131,12 +133,35 @@ impl Listings<'_> {
             return ShelfPage { total: pager.page.total + found.len(), ..pager.page };
         }
 
+        // Extras and lesser copies come after all that they may belong to.
+        let rank = |video| (!self.is_best_copy(video), video.is_extra, ranker.rank(video));
         pager.add(
-            found.into_iter().map(|video| (ranker.rank(video), video)).collect(),
+            found.into_iter().map(|video| (rank(video), video)).collect(),
             |(a_rank, a), (b_rank, b)| a_rank.cmp(b_rank).then_with(|| a.cmp_by_name(b)),
             |(_, video)| Entry::Video(video.id),
         );
         pager.page
+    }
+
+    /// The videos of a month that have the other words, in the order of their recording. `zone` gives
+    /// the offset of the library's time zone at a wall time.
+    pub fn recorded_in(&self, month: &Month, zone: impl Fn(u64) -> i16) -> Vec<VideoId> {
+        let wanted = Wanted::new(month.other_words.clone());
+        let in_month = |video: &VideoSummary| {
+            // Few videos are near enough for their zone to matter.
+            let near = month.times_ms.start.saturating_sub(DAY_MS)..month.times_ms.end + DAY_MS;
+            let recording = self.recording(video).filter(|it| near.contains(&it.at_ms))?;
+            month
+                .times_ms
+                .contains(&recording.local_ms(&zone))
+                .then_some((recording.at_ms, video.id))
+        };
+
+        let with_words =
+            self.videos_where(|video| video.names.has(&wanted) || video.text.has(&wanted));
+        let mut found: Vec<_> = with_words.filter_map(in_month).collect();
+        found.sort_unstable();
+        found.into_iter().map(|(_, id)| id).collect()
     }
 
     /// The videos that have the words but for typos. The shortest title fits best.

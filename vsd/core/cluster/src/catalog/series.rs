@@ -22,7 +22,8 @@ pub struct Neighbours {
 }
 
 impl<'a> Listings<'a> {
-    /// `None` for a video that is neither an episode nor a part.
+    /// `None` for a video that is neither an episode nor a part. What follows a special depends on the
+    /// history.
     #[must_use]
     pub fn neighbours(&self, id: VideoId) -> Option<Neighbours> {
         let video = self.video(id).filter(|video| video.sequence.is_some())?;
@@ -33,18 +34,23 @@ impl<'a> Listings<'a> {
                 && other.step().is_special == video.step().is_special
                 && (other.id == id || (!is_same_episode(other, video) && self.is_ready(other)))
         };
-        let mut all = in_order(self.videos().filter(belongs).collect());
+        let is_listed = |other: &&'a VideoSummary| other.id == id || self.is_best_copy(other);
+        let mut all = in_order(self.videos().filter(belongs).filter(is_listed).collect());
         all.dedup_by(|a, b| is_same_episode(a, b));
 
         let at = all.iter().position(|other| other.id == id)?;
         let of_season = |videos: &[&VideoSummary]| {
             videos.iter().filter(|other| other.step().season == video.step().season).count()
         };
+        let after_special = video
+            .step()
+            .is_special
+            .then(|| self.next_regular(&in_order(self.episodes(&video.name_key))));
         Some(Neighbours {
             number: of_season(&all[..=at]),
             count: of_season(&all),
             previous: all[..at].last().map(|other| other.id),
-            next: all.get(at + 1).map(|other| other.id),
+            next: after_special.flatten().or(all.get(at + 1).copied()).map(|other| other.id),
         })
     }
 
@@ -57,7 +63,8 @@ impl<'a> Listings<'a> {
 
     /// In no particular order.
     pub(super) fn episodes(&self, name: &NaturalKey) -> Vec<&'a VideoSummary> {
-        self.videos().filter(|video| video.name_key == *name && video.series().is_some()).collect()
+        let all = self.videos().filter(|video| video.name_key == *name && video.series().is_some());
+        all.filter(|video| self.is_best_copy(video)).collect()
     }
 
     /// Adds the series of these videos whose names are wanted.
@@ -67,7 +74,7 @@ impl<'a> Listings<'a> {
         videos: impl Iterator<Item = &'a VideoSummary>,
         is_wanted: impl Fn(&str) -> bool,
     ) {
-        let mut all = by_series(videos);
+        let mut all = by_series(videos.filter(|video| self.is_best_copy(video)));
         all.retain(|_, episodes| episodes[0].series().is_some_and(&is_wanted));
         pager.add(
             all.into_iter().collect(),
@@ -79,11 +86,12 @@ impl<'a> Listings<'a> {
     /// The episode after the one that was watched last, for each series, with the time of that. An
     /// episode that is begun is under "continue watching" instead.
     pub(super) fn next_episodes(&self) -> impl Iterator<Item = (u64, VideoId)> {
-        let played = self.history.keys().filter_map(|id| self.video(*id));
+        let played = self.history.keys().filter_map(|id| self.best_copy(*id));
         let names: HashSet<_> = by_series(played).into_keys().collect();
         let followed = self
             .videos()
-            .filter(|video| video.sequence.is_some() && names.contains(&video.name_key));
+            .filter(|video| video.sequence.is_some() && names.contains(&video.name_key))
+            .filter(|video| self.is_best_copy(video));
 
         by_series(followed).into_values().filter_map(|episodes| {
             let (played_ms, next) = self.after_last_played(&in_order(episodes))?;
@@ -110,10 +118,11 @@ impl<'a> Listings<'a> {
     }
 
     /// When the series was played last, and where it goes on: in that episode if it was left in the
-    /// middle, and otherwise with the first later one that is not watched.
+    /// middle, and otherwise with the first later one that is not watched. After a special, the regular
+    /// episodes go on.
     fn after_last_played(&self, episodes: &[&'a VideoSummary]) -> Option<(u64, &'a VideoSummary)> {
         let played = episodes.iter().enumerate().filter_map(|(at, video)| {
-            let progress = self.history.get(&video.id)?;
+            let progress = self.progress(video)?;
             (progress.is_watched || self.is_begun(video)).then_some((progress.at_ms, at))
         });
         let (played_ms, at) = played.max()?;
@@ -122,14 +131,28 @@ impl<'a> Listings<'a> {
             return Some((played_ms, last));
         }
 
-        let next = episodes[at + 1..].iter().find(|video| {
-            !is_same_episode(video, last) && !self.is_watched(video) && self.is_ready(video)
-        })?;
-        Some((played_ms, next))
+        let after_special = last.step().is_special.then(|| self.next_regular(episodes));
+        let later = || {
+            let mut later = episodes[at + 1..].iter().copied();
+            later.find(|video| !is_same_episode(video, last) && self.is_open(video))
+        };
+        Some((played_ms, after_special.flatten().or_else(later)?))
+    }
+
+    /// Where the series goes on if its specials are left out. `episodes` are in order.
+    fn next_regular(&self, episodes: &[&'a VideoSummary]) -> Option<&'a VideoSummary> {
+        let regular = &episodes[..episodes.partition_point(|video| !video.step().is_special)];
+        let next = self.after_last_played(regular).map(|(_, next)| next);
+        next.or_else(|| regular.iter().copied().find(|video| self.is_open(video)))
+    }
+
+    /// Whether it can be offered as the next one.
+    fn is_open(&self, video: &VideoSummary) -> bool {
+        !self.is_watched(video) && self.is_ready(video)
     }
 
     fn is_watched(&self, video: &VideoSummary) -> bool {
-        self.history.get(&video.id).is_some_and(|progress| progress.is_watched)
+        self.progress(video).is_some_and(|progress| progress.is_watched)
     }
 }
 
@@ -150,7 +173,7 @@ fn in_order(mut videos: Vec<&VideoSummary>) -> Vec<&VideoSummary> {
     videos
 }
 
-/// A library may have an episode twice, such as in two sizes.
+/// Videos with one number never follow each other, even if they are too different to be copies.
 fn is_same_episode(a: &VideoSummary, b: &VideoSummary) -> bool {
     a.step() == b.step() && a.step().episode.or(a.step().part).is_some()
 }

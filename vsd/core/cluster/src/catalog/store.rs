@@ -10,8 +10,8 @@ use std::{
 
 use vs_core::{
     id::{AssetId, UploadId, VideoId},
-    library::folder::FolderPath,
-    manifest::TrackKind,
+    library::{folder::FolderPath, naming::episode_label_in},
+    manifest::{POSTER_TRACK, TrackKind},
     text::fold,
 };
 use vsd_core_state::{
@@ -24,9 +24,11 @@ use vsd_core_state::{
         },
         table_def::{TableDef, id_of},
     },
+    recorded::Recording,
 };
 
 use super::{
+    copy_index::CopyIndex,
     limit_index::LimitIndex,
     searchable::Wanted,
     video::{AgeKey, VideoSummary},
@@ -46,6 +48,7 @@ pub struct Catalog {
     videos: BTreeMap<AgeKey, VideoSummary>,
     ages: BTreeMap<VideoId, AgeKey>,
     limit_index: LimitIndex,
+    pub(super) copy_index: CopyIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
@@ -79,9 +82,13 @@ pub struct AssetSummary {
     /// Present if it is in a tier, or the policy has sent it to one.
     pub(super) tiering: Option<Box<Tiering>>,
     pub(super) has_picture: bool,
+    /// In a frame of its first video track.
+    pub(super) pixels: u32,
+    /// Of its audio tracks, as far as they are known.
+    pub(super) languages: Box<[String]>,
     pub(super) duration_ms: u64,
     /// By the tags of its container.
-    pub(super) recorded_ms: Option<u64>,
+    pub(super) recorded: Option<Recording>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -217,11 +224,15 @@ impl Catalog {
     pub fn named_alike(&self, name: &str) -> Vec<VideoId> {
         let name = fold(name);
         let first_line = name.split('\n').next().unwrap_or_default().to_owned();
-        let wanted = Wanted::new(vec![name]);
+
+        // The former title of an episode has only its number in common with all that it is called now.
+        let label = episode_label_in(&name).map(str::to_owned);
+        let is_episode = label.is_some();
+        let wanted = Wanted::new(vec![label.unwrap_or(name)]);
 
         let is_alike = |video: &&VideoSummary| {
-            video.text.has(&wanted)
-                && video.text.as_str().split('\n').any(|line| line.starts_with(&first_line))
+            let mut lines = video.text.as_str().split('\n');
+            video.text.has(&wanted) && (is_episode || lines.any(|it| it.starts_with(&first_line)))
         };
         self.videos().filter(is_alike).map(|video| video.id).collect()
     }
@@ -319,6 +330,9 @@ impl Catalog {
             self.ages.remove(&id).and_then(|age| self.videos.remove_entry(&age))
         {
             self.limit_index.remove(age, &old);
+            if let Some(work) = old.work {
+                self.copy_index.remove(work, id);
+            }
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
             self.change_asset(old.asset, |row| row.usage.remove(&old));
         }
@@ -329,10 +343,13 @@ impl Catalog {
         self.videos.insert(record.position().key(), summary);
     }
 
-    /// Adds a video to the trash, the index and its asset, and returns its summary.
+    /// Adds a video to the trash, the indexes and its asset, and returns its summary.
     fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
         let summary = VideoSummary::new(record);
         self.limit_index.insert(record.position().key(), &summary);
+        if let Some(work) = summary.work {
+            self.copy_index.insert(work, record.id);
+        }
         self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
         self.change_asset(summary.asset, |row| row.usage.add(&summary));
         summary
@@ -350,6 +367,8 @@ impl Catalog {
                 let room = layouts.width(view, asset.placement_epoch)?;
                 let physical_bytes = asset.physical_bytes(room);
                 let spare = u8::try_from(spare_members(asset.scheme, room)).ok();
+                let video = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
+                let audio = asset.tracks.iter().filter(|track| track.kind == TrackKind::Audio);
                 Some(AssetSummary {
                     status: asset.status.clone(),
                     facts: asset.into(),
@@ -363,12 +382,11 @@ impl Catalog {
                     spare_members: spare.filter(|_| asset.tier().is_none()),
                     stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
                     tiering: Tiering::of(asset).map(Box::new),
-                    has_picture: asset
-                        .tracks
-                        .iter()
-                        .any(|track| matches!(track.kind, TrackKind::Video | TrackKind::Poster)),
+                    has_picture: video.is_some() || asset.track(POSTER_TRACK).is_some(),
+                    pixels: video.map_or(0, |track| track.width.saturating_mul(track.height)),
+                    languages: audio.filter_map(|track| track.language.clone()).collect(),
                     duration_ms: asset.duration_ms(),
-                    recorded_ms: asset.recorded_ms(),
+                    recorded: Recording::of_container(asset),
                 })
             }
             None => None,

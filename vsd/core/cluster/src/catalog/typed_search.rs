@@ -21,6 +21,7 @@ impl Listings<'_> {
         let wanted = Wanted::new(words);
 
         let mut with_words: Vec<_> = self.videos_where(|video| video.names.has(&wanted)).collect();
+        with_words.retain(|video| self.is_best_copy(video));
         let is_wanted = |series: &str| wanted.are_all_in(&searchable_words(series));
         // Without words it lists every video, as the page of a shared folder does.
         if !typed.is_empty() {
@@ -28,7 +29,8 @@ impl Listings<'_> {
         }
 
         if let Some(query) = query {
-            let described: Vec<_> = self.videos_where(|video| query.matches(video)).collect();
+            let mut described: Vec<_> = self.videos_where(|video| query.matches(video)).collect();
+            described.retain(|video| self.is_best_copy(video));
             // `coast 1` means episode 1, although every `S01` has that digit.
             if !described.is_empty() {
                 with_words.retain(|video| video.series().is_none());

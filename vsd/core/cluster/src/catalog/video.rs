@@ -1,10 +1,13 @@
 //! What the catalog keeps of one video.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
+
 use vs_core::{
     id::{AssetId, VideoId},
     library::{
+        LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
         folder::FolderPath,
-        naming::{Naming, episode_label, stem_of},
+        naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count},
     },
     natural::NaturalKey,
     text::fold,
@@ -36,6 +39,12 @@ pub struct VideoSummary {
     /// Its last view, or else its upload.
     pub(super) used_ms: u64,
     pub(super) dates: RecordingDates,
+    pub(super) is_extra: bool,
+    pub(super) is_live_photo: bool,
+    /// Present for a film, an episode with a number, or a download with the id of its source.
+    pub(super) work: Option<WorkKey>,
+    /// The height of the picture that the name of its file claims, or 0.
+    pub(super) named_lines: u32,
     /// By the name of its series or film if it has one, and otherwise by its title.
     pub(super) name_key: NaturalKey,
     pub(super) sequence: Option<Box<Sequence>>,
@@ -45,13 +54,34 @@ pub struct VideoSummary {
     pub(super) names: Searchable,
 }
 
+/// A hash of what makes a video one episode or one cut of a film. [Copies](super::copies) share it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct WorkKey(u64);
+
+impl WorkKey {
+    /// A film has to be in the same folder, since any two recordings may be called `Holiday (2019)`.
+    fn of(record: &VideoRecord, naming: &Naming, name_key: &NaturalKey) -> Option<Self> {
+        let mut hasher = DefaultHasher::new();
+        (&naming.edition, naming.part).hash(&mut hasher);
+        match (naming.kind, &naming.series, &naming.label) {
+            (VideoKind::Episode, Some(_), Some(label)) => (name_key, label).hash(&mut hasher),
+            (VideoKind::Film, ..) => {
+                let count = trailing_count(stem_of(&record.file_name));
+                (fold(&naming.title), record.folder(), count).hash(&mut hasher);
+            }
+            _ => (record.tags.get(SOURCE_TAG)?, record.tags.get(SOURCE_ID_TAG)?).hash(&mut hasher),
+        }
+        Some(Self(hasher.finish()))
+    }
+}
+
 /// The place of a video among others that are watched in turn.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Sequence {
     /// `None` for a part of a film.
     pub(super) series: Option<String>,
     pub(super) step: Step,
-    /// Orders episodes that have no numbers.
+    /// Its own name. It orders episodes that have no numbers, and tells those with one number apart.
     pub(super) title_key: NaturalKey,
 }
 
@@ -76,8 +106,13 @@ impl VideoSummary {
             text.extend(["\n", &naming.title]);
         }
 
-        let Naming { title, series, season, episode, film, part, .. } = &naming;
-        let whole = series.as_ref().or(film.as_ref());
+        let Naming { title, series, season, episode, film, edition, part, extra_of, .. } = &naming;
+        let cut = film.as_ref().filter(|_| part.is_some()).map(|film| match edition {
+            Some(edition) => format!("{film} - {edition}"),
+            None => film.clone(),
+        });
+        let whole = series.as_ref().or(cut.as_ref());
+        let name_key = NaturalKey::of(whole.or(extra_of.as_ref()).unwrap_or(title));
         let step = Step {
             is_special: *season == Some(0),
             season: *season,
@@ -87,7 +122,7 @@ impl VideoSummary {
         let sequence = whole.map(|_| Sequence {
             series: series.clone(),
             step,
-            title_key: NaturalKey::of(if episode.is_none() { title } else { "" }),
+            title_key: NaturalKey::of(naming.episode_name()),
         });
 
         Self {
@@ -99,7 +134,11 @@ impl VideoSummary {
             views: record.views,
             used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
             dates: RecordingDates::of(record),
-            name_key: NaturalKey::of(whole.unwrap_or(title)),
+            is_extra: naming.kind == VideoKind::Extra,
+            is_live_photo: record.tags.contains_key(LIVE_PHOTO_TAG),
+            work: WorkKey::of(record, &naming, &name_key),
+            named_lines: named_lines(&record.file_name).unwrap_or(0),
+            name_key,
             created_ms: record.created_ms,
             sequence: sequence.map(Box::new),
             text: Searchable::new(fold(&text)),
@@ -126,13 +165,16 @@ impl VideoSummary {
         self.sequence.as_ref().map(|sequence| sequence.step).unwrap_or_default()
     }
 
-    /// Natural order, with the episodes of a series together and in turn.
+    /// Natural order, with the episodes of a series together and in turn, and extras behind what they
+    /// belong to.
     pub(super) fn cmp_by_name(&self, other: &Self) -> std::cmp::Ordering {
         self.name_key.cmp(&other.name_key).then_with(|| self.place().cmp(&other.place()))
     }
 
-    fn place(&self) -> (Option<(Step, &NaturalKey)>, VideoId) {
-        (self.sequence.as_ref().map(|sequence| (sequence.step, &sequence.title_key)), self.id)
+    fn place(&self) -> (Option<&str>, Option<(Step, &NaturalKey)>, VideoId) {
+        let in_sequence =
+            self.sequence.as_ref().map(|sequence| (sequence.step, &sequence.title_key));
+        (self.is_extra.then(|| self.title_words()), in_sequence, self.id)
     }
 }
 

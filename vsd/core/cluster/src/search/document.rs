@@ -39,7 +39,7 @@ impl Document {
             is_complete: true,
         };
 
-        for chapter in asset.chapters() {
+        for chapter in video.chapters(asset.chapters()) {
             document.chapters.extend([BOUNDARY, &searchable_words(&chapter.title)]);
             document.add(Passage {
                 track: "",
@@ -78,7 +78,7 @@ impl Document {
     }
 }
 
-/// The searchable words of a video's names, description and tags.
+/// The searchable words of a video's names, description and tags, and of what is known about it.
 fn details_of(video: &VideoRecord) -> String {
     let naming = video.naming();
     let year = naming.year.map(|year| year.to_string());
@@ -87,6 +87,7 @@ fn details_of(video: &VideoRecord) -> String {
     texts.dedup();
     texts.extend(naming.series.iter().chain(&year));
     texts.extend(video.tags.iter().flat_map(|(key, value)| [key, value]));
+    texts.extend(video.facts.all_about().flat_map(|about| about.names().chain(&about.plot)));
     Vec::from_iter(texts.into_iter().map(|text| searchable_words(text))).join(BOUNDARY)
 }
 

@@ -3,5 +3,6 @@
 
 pub mod document;
 pub mod moments;
+pub mod month;
 pub mod query;
 pub(crate) mod typo;

@@ -4,6 +4,8 @@
 
 use vs_core::words::typed_words;
 
+use super::month::Month;
+
 /// Further words are ignored. Each character of Chinese or Japanese counts as one.
 const WORDS_MAX: usize = 32;
 /// How many other words may stand between those that count as near one another.
@@ -83,6 +85,8 @@ pub struct Clause {
 pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
+    /// It was recorded in this month.
+    Recorded(Month),
     Index(Clause),
     /// The words follow one another. Only if that finds nothing may the last be half typed.
     Phrase {
@@ -137,13 +141,14 @@ impl Query {
         }
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
-        let mut steps = vec![
-            Step::Names,
+        let mut steps = vec![Step::Names];
+        steps.extend(Month::parse(&self.words()).filter(|_| !self.has_quotes).map(Step::Recorded));
+        steps.extend([
             // The step of substrings finds the prefixes of the earlier words there.
             all_in(Field::Details, self.terms_with_prefixes(usize::MAX)),
             all_in(Field::Chapters, self.terms_with_prefixes(PREFIX_CHARS_MIN)),
             self.phrase_step(),
-        ];
+        ]);
 
         if self.terms.len() > 1 {
             let terms = self.whole_terms();

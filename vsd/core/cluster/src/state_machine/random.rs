@@ -332,7 +332,7 @@ fn edit_on_basis(view: View<'_>, n: u8, seen: u8) -> Command {
         description: None,
         tags_set: BTreeMap::new(),
         tags_unset: BTreeSet::new(),
-        facts: Default::default(),
+        facts: Box::default(),
         basis: Some(view.edit_basis(video_id(seen), None).expect("readable")),
     }
     .into()

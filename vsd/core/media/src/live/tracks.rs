@@ -8,7 +8,7 @@ use vsd_core_state::stream_format::{AudioFormat, Format, VideoCodec, VideoFormat
 
 use crate::{
     frames::{mp4, unsupported},
-    playlists::codec::Codec,
+    playlists::codec::H264_BROWSER_PROFILES,
 };
 
 pub(super) const VIDEO_TRACK: &str = "v0";
@@ -46,7 +46,7 @@ fn audio_track(format: &AudioFormat) -> Track {
 /// Whether every browser decodes it, also over WebRTC.
 pub fn is_plain_h264(format: &VideoFormat) -> bool {
     format.codec == VideoCodec::H264
-        && Codec::of(&video_track(format)).is_some_and(|codec| codec.is_in_browsers)
+        && format.config.get(1).is_some_and(|profile| H264_BROWSER_PROFILES.contains(profile))
 }
 
 /// The picture may have any size, but a track has one codec.

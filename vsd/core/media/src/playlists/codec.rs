@@ -4,11 +4,15 @@ use std::ops::RangeInclusive;
 
 use vs_core::{
     manifest::Track,
-    media::boxes::{AUDIO_ENTRY_BYTES, find, find_in_visual_entry, sample_entry, u32_at},
+    media::{
+        boxes::{AUDIO_ENTRY_BYTES, find, find_in_visual_entry, sample_entry, u32_at},
+        picture::dolby_vision_5_level,
+    },
 };
+use vsd_core_state::stream_format::VideoFormat;
 
 /// Baseline, Main and High: 8 bits, 4:2:0.
-const H264_BROWSER_PROFILES: [u8; 3] = [66, 77, 100];
+pub(crate) const H264_BROWSER_PROFILES: [u8; 3] = [66, 77, 100];
 /// Low complexity, and both kinds of high efficiency.
 const AAC_BROWSER_TYPES: [u8; 3] = [2, 5, 29];
 /// Mono to 7.1. The configuration 0 means that the stream describes its layout itself.
@@ -27,13 +31,19 @@ impl Codec {
         let config = |kind| find_in_visual_entry(find(find(&track.init, b"moov")?, b"trak")?, kind);
         let (name, is_in_browsers) = match track.codec.as_str() {
             "h264" => {
-                let [_, profile, constraints, level] = config(b"avcC")?.first_chunk()?;
+                let config = config(b"avcC")?;
+                let [_, profile, constraints, level] = config.first_chunk()?;
+                // Browsers decode interlaced video, but show both fields at once, as combs.
+                let is_interlaced = VideoFormat::is_interlaced_h264(config);
                 (
                     format!("avc1.{profile:02x}{constraints:02x}{level:02x}"),
-                    H264_BROWSER_PROFILES.contains(profile),
+                    H264_BROWSER_PROFILES.contains(profile) && !is_interlaced,
                 )
             }
-            "hevc" => (hevc_name(config(b"hvcC")?.first_chunk()?)?, false),
+            "hevc" => match dolby_vision_5_level(&track.init) {
+                Some(level) => (format!("dvh1.05.{level:02}"), false),
+                None => (hevc_name(config(b"hvcC")?.first_chunk()?)?, false),
+            },
             "vp9" => {
                 let [.., profile, level, format] = config(b"vpcC")?.first_chunk::<7>()?;
                 (

@@ -3,7 +3,11 @@
 
 use vs_core::{
     manifest::{Track, TrackKind},
-    media::{details::TrackFlag, menu::labels},
+    media::{
+        details::TrackFlag,
+        menu::labels,
+        picture::{Hdr, dolby_vision_5_level},
+    },
     subtitles::webvtt,
 };
 
@@ -138,7 +142,7 @@ fn variant_lines(
 /// Players ignore attributes that they do not know, and the page avoids waiting by those with `X-`.
 fn attributes_to_choose_by(variant: &Stream) -> String {
     let mut text = String::new();
-    if variant.track.kind == TrackKind::Video && variant.track.picture().hdr.is_none() {
+    if variant.track.kind == TrackKind::Video && video_range(&variant.track).is_none() {
         text += ",VIDEO-RANGE=SDR";
     }
     if let Some(Unfinished { speed_percent, made_until_us }) = variant.unfinished {
@@ -182,6 +186,11 @@ fn media_line(
     )
 }
 
+/// `None` for the standard range. Dolby Vision 5 has the range of PQ, without saying so in its colours.
+fn video_range(track: &Track) -> Option<Hdr> {
+    track.picture().hdr.or(dolby_vision_5_level(&track.init).map(|_| Hdr::Pq))
+}
+
 fn picture_attributes(track: &Track) -> String {
     let picture = track.picture();
     let fps = track.fps_milli;
@@ -193,7 +202,7 @@ fn picture_attributes(track: &Track) -> String {
     if fps > 0 {
         text += &format!(",FRAME-RATE={}.{:03}", fps / 1_000, fps % 1_000);
     }
-    if let Some(hdr) = picture.hdr {
+    if let Some(hdr) = video_range(track) {
         text += &format!(",VIDEO-RANGE={}", hdr.as_str());
     }
     text

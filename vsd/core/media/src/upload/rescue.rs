@@ -6,6 +6,7 @@
 use vs_core::{
     error::Failure,
     hash::Hash,
+    library::artwork::Artwork,
     limit::SIDECARS_MAX,
     manifest::{Track, TrackKind},
     media::picture::poster_codec,
@@ -60,11 +61,9 @@ pub(super) async fn rescue_tracks(
         }
     }
 
-    // A video has one poster, and keeps the one that it has.
-    let is_poster = |sidecar: &Sidecar| poster_codec(&sidecar.data).is_some();
-    if rescue.sidecars.iter().any(is_poster) {
-        sent.retain(|sidecar| !is_poster(sidecar));
-    }
+    // A video has one picture of each name, and keeps the one that it has.
+    let kept: Vec<_> = rescue.sidecars.iter().filter_map(Sidecar::picture_name).collect();
+    sent.retain(|sidecar| sidecar.picture_name().is_none_or(|name| !kept.contains(&name)));
     sent.truncate(SIDECARS_MAX.saturating_sub(rescue.sidecars.len()));
     rescue.sidecars.extend(sent);
     rescue
@@ -75,5 +74,6 @@ fn as_sidecar(track: &Track, data: Vec<u8>) -> Sidecar {
         data: data.into(),
         language: track.language.clone().unwrap_or_default(),
         details: track.details.clone(),
+        artwork: Artwork::of_track(&track.name),
     }
 }

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::artwork::Artwork,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{POSTER_TRACK, Track, TrackKind},
     media::{details::TrackDetails, picture::poster_codec},
@@ -11,13 +12,24 @@ use vs_core::{
 
 use super::probe::language_code;
 
-/// A subtitle file or a poster, as the client sent it.
+/// A subtitle file or a picture, as the client sent it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sidecar {
     pub data: Bytes,
     pub language: String,
     #[serde(default)]
     pub details: TrackDetails,
+    /// What a picture is, unless it is the poster.
+    #[serde(default)]
+    pub artwork: Option<Artwork>,
+}
+
+impl Sidecar {
+    /// The name of its track if it is a picture.
+    #[must_use]
+    pub fn picture_name(&self) -> Option<&'static str> {
+        poster_codec(&self.data).map(|_| self.artwork.map_or(POSTER_TRACK, Artwork::track_name))
+    }
 }
 
 /// The empty track for each sidecar. Subtitles are numbered from `first_subtitle`.
@@ -40,14 +52,17 @@ pub(super) fn empty_tracks(
     sidecars: &[Sidecar],
     first_subtitle: usize,
 ) -> Result<Vec<Track>, Failure> {
-    let mut tracks = Vec::new();
-    let mut posters = 0;
-    for (at, Sidecar { data, language, details }) in sidecars.iter().enumerate() {
-        if let Some(codec) = poster_codec(data).filter(|_| posters == 0) {
-            posters += 1;
-            tracks.push(Track::new(POSTER_TRACK, TrackKind::Poster, codec));
+    let mut tracks: Vec<Track> = Vec::new();
+    let mut pictures = 0;
+    for (at, sidecar) in sidecars.iter().enumerate() {
+        let Sidecar { data, language, details, .. } = sidecar;
+        let is_free = |name: &&str| tracks.iter().all(|track| track.name != *name);
+        if let Some((name, codec)) = sidecar.picture_name().filter(is_free).zip(poster_codec(data))
+        {
+            pictures += 1;
+            tracks.push(Track::new(name, TrackKind::Poster, codec));
         } else if str::from_utf8(data).is_ok_and(|text| text.starts_with("WEBVTT")) {
-            let name = format!("s{}", first_subtitle + at - posters);
+            let name = format!("s{}", first_subtitle + at - pictures);
             tracks.push(Track {
                 language: language_code(language),
                 details: details.clone(),

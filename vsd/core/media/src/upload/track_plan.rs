@@ -122,6 +122,7 @@ impl MediaPlan {
         if !upgrade.has_track_details() {
             self.drop_details();
         }
+        self.fit_date(upgrade);
 
         let room = upgrade.tracks_max() - 1 - sidecars.len();
         for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
@@ -133,6 +134,11 @@ impl MediaPlan {
                 self.leave_out(stream, &format!("more than {room} tracks"));
             }
         }
+    }
+
+    /// Leaves out the offset of the recording before command version 19.
+    pub(crate) fn fit_date(&mut self, upgrade: &UpgradeRecord) {
+        self.source.recorded_offset_minutes.take_if(|_| !upgrade.has_kinds());
     }
 
     /// Leaves out what a cluster cannot store before command version 9. The video is probed again
@@ -264,6 +270,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         missing_us: None,
         chapters: probe.chapters(),
         recorded_ms: None,
+        recorded_offset_minutes: None,
         probe_revision: Some(PROBE_REVISION),
     };
 

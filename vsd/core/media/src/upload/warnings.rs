@@ -2,7 +2,7 @@
 
 use vs_core::{
     manifest::{LEFT_OUT, TrackKind},
-    media::language::LanguageTag,
+    media::{language::LanguageTag, picture::dolby_vision_5_level},
     text::counted,
 };
 use vsd_core_state::meta::table::{AssetRecord, SourceStream};
@@ -12,13 +12,20 @@ use super::{
     track_plan::{BITMAP_SUBTITLE_CODECS, DAMAGED},
 };
 
+const DOLBY_VISION_5: &str = "the video is in Dolby Vision profile 5, which looks green and purple in \
+                              most browsers, in a terminal and in renditions; play it on a device with \
+                              Dolby Vision, or with `mpv --vo=gpu-next`";
+
 /// A sentence for each audio, video or text stream that is damaged or has no track, and one for all
-/// bitmap subtitles, and for added tracks that were lost.
+/// bitmap subtitles, for colours that most players get wrong, and for added tracks that were lost.
 #[must_use]
 pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
     let streams = asset.source.as_ref().map_or(&[][..], |source| &source.streams);
     let mut warnings: Vec<_> = streams.iter().enumerate().filter_map(stream_warning).collect();
     warnings.extend(bitmap_warning(streams, asset.original().is_some()));
+    if asset.tracks.iter().any(|track| dolby_vision_5_level(&track.init).is_some()) {
+        warnings.push(DOLBY_VISION_5.to_owned());
+    }
     if !asset.lost_tracks.is_empty() {
         warnings.push(format!(
             "{} with subtitles or a poster could not be read when the video was repaired; add the \

@@ -2,6 +2,7 @@
 
 use vs_core::{
     id::VideoId,
+    library::naming::episode_label_in,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     text::fold,
 };
@@ -31,8 +32,9 @@ impl View<'_> {
     /// 2. An exact title, or a prefix of an id that is longer than [`ID_PREFIX_MIN`].
     /// 3. A file name, or a prefix of just that length. Such a short prefix comes after titles,
     ///    because words such as "300" and "Ace" look like one.
-    /// 4. The title that is shown for an episode or a part, or any name in another case or Unicode
-    ///    form.
+    /// 4. The title that is shown or once was, or any name in another case or Unicode form.
+    ///
+    /// A film may be shown under the title with which its trailer is stored. The film then counts.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
         self.resolve_among(text, |_| true, None)
     }
@@ -61,6 +63,17 @@ impl View<'_> {
         }
 
         let mut found = visible(self.videos_with_id_or_title(text)?);
+        if found.iter().any(|video| video.is_only_stored_as(text)) {
+            let mut shown = found.clone();
+            shown.retain(|video| !video.is_only_stored_as(text));
+            if shown.is_empty() {
+                shown = visible(self.videos_with_folded_name(text, alike)?);
+                shown.retain(|video| video.naming().title == text);
+            }
+            if !shown.is_empty() {
+                found = shown;
+            }
+        }
         if found.is_empty() {
             found = visible(
                 [self.videos_with_prefix(text, ID_PREFIX_MIN)?, self.videos_with_file_name(text)?]
@@ -113,13 +126,13 @@ impl View<'_> {
         alike: Option<&[VideoId]>,
     ) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
-        // Only episodes and parts are shown under another title, and that has a number.
-        let has_number = name.contains(|c: char| c.is_ascii_digit());
-        let has_title = |video: &VideoRecord| {
-            fold(&video.title) == name || (has_number && fold(&video.naming().title) == name)
-        };
+        let has_label = episode_label_in(&name).is_some();
+        let has_title =
+            |video: &VideoRecord| fold(&video.title) == name || fold(&video.naming().title) == name;
         let has_name = |video: &VideoRecord| {
-            has_title(video) || video.file_names().any(|known| fold(known) == name)
+            has_title(video)
+                || video.file_names().any(|known| fold(known) == name)
+                || (has_label && video.has_former_title(&name))
         };
 
         let mut found = match alike {

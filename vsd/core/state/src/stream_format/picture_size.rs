@@ -8,8 +8,14 @@ const CHROMA_420: u32 = 1;
 const CHROMA_422: u32 = 2;
 const CHROMA_444: u32 = 3;
 
+pub(crate) struct H264Picture {
+    pub(crate) size: (u32, u32),
+    /// Whether a frame may consist of two fields.
+    pub(crate) is_interlaced: bool,
+}
+
 /// ITU-T H.264, 7.3.2.1.1.
-pub(crate) fn of_h264(sps: &[u8]) -> Option<(u32, u32)> {
+pub(crate) fn of_h264(sps: &[u8]) -> Option<H264Picture> {
     let payload = unescaped(sps.get(1..)?);
     let bits = &mut Bits::new(&payload);
     let profile = bits.number(8)?;
@@ -38,7 +44,10 @@ pub(crate) fn of_h264(sps: &[u8]) -> Option<(u32, u32)> {
 
     let coded = (macroblock_columns.checked_mul(16)?, macroblock_rows.checked_mul(16)?);
     let (width, field_height) = cropped(bits, chroma, coded)?;
-    Some((width, field_height.checked_mul(fields)?))
+    Some(H264Picture {
+        size: (width, field_height.checked_mul(fields)?),
+        is_interlaced: fields == 2,
+    })
 }
 
 fn skip_picture_order(bits: &mut Bits<'_>) -> Option<()> {

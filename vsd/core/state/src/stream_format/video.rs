@@ -67,7 +67,7 @@ impl VideoFormat {
 
         let sps = || parameter_sets(codec, config)?.into_iter().find(|unit| codec.is_sps(unit));
         let (width, height) = match codec {
-            VideoCodec::H264 => picture_size::of_h264(sps()?)?,
+            VideoCodec::H264 => picture_size::of_h264(sps()?)?.size,
             VideoCodec::Hevc => picture_size::of_hevc(sps()?)?,
             VideoCodec::Av1 => picture_size::of_av1(config.get(AV1_HEADER_AT..)?)?,
         };
@@ -76,6 +76,14 @@ impl VideoFormat {
             |pixels| u16::try_from(pixels).ok().filter(|it| (1..=SIDE_PIXELS_MAX).contains(it));
         let config = Bytes::copy_from_slice(config);
         Some(Self { codec, config, width: side(width)?, height: side(height)? })
+    }
+
+    /// Whether H.264 with this configuration is coded as interlaced.
+    #[must_use]
+    pub fn is_interlaced_h264(config: &[u8]) -> bool {
+        let mut units = parameter_sets(VideoCodec::H264, config).into_iter().flatten();
+        let sps = units.find(|unit| VideoCodec::H264.is_sps(unit));
+        sps.and_then(picture_size::of_h264).is_some_and(|picture| picture.is_interlaced)
     }
 
     /// The format of H.264 whose parameter sets are among these units.

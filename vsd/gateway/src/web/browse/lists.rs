@@ -159,7 +159,7 @@ fn episodes(call: &Call, series: &v1::Series, listed: &v1::BrowseResponse) -> Ma
 }
 
 fn month_of(video: &v1::Video) -> String {
-    date(video.recorded_at_ms, MONTH).unwrap_or_else(|| "Without a date".to_owned())
+    date(video.recorded_local_ms(), MONTH).unwrap_or_else(|| "Without a date".to_owned())
 }
 
 /// The videos under their headings, after a row of links to those.

@@ -12,8 +12,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     library::{
+        artwork::Artwork,
         folder::{FOLDER_TAG, FolderPath},
-        naming::{NUMBER_MAX, VideoFacts},
+        naming::{NUMBER_MAX, VideoFacts, VideoKind},
     },
     manifest::{POSTER_TRACK, TrackKind},
     media::menu::labels,
@@ -60,6 +61,8 @@ pub(crate) struct VideoForm {
     season: Option<u32>,
     episode: Option<u32>,
     year: Option<u32>,
+    /// `film`, `episode`, `clip` or `extra`. The pages of earlier releases do not send it.
+    kind: Option<String>,
     audience: Option<Audience>,
     #[serde(default)]
     viewer: Vec<String>,
@@ -88,11 +91,12 @@ impl VideoForm {
             description: video.description.clone(),
             tags: tags.map(|tag| tag_text(&tag.key, &tag.value)).collect::<Vec<_>>().join("\n"),
             folder: video.folder().as_str().to_owned(),
-            recorded: date(video.recorded_at_ms, ISO_DAY).unwrap_or_default(),
+            recorded: date(video.recorded_local_ms(), ISO_DAY).unwrap_or_default(),
             series: video.series.clone(),
             season: video.season,
             episode: video.episode,
             year: video.year,
+            kind: Some(video.video_kind().as_str().to_owned()),
             audience: Some(audience),
             viewer,
             confirmed: false,
@@ -105,6 +109,7 @@ impl VideoForm {
     fn changes_to(&self, before: &Self) -> Result<Edit, Failure> {
         let changed = |new: &str, old: &str| (new != old).then(|| new.to_owned());
         let recorded = changed(&self.recorded, &before.recorded).filter(|day| !day.is_empty());
+        let kind = self.kind.as_deref().filter(|_| self.kind != before.kind);
         let mut edit = Edit {
             title: changed(self.title.trim(), &before.title),
             // Browsers send the lines of a text area with CRLF.
@@ -115,6 +120,7 @@ impl VideoForm {
                 episode: self.episode.filter(|_| self.episode != before.episode),
                 year: self.year.filter(|_| self.year != before.year),
                 recorded_ms: recorded.as_deref().map(parse_time_ms).transpose()?,
+                kind: kind.map(VideoKind::parse).transpose()?,
                 ..VideoFacts::default()
             },
             if_revision: self.revision,
@@ -293,8 +299,11 @@ pub(crate) async fn remove_track(
     let video = own_video(&gateway, &call, &name).await?.id;
     let back = &format!("/edit/{video}#files");
     if !confirmed {
-        let title =
-            if track == POSTER_TRACK { "Remove the poster?" } else { "Remove these subtitles?" };
+        let title = match Artwork::of_track(&track) {
+            Some(_) => "Remove this picture?",
+            None if track == POSTER_TRACK => "Remove the poster?",
+            None => "Remove these subtitles?",
+        };
         let consequence = "to get it back, you will need its file";
         let question = Question { title, consequence, yes: "Remove", back };
         return Ok(question.ask(&call, &[("track", track.as_str()), ("confirmed", "true")]));
@@ -343,6 +352,7 @@ async fn forms(
                         required[video.recorded_at_ms > 0];
                 }
                 (number_field("Year", "year", form.year))
+                (kind_field(form.kind.as_deref()))
             }
             .columns {
                 label { "Series" input name="series" value=(form.series); }
@@ -363,6 +373,19 @@ async fn forms(
     })
 }
 
+fn kind_field(chosen: Option<&str>) -> Markup {
+    html! {
+        label {
+            "Kind"
+            select name="kind" {
+                @for name in VideoKind::ALL.map(VideoKind::as_str) {
+                    option selected[chosen == Some(name)] { (name) }
+                }
+            }
+        }
+    }
+}
+
 /// A field for a number. A number can be changed but not removed. Those of an episode go with its
 /// series.
 fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
@@ -375,10 +398,22 @@ fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
     }
 }
 
+fn picture_label(track: &str) -> &'static str {
+    match Artwork::of_track(track) {
+        None => "Poster",
+        Some(Artwork::Backdrop) => "Backdrop",
+        Some(Artwork::Thumb) => "Still",
+        Some(Artwork::SeriesPoster) => "Poster of the series",
+        Some(Artwork::SeasonPoster) => "Poster of the season",
+        Some(Artwork::SeriesBackdrop) => "Backdrop of the series",
+    }
+}
+
 fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
     let tracks = gateway.library().local().find_playable(&call.caller, id)?.asset.tracks;
     let of_kind = |kind| tracks.iter().filter(move |track| track.kind == kind);
-    let posters = of_kind(TrackKind::Poster).map(|track| (track, "Poster".to_owned()));
+    let posters =
+        of_kind(TrackKind::Poster).map(|track| (track, picture_label(&track.name).to_owned()));
     let subtitles = of_kind(TrackKind::Subtitle).zip(labels(of_kind(TrackKind::Subtitle)));
 
     Ok(html! {
@@ -401,7 +436,7 @@ fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
             }
             p.muted {
                 "The name of a subtitle file gives its language, as in holiday.de.srt."
-                @if of_kind(TrackKind::Poster).next().is_some() {
+                @if tracks.iter().any(|track| track.name == POSTER_TRACK) {
                     " To change the poster, remove it first."
                 }
             }

@@ -104,12 +104,13 @@ fn moments(call: &Call, video: &v1::Video) -> Markup {
 /// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
 pub(crate) fn short_title(video: &v1::Video) -> String {
     let title = video.title_in_series();
-    let numbers = video.season.zip(video.episode).filter(|(season, _)| *season < FIRST_YEAR);
-    let Some((season, episode)) = numbers.filter(|_| !video.series.is_empty()) else {
+    let is_dated = video.season >= Some(FIRST_YEAR);
+    let Some(episode) = video.episode.filter(|_| !is_dated && !video.series.is_empty()) else {
         return title.to_owned();
     };
 
-    let name = title.strip_prefix(&episode_label(season, episode)).unwrap_or(title);
+    let label = video.season.map_or(format!("E{episode:02}"), |it| episode_label(it, episode));
+    let name = title.strip_prefix(&label).unwrap_or(title);
     let (numbers, name) = match name.strip_prefix("-E") {
         Some(rest) => {
             let (last, name) = rest.split_once(' ').unwrap_or((rest, ""));
@@ -141,7 +142,7 @@ fn second_line(video: &v1::Video) -> String {
 
 /// The year of a film, or else the day of the recording or of the upload.
 pub(crate) fn when_made(video: &v1::Video) -> String {
-    let day = date(video.recorded_at_ms, DAY).or_else(|| date(video.created_at_ms, DAY));
+    let day = date(video.recorded_local_ms(), DAY).or_else(|| date(video.created_at_ms, DAY));
     video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
 }
 

@@ -2,6 +2,7 @@
 
 mod audience;
 mod changes;
+mod collections;
 mod editors;
 mod folder_access;
 mod folders;

@@ -21,7 +21,8 @@ async fn library_with_video() -> TempLibrary {
 
 fn subtitles(text: &str) -> v1::AddTrackRequest {
     let data = format!("WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n{text}\n");
-    let sidecar = v1::Sidecar { data: data.into_bytes(), language: "de".to_owned(), details: None };
+    let sidecar =
+        v1::Sidecar { data: data.into_bytes(), language: "de".to_owned(), ..Default::default() };
     v1::AddTrackRequest { video: "Tide".to_owned(), sidecar: Some(sidecar), ..Default::default() }
 }
 

@@ -191,12 +191,12 @@ impl ApplyContext<'_, '_> {
         }
 
         let (mut asset, lease) = self.require_track_writer(id, version)?;
-        // A new poster takes the place of the old one in one step, so a failure leaves the old one.
+        // A new picture takes the place of the old one in one step, so a failure leaves the old one.
         if track.kind == TrackKind::Poster
             && !asset.is_source(&track.name)
             && self.view().upgrade()?.has_event_stream()
         {
-            asset.tracks.retain(|old| old.kind != TrackKind::Poster);
+            asset.tracks.retain(|old| old.kind != TrackKind::Poster || old.name != track.name);
         }
         self.finish_rendition(&mut asset, track);
         self.raise_version(&mut asset, version)?;

@@ -26,7 +26,7 @@ pub enum LibraryCommand {
         description: Option<String>,
         tags_set: BTreeMap<String, String>,
         tags_unset: BTreeSet<String>,
-        facts: VideoFacts,
+        facts: Box<VideoFacts>,
         /// Set if no linearizable read came before the edit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         basis: Option<EditBasis>,
@@ -75,6 +75,7 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::VideoEdit { facts, .. } if facts.needs_kinds() => 19,
             Self::WatchTimeAdd { .. } => 18,
             Self::VideoEdit { basis: Some(_), .. } => 17,
             Self::FolderRename { rename, .. } if rename.moves_limits => 16,

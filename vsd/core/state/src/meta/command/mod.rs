@@ -21,7 +21,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, Scheme},
-    library::naming::VideoFacts,
+    library::{artwork::Artwork, naming::VideoFacts},
     manifest::{Track, TrackKind},
     media::{
         details::{TrackDetails, TrackFlag},
@@ -488,6 +488,8 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
+            _ if self.needs_kinds() => 19,
+
             Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Show => 16,
             Self::UploadAmend(amendment) if amendment.on_duplicate.is_some() => 16,
 
@@ -591,6 +593,24 @@ impl Command {
             | Self::MovesStop { .. }
             | Self::MovesStart
             | Self::Housekeep { .. } => 3,
+        }
+    }
+
+    /// Whether it brings facts, artwork or the offset of a recording that came with version 19.
+    fn needs_kinds(&self) -> bool {
+        let is_artwork = |track: &Track| Artwork::of_track(&track.name).is_some();
+        let has_new = |source: Option<&SourceInfo>, tracks: &[Track]| {
+            source.is_some_and(|it| it.recorded_offset_minutes.is_some())
+                || tracks.iter().any(is_artwork)
+        };
+        match self {
+            Self::UploadBegin(begin) => begin.facts.needs_kinds(),
+            Self::TrackCommit { track, .. } => is_artwork(track),
+            Self::OriginalStored { source, sidecars: tracks, .. }
+            | Self::CommitDerived { source, tracks, .. } => has_new(Some(source), tracks),
+            Self::Commit { source, tracks, .. } => has_new(source.as_ref(), tracks),
+            Self::TracksReplace(new) => has_new(Some(&new.source), &new.tracks),
+            _ => false,
         }
     }
 

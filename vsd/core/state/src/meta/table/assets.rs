@@ -116,6 +116,10 @@ pub struct SourceInfo {
     /// When the container says that it was recorded, in wall time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recorded_ms: Option<u64>,
+    /// How far the clocks were ahead of UTC then, if the container says so. None before command
+    /// version 19.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_offset_minutes: Option<i16>,
     /// The [`PROBE_REVISION`] that has described it. None stands for a probe that kept no chapters,
     /// no date and no details of tracks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -671,6 +675,7 @@ mod tests {
                 container: text.to_owned(),
                 chapters: vec![Chapter { title: text.to_owned(), start_us: number }],
                 recorded_ms: Some(number),
+                recorded_offset_minutes: Some(-90),
                 probe_revision: Some(PROBE_REVISION),
                 duration_us: number,
                 streams: vec![SourceStream {

@@ -117,7 +117,7 @@ impl From<&VideoRecord> for VideoSnapshot {
             title: video.title.clone(),
             file_name: video.file_name.clone(),
             folder: video.folder(),
-            facts: video.facts.clone(),
+            facts: video.facts.for_naming(),
             access: video.access.clone(),
         }
     }

@@ -10,6 +10,7 @@ use vs_core::{
         folder::{FOLDER_TAG, FolderPath},
         naming::{Naming, StoredNames, VideoFacts},
     },
+    media::details::Chapter,
 };
 
 use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};
@@ -78,6 +79,25 @@ impl VideoRecord {
     pub fn naming(&self) -> Naming {
         let Self { title, file_name, facts, .. } = self;
         StoredNames { title, file_name, folder: &self.folder(), facts }.naming()
+    }
+
+    /// Whether an earlier release may have shown it under this title.
+    #[must_use]
+    pub fn has_former_title(&self, former: &str) -> bool {
+        let Self { title, file_name, facts, .. } = self;
+        StoredNames { title, file_name, folder: &self.folder(), facts }.is_former_title(former)
+    }
+
+    /// Whether this is its stored title, and it is shown under another.
+    #[must_use]
+    pub fn is_only_stored_as(&self, title: &str) -> bool {
+        self.title == title && self.naming().title != title
+    }
+
+    /// The chapters in its file, or else those that came beside the file.
+    #[must_use]
+    pub fn chapters<'a>(&'a self, in_file: &'a [Chapter]) -> &'a [Chapter] {
+        if in_file.is_empty() { &self.facts.chapters } else { in_file }
     }
 
     /// Its place in the list by age.

@@ -16,6 +16,8 @@ use crate::meta::{
 
 /// The most positions in one command, which is then about as long as a part of a manifest.
 pub const PROGRESS_BATCH_MAX: usize = 2_000;
+/// The most viewers of one video that are listed.
+const VIEWERS_MAX: usize = 20_000;
 
 /// Somebody who watches: an account, or whoever uses a library without accounts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -94,6 +96,16 @@ impl View<'_> {
         let rows =
             page::<Progresses>(self.tables, &prefix, after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
         Ok(rows.into_iter().map(|((_, video), progress)| (video, progress)).collect())
+    }
+
+    /// How far everybody has come in a video.
+    pub fn progress_in(&self, video: VideoId) -> Read<Vec<(ViewerId, Progress)>> {
+        let prefix = key::<ProgressByVideo>(&video);
+        let mut found = Vec::new();
+        for ((_, viewer), ()) in page::<ProgressByVideo>(self.tables, &prefix, None, VIEWERS_MAX)? {
+            found.extend(self.progress(viewer, video)?.map(|progress| (viewer, progress)));
+        }
+        Ok(found)
     }
 
     pub fn languages(&self, viewer: ViewerId) -> Read<Languages> {

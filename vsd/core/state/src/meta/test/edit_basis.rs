@@ -19,7 +19,7 @@ fn retitle(title: &str, basis: Option<EditBasis>) -> Command {
         description: None,
         tags_set: [].into(),
         tags_unset: [].into(),
-        facts: Default::default(),
+        facts: Box::default(),
         basis,
     }
     .into()

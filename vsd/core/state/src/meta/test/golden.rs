@@ -22,8 +22,8 @@ use vs_core::{
 };
 
 use super::{
-    access, daily_views, derived, edit_basis, events, groups, library, live, pieces, recovery,
-    restore, tiers,
+    access, daily_views, derived, edit_basis, events, groups, kinds, library, live, pieces,
+    recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -375,6 +375,7 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&groups::entries(), include_bytes!("../golden/commands-v16.bin"));
     assert_written_as(&edit_basis::entries(), include_bytes!("../golden/commands-v17.bin"));
     assert_written_as(&daily_views::entries(), include_bytes!("../golden/commands-v18.bin"));
+    assert_written_as(&kinds::entries(), include_bytes!("../golden/commands-v19.bin"));
 }
 
 #[test]

@@ -60,6 +60,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         episode: Some(2),
         year: Some(2019),
         recorded_ms: Some(3),
+        ..VideoFacts::default()
     };
     let upload = UploadBegin { facts: facts.clone(), on_duplicate: OnDuplicate::Leave, ..begin(3) };
     let edit = LibraryCommand::VideoEdit {
@@ -69,7 +70,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         description: None,
         tags_set: [("a".to_owned(), "b".to_owned())].into(),
         tags_unset: ["c".to_owned()].into(),
-        facts,
+        facts: Box::new(facts),
         basis: None,
     };
     let languages = Languages { audio: Some("de".to_owned()), subtitles: Some("off".to_owned()) };

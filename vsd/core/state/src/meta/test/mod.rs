@@ -9,6 +9,7 @@ mod events;
 mod golden;
 mod groups;
 mod jobs;
+mod kinds;
 mod library;
 pub mod live;
 mod nodes;
