@@ -229,10 +229,12 @@ impl History {
         unused: &[PathBuf],
     ) -> Result<(), Failure> {
         let used_before = self.used_files(backup);
-        let records = ids.iter().filter_map(|id| backup.records.get(id));
-        let with_nfo = records.filter(|_| backup.header.as_files && !backup.medium.is_bucket());
-        for (record, main) in with_nfo.filter_map(|record| Some((record, record.files.first()?))) {
-            remove_own_nfo(&backup.root.join(&main.path), &record.id.to_string())?;
+
+        if backup.header.as_files && !backup.medium.is_bucket() {
+            for record in ids.iter().filter_map(|id| backup.records.get(id)) {
+                let Some(main) = record.files.first() else { continue };
+                remove_own_nfo(&backup.root.join(&main.path), &record.id.to_string())?;
+            }
         }
 
         for id in ids {

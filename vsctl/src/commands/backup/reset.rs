@@ -172,10 +172,12 @@ impl Reset<'_> {
         let title = own.stored_title.as_ref().unwrap_or(title);
         let folder = &FolderPath::of_tag(tags.get(FOLDER_TAG).map_or("", String::as_str));
         let naming = StoredNames { title, file_name, folder, facts: &own.facts }.naming();
+
+        let kind_then = present.kind.is_some().then_some(naming.kind);
+        let edition_then = present.edition.is_some().then(|| naming.edition.unwrap_or_default());
         let wanted = VideoFacts {
-            kind: own.facts.kind.or(present.kind.map(|_| naming.kind)),
-            edition: (own.facts.edition.clone())
-                .or(present.edition.as_ref().map(|_| naming.edition.unwrap_or_default())),
+            kind: own.facts.kind.or(kind_then),
+            edition: own.facts.edition.clone().or(edition_then),
             is_title_set: false,
             source_folder: None,
             ..own.facts.clone()

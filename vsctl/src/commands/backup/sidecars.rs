@@ -58,9 +58,12 @@ pub(super) async fn add_missing(
 ) -> Result<bool, Failure> {
     let video = record.id.to_string();
     let tracks = app.load_manifest(&video).await?.tracks;
-    let is_missing = |file: &TrackFile| match file.kind == TrackKind::Poster.as_str() {
-        true => tracks.iter().all(|track| track.name != file.track),
-        false => !is_among(file, &tracks),
+    let is_missing = |file: &TrackFile| {
+        if file.kind == TrackKind::Poster.as_str() {
+            tracks.iter().all(|track| track.name != file.track)
+        } else {
+            !is_among(file, &tracks)
+        }
     };
     let mut missing: Vec<_> = record.files.iter().collect();
     missing.retain(|file| is_wanted(file) && is_missing(file));

@@ -44,12 +44,14 @@ pub(super) async fn fill_in(
     let video = app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
     let Some(settings) = video.settings.clone() else { return Ok(Vec::new()) };
     let known = settings.video_facts();
+    let facts = more_facts(&known, found_facts, app).await?;
 
     // A video that was moved to the top has a source folder and a later revision, and stays there.
-    let was_moved = known.source_folder.is_some() && video.revision > 1;
-    // Somebody may have removed a tag of an edited video, unless it comes with details that are new.
-    let facts = more_facts(&known, found_facts, app).await?;
-    let takes_tags = video.revision <= 1 || facts.is_some();
+    let was_edited = video.revision > 1;
+    let was_moved = was_edited && known.source_folder.is_some();
+
+    // An edit may have removed a tag on purpose. So an edited video gets tags only with new facts.
+    let takes_tags = !was_edited || facts.is_some();
     found_tags.retain(|tag| match tag.key.as_str() {
         FOLDER_TAG => video.folder().is_top() && !was_moved,
         key => takes_tags && video.tags.iter().all(|own| own.key != key),

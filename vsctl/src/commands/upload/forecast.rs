@@ -129,10 +129,8 @@ impl Additions {
     /// The same for files of so many bytes. `None` if these are of no file.
     fn scaled_to(self, file_bytes: u64) -> Option<Self> {
         let scaled = |value: u64| {
-            u64::try_from(
-                (u128::from(value) * u128::from(file_bytes)).checked_div(self.file_bytes.into())?,
-            )
-            .ok()
+            let product = u128::from(value) * u128::from(file_bytes);
+            u64::try_from(product.checked_div(self.file_bytes.into())?).ok()
         };
         Some(Self {
             file_bytes,
@@ -214,11 +212,15 @@ pub(super) async fn print(
     bytes_per_s: Option<u64>,
     app: &App,
 ) {
+    if !app.style.is_for_people() {
+        return;
+    }
+
     let open = |input: &Input| {
         if let Input::File(path, _) = input { FileSource::open(path).ok() } else { None }
     };
     let files: Vec<_> = inputs.iter().filter_map(open).collect();
-    if files.is_empty() || !app.style.is_for_people() {
+    if files.is_empty() {
         return;
     }
     let file_bytes = files.iter().map(|file| file.version.size).sum();
@@ -290,11 +292,8 @@ fn lines(
         ));
     }
 
-    let total = stored.saturating_add(other).saturating_add(if target.makes_renditions {
-        automatic
-    } else {
-        0
-    });
+    let in_background = if target.makes_renditions { automatic } else { 0 };
+    let total = stored.saturating_add(other).saturating_add(in_background);
     let room = target.free_bytes.map(|free| match free >= total {
         true => format!(" of {} that are free", human_bytes(free)),
         false => format!(", but only {} are free", human_bytes(free)),

@@ -164,9 +164,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     } else {
         collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?
     };
-    for warning in
-        found.unfinished_warnings(std::time::Duration::ZERO).chain(found.warnings.iter().cloned())
-    {
+    let unfinished = found.unfinished_warnings(std::time::Duration::ZERO);
+    for warning in unfinished.chain(found.warnings.iter().cloned()) {
         app.print_message(&format!("! {warning}"));
     }
     let FoundFiles { inputs, skipped, .. } = found;

@@ -34,9 +34,9 @@ impl Dvd {
                 entries.map(|entry| Ok(Piece::whole(&entry?.path()))).collect()
             });
             let what = format!("cannot list {}", path.display());
-            return Ok(Self::of(
-                files.map_err(|why| Failure::new(ErrorCode::LocalFile, what).because(why))?,
-            ));
+            let files =
+                files.map_err(|why| Failure::new(ErrorCode::LocalFile, what).because(why))?;
+            return Ok(Self::of(files));
         }
         if !is_image_name(path) || !path.is_file() {
             return Ok(None);
@@ -96,9 +96,12 @@ impl Dvd {
     /// Each sector is a pack of MPEG-PS, and two bits of its first packet say whether it is scrambled.
     fn is_scrambled(&self) -> bool {
         let Some(part) = self.main_title.first() else { return false };
-        let mut heads =
-            (0..SECTORS_CHECKED).map_while(|nth| bytes_at::<21>(part, nth * SECTOR_BYTES));
-        heads.any(|head| matches!(head, [0, 0, 1, 0xba, .., 0, 0, 1, 0xe0, _, _, flags] if flags & 0x30 != 0))
+        let is_scrambled_video = |head: [u8; 21]| match head {
+            [0, 0, 1, 0xba, .., 0, 0, 1, 0xe0, _, _, flags] => flags & 0x30 != 0,
+            _ => false,
+        };
+        let mut heads = (0..SECTORS_CHECKED).map_while(|nth| bytes_at(part, nth * SECTOR_BYTES));
+        heads.any(is_scrambled_video)
     }
 }
 

@@ -6,15 +6,13 @@ use vs_client::sidecar::{SUBTITLE_FOLDERS, is_text_subtitles};
 use vs_core::{library::artwork::Artwork, subtitles::file_name::SubtitleName, text::fold};
 
 use super::{
-    listing::{Listing, Listings, videos},
+    listing::{Listing, Listings, THEME_PREFIX, videos},
     pictures::pictures,
 };
 use crate::commands::upload::discs::bluray::place_of;
 
 /// Short videos beside the main one have one of these words in their names.
 const EXTRA_WORDS: [&str; 2] = ["sample", "trailer"];
-/// The music that media centres play in their menus has this name.
-const THEME_PREFIX: &str = "theme.";
 
 /// A subtitle file or a picture of a video.
 #[derive(Clone, Debug, PartialEq, Eq)]

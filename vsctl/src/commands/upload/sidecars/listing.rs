@@ -11,6 +11,9 @@ use vs_core::text::{fold, sanitize};
 
 use crate::commands::upload::content::{is_media_extension, lowercase_extension};
 
+/// The music that media centres play in their menus has this name.
+pub(super) const THEME_PREFIX: &str = "theme.";
+
 /// The entries of a folder by their folded names.
 pub(super) type Listing = BTreeMap<String, PathBuf>;
 

@@ -8,7 +8,7 @@ use std::{
 use vs_core::library::{artwork::Artwork, naming::VideoKind};
 
 use super::{
-    listing::{Listing, Listings},
+    listing::{Listing, Listings, THEME_PREFIX},
     series::{is_season, series_folder},
 };
 use crate::commands::upload::{
@@ -64,15 +64,14 @@ pub(super) fn has_one_film(folder: &Path) -> bool {
     let Ok(entries) = fs::read_dir(Path::new(".").join(folder)) else { return false };
     let is_video = |path: &PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-        let is_theme_song = name.starts_with("theme.");
+        let is_theme_song = name.starts_with(THEME_PREFIX);
         is_media_extension(&lowercase_extension(path)) && !name.starts_with('.') && !is_theme_song
     };
 
     let videos = entries.flatten().map(|entry| folder.join(entry.file_name())).filter(is_video);
     let mut films = videos.map(|it| naming_on_disk(&it)).filter(|it| it.kind != VideoKind::Extra);
-    films
-        .next()
-        .is_none_or(|first| films.all(|other| first.film.is_some() && other.film == first.film))
+    let Some(first) = films.next() else { return true };
+    films.all(|other| first.film.is_some() && other.film == first.film)
 }
 
 fn first(listing: &Listing, names: &[&str]) -> Option<PathBuf> {

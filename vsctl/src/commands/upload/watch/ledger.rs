@@ -19,7 +19,7 @@ use crate::commands::upload::source::FileVersion;
 /// One state of one file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct FileState {
-    pub(super) path: String,
+    path: String,
     pub(super) size_bytes: u64,
     modified_ns: u64,
 }

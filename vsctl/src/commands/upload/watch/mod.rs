@@ -208,18 +208,15 @@ impl Watcher<'_> {
     /// Notes the new place of known content. If it has moved there, its video follows first.
     async fn note_known(&mut self, path: &Path, sent: Sent) -> Result<(), Failure> {
         if let Some(from) = self.ledger.renamed_from(&sent.file, &sent.sha256) {
-            match Box::pin(rename::follow(&sent.video, &from, path, &self.batch.transfer, self.app))
-                .await
+            let follow = rename::follow(&sent.video, &from, path, &self.batch.transfer, self.app);
+
+            // Its video may have been purged, or be that of another account.
+            if let Err(failure) = Box::pin(follow).await
+                && !matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied)
             {
-                // Its video may have been purged, or be that of another account.
-                Err(failure)
-                    if !matches!(failure.code, ErrorCode::NotFound | ErrorCode::Denied) =>
-                {
-                    self.try_later(sent.file, &failure);
-                    self.report(path, failure);
-                    return Ok(());
-                }
-                _ => {}
+                self.try_later(sent.file, &failure);
+                self.report(path, failure);
+                return Ok(());
             }
         }
         self.ledger.add(sent)

@@ -62,9 +62,8 @@ pub(super) async fn follow(
     }
 
     let change = async |edit| app.mutate(edit, rpc!(meta.edit_video)).await;
-    let changed = match change(if moves { moved(edit.clone(), &folder) } else { edit.clone() })
-        .await
-    {
+    let with_move = if moves { moved(edit.clone(), &folder) } else { edit.clone() };
+    let changed = match change(with_move).await {
         Err(failure) if failure.code == ErrorCode::NotConfirmed => {
             let path = shell_quote(if folder.is_top() { "/" } else { folder.as_str() });
             app.print_message(&sanitize(&format!(
