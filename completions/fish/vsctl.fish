@@ -77,7 +77,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "purge" -d 'Remove video
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "top" -d 'Watch nodes, jobs, viewers and events live'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "events" -d 'Show what has happened in the cluster'
@@ -175,7 +175,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s q -l quiet -d 'Pr
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l folder -d 'Only videos in this folder or below it' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l list -d 'continue, next, recent or recorded' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l list -d 'continue, next, recent, recorded, films or clips' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l limit -d 'At most so many [default: 100; all in a pipe, but for JSON and YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -215,7 +215,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s q -l quiet -d 'Print 
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l folder -d 'Only videos in this folder or below it' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l list -d 'continue, next, recent or recorded' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l list -d 'continue, next, recent, recorded, films or clips' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l limit -d 'At most so many [default: 100; all in a pipe, but for JSON and YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -259,7 +259,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l sort -d 'Sort by 
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l limit -d 'At most so many [default: 100; all in a pipe, but for JSON and YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l page-token -d 'Continue from the previous page\'s `next` token' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l as -d 'For admins: list what this account sees' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l list -d 'continue, next, recent or recorded' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l list -d 'continue, next, recent, recorded, films or clips' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2525,41 +2525,74 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l user -d 'Log in with the password of this account' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l authority -d 'Trust this authority without asking' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l name -d 'Name of the context [default: the host]' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l user -d 'Log in with the password of this account' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l authority -d 'Trust this authority without asking' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l name -d 'Name of the context [default: the host]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l password-stdin -d 'Read the password from standard input'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand login" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l password-stdin -d 'Read the password from standard input'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and not __fish_seen_subcommand_from approve" -a "approve" -d 'Log in the TV that shows this code'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l user -d 'As this account, if you are an admin [default: yours]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand login; and __fish_seen_subcommand_from approve" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -3377,7 +3410,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show stats edit rm restore purge reprocess viewers owner watched help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l folder -d 'Only videos in this folder or below it' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l list -d 'continue, next, recent or recorded' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l list -d 'continue, next, recent, recorded, films or clips' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'At most so many [default: 100; all in a pipe, but for JSON and YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -7470,7 +7503,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, viewers and events live'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series live chat rename edit tag trash restore purge download df status top doctor logs events sink tier backup login logout share user group token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
@@ -7549,6 +7582,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from login" -f -a "approve" -d 'Log in the TV that shows this code'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'

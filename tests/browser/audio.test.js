@@ -170,7 +170,7 @@ scenario('audio of every kind plays', { concurrency: 2 }, async (t) => {
     await uploadAndPlay(node, file, async (page) => {
       await hear(page, TONE_HZ, [LEFT]);
       await hear(page, OTHER_TONE_HZ, [RIGHT]);
-      assert.equal(await page.locator('select[name=Audio]').count(), 0, 'there is more than one audio track');
+      assert.equal(await page.locator('#audio button').count(), 0, 'there is more than one audio track');
     });
   });
 

@@ -36,7 +36,7 @@ async function beginEpisodeTen(page) {
   assert.equal(await page.locator('video[controls], .note:visible').count(), 0);
 
   await page.keyboard.press('f');
-  await until('full screen', () => page.evaluate(() => document.fullscreenElement?.querySelector('select[name=Audio]') != null));
+  await until('full screen', () => page.evaluate(() => document.fullscreenElement?.querySelector('#audio button') != null));
   for (const menu of ['Audio', 'Subtitles']) await choose(page, menu, 'German');
   await hearGerman(page);
 
@@ -100,7 +100,9 @@ async function watchWithoutAccount(page, link) {
   const preview = await fetch(await page.locator('[property="og:image"]').getAttribute('content'));
   assert.equal(preview.headers.get('Content-Type'), 'image/jpeg');
 
-  await page.goto(`${await page.getByRole('link', { name: /^beach/ }).evaluate((card) => card.href)}?t=1:05`);
+  await press(page, /^Day 1/);
+  const subfolder = page.url();
+  await page.goto(`${await page.getByRole('link', { name: /^beach/ }).evaluate((card) => card.origin + card.pathname)}?t=1:05`);
   await tapToPlay(page);
   assert.equal(Math.round(await page.evaluate(() => video.played.start(0))), 65);
   await choose(page, 'Subtitles', 'German');
@@ -109,7 +111,7 @@ async function watchWithoutAccount(page, link) {
   assert((await page.locator('video').boundingBox()).height > page.viewportSize().height * 0.8, 'an upright clip gets the screen');
   assert.doesNotMatch(await page.locator('body').textContent(), /HLS|DASH|Track|Download/);
   const targets = await page.getByRole('link').evaluateAll((all) => all.map((one) => one.href));
-  assert.deepEqual(targets, [link]);
+  assert.deepEqual(targets, [subfolder]);
 }
 
 scenario('an invited person watches on two devices, uploads a folder and shares it', {}, async (t) => {

@@ -8,6 +8,7 @@ import { PATIENCE_MS, folder, inRepo, until } from './nodes.js';
 export const PASSWORD = 'correct-horse-battery';
 export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 export const DESKTOP = { viewport: { width: 1440, height: 900 }, hasTouch: true };
+export const TV = { viewport: { width: 1920, height: 1080 }, userAgent: 'Mozilla/5.0 (SMART-TV; LINUX; Tizen 8.0)' };
 
 /** @param {string} text */
 export const subtitles = (text) => `1\n00:00:00,000 --> 00:10:00,000\n${text}\n`;

@@ -28,7 +28,7 @@ scenario('a viewer logs in, watches and logs out, and a link plays without an ac
     const logIn = async (password) => {
       await page.getByLabel('Name').fill('eva');
       await page.getByLabel('Password').fill(password);
-      await page.getByRole('button', { name: 'Log in' }).click();
+      await page.getByRole('button', { name: 'Log in', exact: true }).click();
     };
     // without `https://`, as people type it
     await page.goto(`${node.url}/watch/${id}`);

@@ -10,7 +10,7 @@ const withBothPlayers = (t, name, options, body) =>
 
 async function chooseWidth(player, page, width) {
   if (player === 'hls.js') {
-    await choose(page, 'Quality', await page.locator('option', { hasText: `${width}×` }).textContent());
+    await choose(page, 'Quality', new RegExp(`^${width}×`));
   } else {
     await page.evaluate((width) => {
       dash.setRepresentationForTypeById('video', dash.getRepresentationsByType('video').find((one) => one.width === width).id);

@@ -52,23 +52,27 @@ export const watch = (player, node, id, body) => visit({ bypassCSP: player === '
 });
 
 /**
- * A menu of the player, with the settings opened for it.
+ * A group of options in the player, with its menu opened.
  *
  * @param {import('playwright-core').Page} page
  * @param {string} name
  */
 export async function menu(page, name) {
+  const group = page.getByRole('group', { name, exact: true });
+  const opener = page.getByRole('button', { name: ['Audio', 'Subtitles'].includes(name) ? name : 'Settings', exact: true });
   // By keyboard, since the button fades out while a video plays.
-  if (await page.locator('#choices').isHidden()) await page.getByRole('button', { name: 'Settings' }).press('Enter');
-  return page.getByRole('combobox', { name, exact: true });
+  await opener.waitFor();
+  if (await opener.getAttribute('aria-expanded') === 'false') await opener.press('Enter');
+  return group;
 }
 
 /**
  * @param {import('playwright-core').Page} page
  * @param {string} name
- * @param {string} option
+ * @param {string | RegExp} option
  */
-export const choose = async (page, name, option) => (await menu(page, name)).selectOption(option);
+export const choose = async (page, name, option) =>
+  (await menu(page, name)).getByRole('menuitemradio', { name: option, exact: true }).press('Enter');
 
 // Each program must decode these kinds of tracks. ffplay exits with 0 whatever happens, so its filters tell.
 export async function openOutside(url, kinds) {

@@ -70,7 +70,7 @@ const uploadAndLoop = async (node, file, body) => watch('hls.js', node, await no
 async function optionsOf(page, name) {
   const found = await menu(page, name);
   await found.waitFor();
-  return found.locator('option').allTextContents();
+  return found.getByRole('menuitemradio').allTextContents();
 }
 
 /**

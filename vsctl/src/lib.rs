@@ -63,7 +63,8 @@ pub fn main() -> ExitCode {
     log_to_stderr(connection.verbose, color);
 
     // These two commands must be able to reach a cluster other than the one that the context names.
-    if !matches!(cli.command, Commands::Context(_) | Commands::Login(_)) {
+    let logs_in = matches!(&cli.command, Commands::Login(login) if login.command.is_none());
+    if !logs_in && !matches!(cli.command, Commands::Context(_)) {
         connection.bind_to_cluster();
     }
     let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {

@@ -24,8 +24,10 @@ impl FromStr for VideoList {
             "next" => Ok(Self(Shelf::NextEpisodes)),
             "recent" => Ok(Self(Shelf::RecentlyAdded)),
             "recorded" => Ok(Self(Shelf::Recorded)),
+            "films" => Ok(Self(Shelf::Films)),
+            "clips" => Ok(Self(Shelf::Clips)),
             _ => Err(Failure::new(ErrorCode::NotFound, "no such list")
-                .because("the lists are continue, next, recent and recorded")),
+                .because("the lists are continue, next, recent, recorded, films and clips")),
         }
     }
 }

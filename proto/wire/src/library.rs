@@ -1,10 +1,13 @@
 //! Conversions for folders, the facts of videos and the languages of viewers.
 
-use vs_core::library::{
-    about::{About, Actor},
-    folder::{FOLDER_TAG, FolderPath},
-    naming::{VideoFacts, VideoKind},
-    watching::Languages,
+use vs_core::{
+    library::{
+        about::{About, Actor},
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{VideoFacts, VideoKind},
+        watching::Languages,
+    },
+    text::counted,
 };
 
 use crate::v1::{self, entry::Item};
@@ -37,6 +40,14 @@ impl v1::Video {
         }
     }
 
+    /// The title of a film before its year, and its edition and part, which follow the year.
+    #[must_use]
+    pub fn film_name_and_cut(&self) -> (&str, &str) {
+        let around_year = self.year.and_then(|year| self.title.rsplit_once(&format!(" ({year})")));
+        let (name, cut) = around_year.unwrap_or((&self.title, ""));
+        (name, cut.trim_start_matches([' ', '-']))
+    }
+
     /// What a search has found in it, the best first.
     pub fn moments(&self) -> impl Iterator<Item = &v1::Moment> {
         self.best_moment.as_deref().into_iter().chain(&self.further_moments)
@@ -47,6 +58,23 @@ impl v1::Video {
     pub fn title_in_series(&self) -> &str {
         let rest = self.title.strip_prefix(&self.series).and_then(|rest| rest.strip_prefix(' '));
         rest.unwrap_or(&self.title)
+    }
+}
+
+impl v1::Series {
+    /// Such as `2 seasons · 20 episodes`.
+    #[must_use]
+    pub fn counts(&self) -> String {
+        let episodes = counted(self.episodes, "episode");
+        if self.seasons > 1 { format!("{} seasons · {episodes}", self.seasons) } else { episodes }
+    }
+}
+
+impl v1::About {
+    /// Such as `★ 7.4`.
+    #[must_use]
+    pub fn rating(&self) -> Option<String> {
+        self.rating_tenths.map(|tenths| format!("★ {}.{}", tenths / 10, tenths % 10))
     }
 }
 

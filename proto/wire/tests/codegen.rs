@@ -31,6 +31,7 @@ fn generated_code_is_current() {
         .bytes(".vs.v1.Kept.kept")
         .bytes(".vs.v1.SnapshotBytes.data")
         .boxed(".vs.v1.Video.best_moment")
+        .boxed(".vs.v1.Folder.film")
         .boxed(".vs.v1.VideoFacts.about")
         .boxed(".vs.v1.VideoFacts.about_series")
         .boxed(".vs.v1.VideoSettings.facts")

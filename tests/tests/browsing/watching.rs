@@ -30,7 +30,7 @@ fn each_account_has_its_own_lists_and_a_backup_brings_them_back() {
     let ben = library.add_user("ben", "viewer");
     upload(admin, &["Shows/Coast 1x02.mp4", "Shows/Coast 1x10.mp4", "Shows/film.mp4"]);
     must(admin, "folder viewers Shows ben");
-    must(admin, "video edit film --year 1999");
+    must(admin, "video edit film --year 1999 --kind film");
 
     let report = |name, body| {
         send(&library, &ben, "PUT", &format!("/videos/{}/position", id_of(admin, name)), body)

@@ -262,6 +262,8 @@ fn assert_promises(served: &[(&str, String)]) {
     let probes = ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
     let login = [
         "GET /login",
+        "GET /login/code",
+        "POST /login/code",
         "POST /login",
         "POST /logout",
         "GET /assets/{version}/{file}",
@@ -294,6 +296,8 @@ fn assert_promises(served: &[(&str, String)]) {
         changes.collect::<BTreeSet<_>>(),
         [
             "POST /login",
+            "POST /login/code",
+            "POST /code",
             "POST /logout",
             "POST /auth/logout",
             "POST /password",

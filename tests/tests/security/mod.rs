@@ -3,6 +3,7 @@
 mod access;
 mod applications;
 mod browsers;
+mod devices;
 mod encryption;
 mod links;
 mod tls;

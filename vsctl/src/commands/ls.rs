@@ -59,7 +59,7 @@ pub(crate) struct LsArgs {
     /// Only videos in this folder or below it
     #[arg(long, value_name = "PATH", default_value = "", hide_default_value = true)]
     pub(super) folder: String,
-    /// continue, next, recent or recorded
+    /// continue, next, recent, recorded, films or clips
     #[arg(long, value_name = "NAME")]
     #[arg(conflicts_with_all = ["words", "filter", "folder", "sort", "watch", "posters"])]
     list: Option<VideoList>,

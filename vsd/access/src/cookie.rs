@@ -8,6 +8,8 @@ pub enum Cookie {
     Session,
     /// A log-in that is under way at the OpenID provider.
     SignOn,
+    /// A log-in by a code that waits to be confirmed.
+    Device,
 }
 
 impl Cookie {
@@ -18,6 +20,8 @@ impl Cookie {
             (Self::Session, false) => "vs_session",
             (Self::SignOn, true) => "__Host-vs_sign_on",
             (Self::SignOn, false) => "vs_sign_on",
+            (Self::Device, true) => "__Host-vs_device",
+            (Self::Device, false) => "vs_device",
         }
     }
 

@@ -5,11 +5,15 @@ use vs_wire::v1::{
     self,
     access_server::{Access, AccessServer},
 };
-use vsd_base::rpc::{Reply, reply, split};
+use vsd_base::{
+    rpc::{Reply, reply, split},
+    system::wall_ms,
+};
 
 use crate::{
     accounts::{self, AccountAction},
     audit,
+    device_login::code::Code,
     groups::{self, GroupAction},
     service::AccessService,
     tokens,
@@ -38,6 +42,23 @@ impl Access for AccessService {
     async fn login(&self, request: Request<v1::LoginRequest>) -> Reply<v1::Identity> {
         let (call, request) = split(request)?;
         reply(self.log_in(&call, request).await)
+    }
+
+    async fn approve_login(
+        &self,
+        request: Request<v1::ApproveLoginRequest>,
+    ) -> Reply<v1::LoginApproval> {
+        let (call, request) = split(request)?;
+        reply(AccessService::approve_login(self, &call, request).await)
+    }
+
+    async fn find_devices(
+        &self,
+        request: Request<v1::FindDevicesRequest>,
+    ) -> Reply<v1::WaitingDevices> {
+        let showing = |code| self.logins.devices.showing(code, wall_ms());
+        let items = Code::parse(&request.get_ref().code).map(showing);
+        reply(items.map(|items| v1::WaitingDevices { items }))
     }
 
     async fn change_password(

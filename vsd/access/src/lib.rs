@@ -19,6 +19,7 @@ pub mod basic;
 mod change;
 pub mod cookie;
 pub mod credential;
+pub mod device_login;
 pub mod first_login;
 pub mod groups;
 pub mod grpc;

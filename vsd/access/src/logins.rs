@@ -22,6 +22,7 @@ use vsd_meta::Meta;
 
 use crate::{
     credential::Credential,
+    device_login::waiting::DeviceLogins,
     jwt::{
         check::{Unverified, refused},
         cluster_key::ClusterKey,
@@ -41,6 +42,7 @@ const VERIFIED_MAX: u64 = 20_000;
 pub struct Logins {
     pub passwords: Arc<Passwords>,
     pub registrations: Registrations,
+    pub devices: DeviceLogins,
     pub provider: Option<Provider>,
     /// By the hash of the JWT. Whether it has expired or was revoked is still checked for each request.
     verified: Cache<Hash, Credential>,
@@ -51,6 +53,7 @@ impl Logins {
         Ok(Self {
             passwords: Arc::new(Passwords::new(config.limits.failed_logins_per_min)),
             registrations: Registrations::new(),
+            devices: DeviceLogins::default(),
             provider: Provider::of(config)?,
             verified: Cache::builder()
                 .max_capacity(VERIFIED_MAX)
@@ -139,6 +142,7 @@ impl Logins {
     pub fn metrics(&self, to: &mut Metrics) {
         self.passwords.metrics(to);
         self.registrations.metrics(to);
+        self.devices.metrics(to);
     }
 }
 

@@ -113,7 +113,7 @@ fn is_suspended(view: &View<'_>, token: &TokenRecord) -> Result<bool, Failure> {
 
 /// Admins and those who know their password manage tokens. An API token cannot create tokens,
 /// because they would survive its revocation.
-fn manages_tokens(caller: &Caller) -> bool {
+pub(crate) fn manages_tokens(caller: &Caller) -> bool {
     caller.has(Scope::Admin)
         || caller.holder().is_some_and(|holder| holder.token.grant == Grant::Session)
 }
@@ -123,7 +123,7 @@ pub(crate) fn token_in_use(caller: &Caller) -> Option<Hash> {
     caller.holder().map(|holder| holder.token.hash)
 }
 
-fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(), Failure> {
+pub(crate) fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(), Failure> {
     if caller.holder().is_some_and(TokenHolder::is_from_provider) {
         return Err(Failure::new(
             ErrorCode::Denied,

@@ -145,7 +145,7 @@ fn library_routes() -> Routes {
             .query::<lists::Paging>()
             .gives_json::<Page<Video>>(),
         Route::new("GET /lists/{name}", READ, lists::videos)
-            .summary("The caller's list continue, next, recent or recorded")
+            .summary("The caller's list continue, next, recent, recorded, films or clips")
             .query::<lists::Paging>()
             .gives_json::<Page<Video>>(),
         Route::new("PUT /videos/{id}/position", READ, watching::set_position)
@@ -176,6 +176,7 @@ fn playback_routes() -> Routes {
             .gives("image/*"),
         Route::new("GET /videos/{id}/thumbnail.jpg", Need::Play, thumbnails::thumbnail)
             .summary("The same as a JPEG of at most 640 pixels, for lists")
+            .query::<thumbnails::WantedPicture>()
             .gives("image/jpeg"),
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
             .summary("The same in a few pixels, for terminals")

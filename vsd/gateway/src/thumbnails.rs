@@ -1,4 +1,4 @@
-//! The routes of a video's poster, in three sizes.
+//! The routes of a video's poster, and of its other pictures.
 
 use axum::{
     extract::State,
@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
     error::Failure,
+    library::artwork::PictureRole,
     manifest::{Track, TrackKind},
 };
 use vsd_base::{
@@ -20,10 +21,13 @@ use vsd_base::{
         response::typed,
     },
 };
-use vsd_library::thumbnails::service::{source_of, version_of};
+use vsd_library::{
+    library::lookup::PlayableVideo,
+    thumbnails::service::{source_for, source_of, version_of},
+};
 use vsd_store::storage::conditional::unmet_condition;
 
-use crate::state::Shared;
+use crate::state::{Gateway, Shared};
 
 pub(crate) const PPM: &str = "image/x-portable-pixmap";
 const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
@@ -33,6 +37,18 @@ const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
 pub(crate) struct TerminalSize {
     /// 32 (default), 48, 64 or 96 pixels.
     width: Option<u32>,
+    /// `poster`, `still` or `backdrop`: that picture in its own shape and at most 320 pixels,
+    /// whatever `width` is.
+    #[schemars(with = "Option<String>")]
+    picture: Option<PictureRole>,
+}
+
+/// The query string of a thumbnail.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct WantedPicture {
+    /// `poster`, `still` or `backdrop`, in place of the thumbnail. A backdrop has up to 1,920 pixels.
+    #[schemars(with = "Option<String>")]
+    picture: Option<PictureRole>,
 }
 
 /// The uploaded poster as it is, or else the thumbnail.
@@ -59,6 +75,7 @@ pub(crate) async fn thumbnail(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
+    Params(WantedPicture { picture }): Params<WantedPicture>,
     headers: HeaderMap,
 ) -> Reply {
     // The page that has asked for it has just brought this node up to date.
@@ -66,8 +83,19 @@ pub(crate) async fn thumbnail(
         Ok(found) => found,
         Err(_) => gateway.library().freshest().await.find_even_trashed(&call.caller, &name)?,
     };
-    let read = gateway.node.thumbnails.get(&found);
-    send_unless_cached(&headers, source_of(&found)?, "image/jpeg", read).await
+    let source = picture.map_or_else(|| source_of(&found), |role| source_for(&found, role))?;
+    send_unless_cached(&headers, source, "image/jpeg", jpeg_of(&gateway, &found, picture)).await
+}
+
+async fn jpeg_of(
+    gateway: &Gateway,
+    found: &PlayableVideo,
+    role: Option<PictureRole>,
+) -> Result<Bytes, Failure> {
+    match role {
+        Some(role) => gateway.node.thumbnails.picture(found, role).await,
+        None => gateway.node.thumbnails.get(found).await,
+    }
 }
 
 async fn send_unless_cached(
@@ -105,7 +133,7 @@ pub(crate) async fn terminal_poster(
     }
 
     let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
-    let thumbnails = &gateway.node.thumbnails;
-    let jpeg = thumbnails.get(&found).await?;
-    Ok(typed(PPM, thumbnails.pictures.for_terminal(jpeg, width).await?))
+    let jpeg = jpeg_of(&gateway, &found, size.picture).await?;
+    let width = size.picture.is_none().then_some(width);
+    Ok(typed(PPM, gateway.node.thumbnails.pictures.for_terminal(jpeg, width).await?))
 }

@@ -19,8 +19,8 @@ use vs_wire::v1::{self, entry::Item};
 use vsd_base::{boxed, rpc::check_limit};
 use vsd_core_cluster::{
     catalog::{
-        SeriesSummary,
-        listings::{Entry, History, Listings},
+        Entry, SeriesMatches, SeriesSummary, ShelfPage,
+        listings::{History, Listings},
     },
     search::{
         moments::MomentFinder,
@@ -62,6 +62,7 @@ struct Search<'a> {
     text: &'a str,
     query: Query,
     filter: Option<Filter>,
+    series_matches: SeriesMatches,
     engine: Result<&'a dyn Engine, NoIndex>,
     /// It stops once it has this many matches.
     count: usize,
@@ -91,6 +92,13 @@ impl SearchService {
         let sort = (!request.sort.is_empty()).then(|| Sort::parse(&request.sort)).transpose()?;
         let is_filtered = !request.filter.is_empty() || !request.folder.is_empty();
 
+        let series_matches = match (request.with_series, request.without_their_episodes) {
+            _ if is_filtered || sort.is_some() => SeriesMatches::Unlisted,
+            (false, _) => SeriesMatches::Unlisted,
+            (true, false) => SeriesMatches::BeforeEpisodes,
+            (true, true) => SeriesMatches::InPlaceOfEpisodes,
+        };
+
         let (_, age_ms) = self.meta.read_with(request.consistency()).await?;
         let _slot = self.slots.acquire().await;
         let text = &request.text[..request.text.floor_char_boundary(TEXT_BYTES_MAX)];
@@ -100,6 +108,7 @@ impl SearchService {
             text,
             query: Query::parse(text),
             filter: is_filtered.then_some(filter),
+            series_matches,
             engine: self.usable_engine()?,
             // One match more than is listed tells that there is another page.
             count: if sort.is_some() { usize::MAX } else { wanted.end.saturating_add(1) },
@@ -110,7 +119,11 @@ impl SearchService {
             named: 0,
         };
 
-        search.take_steps(request.with_series && !is_filtered && sort.is_none()).await?;
+        search.take_steps().await?;
+        // Nearly any few letters are somewhere in a long title, so these would only bury real matches.
+        if request.fuzzy && search.found() == 0 && !search.query.terms.is_empty() {
+            search.add_with_letters().await?;
+        }
         let is_sorted = search.sort_in_catalog(&request.sort).await?;
         let entries = search.page(wanted, sort.as_ref().filter(|_| !is_sorted)).await?;
 
@@ -148,11 +161,11 @@ impl Search<'_> {
         self.found() >= self.count
     }
 
-    async fn take_steps(&mut self, with_series: bool) -> Result<(), Failure> {
+    async fn take_steps(&mut self) -> Result<(), Failure> {
         for step in self.query.steps() {
             match step {
                 _ if self.is_full() => break,
-                Step::Names => self.add_named(with_series).await?,
+                Step::Names => self.add_named().await?,
                 Step::Recorded(month) => {
                     let zone = |at_ms| self.service.library.zone_offset_minutes(at_ms);
                     let ids =
@@ -192,17 +205,33 @@ impl Search<'_> {
         if self.filter.is_some() { usize::MAX } else { self.count }
     }
 
-    async fn add_named(&mut self, with_series: bool) -> Result<(), Failure> {
+    async fn add_named(&mut self) -> Result<(), Failure> {
+        let count = self.candidates_needed();
+        let page =
+            self.with_history(|it| it.named(&self.query, count, self.series_matches)).await?;
+        self.add_page(page).await
+    }
+
+    async fn add_with_letters(&mut self) -> Result<(), Failure> {
+        let count = self.candidates_needed();
+        let with_series = self.series_matches != SeriesMatches::Unlisted;
+        let page = self.with_history(|it| it.with_letters(&self.query, count, with_series)).await?;
+        self.add_page(page).await
+    }
+
+    /// Reads the catalog with what the caller has watched, which only a listed series needs.
+    async fn with_history<T>(&self, read: impl FnOnce(Listings<'_>) -> T) -> Result<T, Failure> {
         let library = &self.service.library;
-        let history = match self.caller.viewer().filter(|_| with_series) {
+        let viewer =
+            self.caller.viewer().filter(|_| self.series_matches != SeriesMatches::Unlisted);
+        let history = match viewer {
             Some(viewer) => block_in_place(|| library.positions.history(viewer))?,
             None => History::new(),
         };
+        Ok(library.with_listings(self.caller, &history, |listings| Ok(read(listings))).await?.1)
+    }
 
-        let count = self.candidates_needed();
-        let rank = |listings: Listings<'_>| Ok(listings.named(&self.query, count, with_series));
-        let (_, page) = library.with_listings(self.caller, &history, rank).await?;
-
+    async fn add_page(&mut self, page: ShelfPage) -> Result<(), Failure> {
         let mut ids = Vec::new();
         for entry in page.entries {
             match entry {
@@ -250,7 +279,13 @@ impl Search<'_> {
             if ids.is_empty() {
                 continue;
             }
-            self.in_catalog(|listings| listings.retain_shown(&mut ids, &texts)).await?;
+            self.in_catalog(|listings| {
+                listings.retain_shown(&mut ids, &texts);
+                if self.series_matches == SeriesMatches::InPlaceOfEpisodes {
+                    listings.drop_episodes(&mut ids, &self.series);
+                }
+            })
+            .await?;
             if let Some(filter) = &self.filter {
                 let described = self.describe(&ids)?;
                 ids = described.iter().filter(|video| filter.matches(video)).map(id_of).collect();

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::naming::season_of_folder;
+use super::naming::{VideoKind, season_of_folder};
+use crate::manifest::POSTER_TRACK;
 
 /// Each episode has its own copy of the pictures of its series. They are small beside a video, and
 /// so they are seen, trashed and saved exactly with the episodes.
@@ -61,6 +62,50 @@ impl Artwork {
             (Self::SeasonPoster, Some(0)) => Some("season-specials-poster".to_owned()),
             (Self::SeasonPoster, Some(season)) => Some(format!("season{season:02}-poster")),
             (Self::SeasonPoster | Self::Backdrop | Self::Thumb, _) => None,
+        }
+    }
+}
+
+/// What a picture of a video is wanted for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum PictureRole {
+    /// The upright picture of a film, or of the series of an episode.
+    Poster,
+    /// A picture in the shape of the video, for its tile.
+    Still,
+    /// A large picture behind the details of a film or a series.
+    Backdrop,
+}
+
+impl PictureRole {
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Poster => "poster",
+            Self::Still => "still",
+            Self::Backdrop => "backdrop",
+        }
+    }
+
+    /// The names of the tracks that can give the picture, the best first. A video that has none of
+    /// them gives one of its frames.
+    #[must_use]
+    pub fn track_names(self, kind: VideoKind) -> Vec<&'static str> {
+        let thumb = Artwork::Thumb.track_name();
+        let backdrop = Artwork::Backdrop.track_name();
+        match (self, kind) {
+            (Self::Poster, _) => vec![
+                Artwork::SeriesPoster.track_name(),
+                Artwork::SeasonPoster.track_name(),
+                POSTER_TRACK,
+                thumb,
+            ],
+            // The poster of a film is upright, and an extra in its folder has the same one.
+            (Self::Still, VideoKind::Film | VideoKind::Extra) => vec![thumb, backdrop],
+            (Self::Still, VideoKind::Episode) => vec![thumb, POSTER_TRACK],
+            (Self::Still, VideoKind::Clip) => vec![POSTER_TRACK, thumb],
+            (Self::Backdrop, _) => vec![Artwork::SeriesBackdrop.track_name(), backdrop, thumb],
         }
     }
 }

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 const CREDITS_MS_MAX: u64 = 5 * 60_000;
 /// Whoever stops before this has only had a look.
 const GLANCE_MS_MAX: u64 = 5_000;
+/// Whoever plays for less than this, away from where they had left a video, has looked something up.
+const LOOKUP_MS_MAX: u64 = 30_000;
 /// The preference for no subtitles but forced ones.
 pub const SUBTITLES_OFF: &str = "off";
 
@@ -20,6 +22,13 @@ pub fn is_finished(position_ms: u64, duration_ms: u64) -> bool {
 #[must_use]
 pub fn is_begun(position_ms: u64, duration_ms: u64) -> bool {
     position_ms > (duration_ms / 20).min(GLANCE_MS_MAX)
+}
+
+/// For how long a playback has to run before its position counts, if it has not begun where the
+/// video was left.
+#[must_use]
+pub fn lookup_ms_max(duration_ms: u64) -> u64 {
+    (duration_ms / 2).min(LOOKUP_MS_MAX)
 }
 
 /// The languages that a viewer has chosen last, as BCP 47 tags. `None` leaves the choice to the

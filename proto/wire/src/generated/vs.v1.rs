@@ -3657,6 +3657,56 @@ pub struct LoginRequest {
     #[prost(bytes = "vec", tag = "3")]
     pub secret_sha256: ::prost::alloc::vec::Vec<u8>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApproveLoginRequest {
+    /// In any case, with or without spaces and dashes.
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    /// Empty: the caller's. Only an admin names another.
+    #[prost(string, tag = "2")]
+    pub account: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LoginApproval {
+    /// As its browser describes itself, such as `Samsung TV`.
+    #[prost(string, tag = "1")]
+    pub device: ::prost::alloc::string::String,
+    /// Where its requests come from.
+    #[prost(string, tag = "2")]
+    pub address: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub asked_at_ms: u64,
+    #[prost(string, tag = "4")]
+    pub account: ::prost::alloc::string::String,
+    /// The id of its session, as in TokenInfo.
+    #[prost(string, tag = "5")]
+    pub token: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "6")]
+    pub expires_at_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindDevicesRequest {
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WaitingDevices {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<WaitingDevice>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WaitingDevice {
+    #[prost(bytes = "vec", tag = "1")]
+    pub secret_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(string, tag = "2")]
+    pub device: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub address: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub asked_at_ms: u64,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Account {
     #[prost(string, tag = "1")]
@@ -4116,6 +4166,46 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "Login"));
             self.inner.unary(req, path, codec).await
         }
+        /// Logs in the device that shows a code. A dry run tells which device that is.
+        pub async fn approve_login(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApproveLoginRequest>,
+        ) -> std::result::Result<tonic::Response<super::LoginApproval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Access/ApproveLogin",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ApproveLogin"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Between nodes: the devices with this code that wait at this gateway.
+        pub async fn find_devices(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindDevicesRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingDevices>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/FindDevices");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "FindDevices"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn list_accounts(
             &mut self,
             request: impl tonic::IntoRequest<super::ListAccountsRequest>,
@@ -4444,6 +4534,16 @@ pub mod access_server {
             &self,
             request: tonic::Request<super::LoginRequest>,
         ) -> std::result::Result<tonic::Response<super::Identity>, tonic::Status>;
+        /// Logs in the device that shows a code. A dry run tells which device that is.
+        async fn approve_login(
+            &self,
+            request: tonic::Request<super::ApproveLoginRequest>,
+        ) -> std::result::Result<tonic::Response<super::LoginApproval>, tonic::Status>;
+        /// Between nodes: the devices with this code that wait at this gateway.
+        async fn find_devices(
+            &self,
+            request: tonic::Request<super::FindDevicesRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingDevices>, tonic::Status>;
         async fn list_accounts(
             &self,
             request: tonic::Request<super::ListAccountsRequest>,
@@ -4718,6 +4818,96 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = LoginSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/ApproveLogin" => {
+                    #[allow(non_camel_case_types)]
+                    struct ApproveLoginSvc<T: Access>(pub Arc<T>);
+                    impl<
+                        T: Access,
+                    > tonic::server::UnaryService<super::ApproveLoginRequest>
+                    for ApproveLoginSvc<T> {
+                        type Response = super::LoginApproval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ApproveLoginRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::approve_login(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ApproveLoginSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/FindDevices" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindDevicesSvc<T: Access>(pub Arc<T>);
+                    impl<
+                        T: Access,
+                    > tonic::server::UnaryService<super::FindDevicesRequest>
+                    for FindDevicesSvc<T> {
+                        type Response = super::WaitingDevices;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindDevicesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::find_devices(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindDevicesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -13165,6 +13355,29 @@ pub mod supervisor_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// Narrows SHELF_FILMS and SHELF_ALL_SERIES.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TitleFilter {
+    /// In any case. Empty for all.
+    #[prost(string, tag = "1")]
+    pub genre: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "2")]
+    pub year_min: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "3")]
+    pub year_max: ::core::option::Option<u32>,
+    /// Leaves out what the caller has watched to its end.
+    #[prost(bool, tag = "4")]
+    pub unwatched: bool,
+}
+/// What a TitleFilter can choose from, in ascending order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TitleChoices {
+    /// The 200 most frequent.
+    #[prost(string, repeated, tag = "1")]
+    pub genres: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint32, repeated, tag = "2")]
+    pub years: ::prost::alloc::vec::Vec<u32>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BrowseRequest {
     #[prost(enumeration = "Shelf", tag = "1")]
@@ -13180,6 +13393,12 @@ pub struct BrowseRequest {
     pub limit: u32,
     #[prost(enumeration = "Consistency", tag = "5")]
     pub consistency: i32,
+    /// SHELF_SEARCH and SHELF_RELATED keep their usual order.
+    #[prost(enumeration = "Order", tag = "6")]
+    pub order: i32,
+    /// With a filter, even an empty one, the answer has `choices`.
+    #[prost(message, optional, tag = "7")]
+    pub filter: ::core::option::Option<TitleFilter>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BrowseResponse {
@@ -13202,6 +13421,8 @@ pub struct BrowseResponse {
     /// For a search: why it was less thorough than usual, as a sentence.
     #[prost(string, tag = "7")]
     pub notice: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "8")]
+    pub choices: ::core::option::Option<TitleChoices>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Entry {
@@ -13220,7 +13441,7 @@ pub mod entry {
         Video(super::Video),
     }
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Folder {
     #[prost(string, tag = "1")]
     pub path: ::prost::alloc::string::String,
@@ -13233,11 +13454,18 @@ pub struct Folder {
     /// Present if it, or a folder around it, has viewers.
     #[prost(message, optional, tag = "4")]
     pub viewers: ::core::option::Option<Viewers>,
+    /// Present if it has nothing but this film, with its editions and extras.
+    #[prost(message, optional, boxed, tag = "5")]
+    pub film: ::core::option::Option<::prost::alloc::boxed::Box<Video>>,
+    /// Present if it is named after this series, and has nothing but episodes and extras of it.
+    #[prost(message, optional, tag = "6")]
+    pub series: ::core::option::Option<Series>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Series {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+    /// The specials are no season.
     #[prost(uint64, tag = "2")]
     pub seasons: u64,
     #[prost(uint64, tag = "3")]
@@ -13357,6 +13585,35 @@ pub struct Position {
     #[prost(bool, tag = "3")]
     pub watched: bool,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPlaybacksRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Playbacks {
+    /// The 100 that have reported last.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Playback>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Playback {
+    /// Empty in a library without accounts.
+    #[prost(string, tag = "1")]
+    pub account: ::prost::alloc::string::String,
+    /// It is played through a link that the account has made.
+    #[prost(bool, tag = "2")]
+    pub is_by_link: bool,
+    #[prost(string, tag = "3")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub title: ::prost::alloc::string::String,
+    /// Absent for a player that reports no positions.
+    #[prost(uint64, optional, tag = "5")]
+    pub position_ms: ::core::option::Option<u64>,
+    #[prost(uint64, tag = "6")]
+    pub duration_ms: u64,
+    /// Since its last report.
+    #[prost(uint64, tag = "7")]
+    pub age_ms: u64,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetThumbnailRequest {
     #[prost(string, tag = "1")]
@@ -13461,6 +13718,14 @@ pub enum Shelf {
     Search = 8,
     /// The streams that are live.
     Live = 9,
+    /// Each film once, without its other editions and its later parts.
+    Films = 10,
+    /// What is neither a film, an episode nor an extra, by date of recording, the latest first.
+    Clips = 11,
+    /// Like SHELF_RECENTLY_ADDED, but with each series and each film once, and without extras.
+    NewTitles = 12,
+    /// For the video with the id `name`: the other editions and parts of its film, and then the extras of its film or series.
+    Related = 13,
 }
 impl Shelf {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -13479,6 +13744,10 @@ impl Shelf {
             Self::Series => "SHELF_SERIES",
             Self::Search => "SHELF_SEARCH",
             Self::Live => "SHELF_LIVE",
+            Self::Films => "SHELF_FILMS",
+            Self::Clips => "SHELF_CLIPS",
+            Self::NewTitles => "SHELF_NEW_TITLES",
+            Self::Related => "SHELF_RELATED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -13494,6 +13763,57 @@ impl Shelf {
             "SHELF_SERIES" => Some(Self::Series),
             "SHELF_SEARCH" => Some(Self::Search),
             "SHELF_LIVE" => Some(Self::Live),
+            "SHELF_FILMS" => Some(Self::Films),
+            "SHELF_CLIPS" => Some(Self::Clips),
+            "SHELF_NEW_TITLES" => Some(Self::NewTitles),
+            "SHELF_RELATED" => Some(Self::Related),
+            _ => None,
+        }
+    }
+}
+/// How a list is sorted. Subfolders stay before videos.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Order {
+    /// As the list is described.
+    Usual = 0,
+    Name = 1,
+    /// The latest upload first.
+    Added = 2,
+    /// These two go by the year of a film or a series, and by the recording of a clip. What has no date comes last.
+    Newest = 3,
+    Oldest = 4,
+    /// A series is as long as it has episodes.
+    Longest = 5,
+    /// The best first.
+    Rating = 6,
+}
+impl Order {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Usual => "ORDER_USUAL",
+            Self::Name => "ORDER_NAME",
+            Self::Added => "ORDER_ADDED",
+            Self::Newest => "ORDER_NEWEST",
+            Self::Oldest => "ORDER_OLDEST",
+            Self::Longest => "ORDER_LONGEST",
+            Self::Rating => "ORDER_RATING",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ORDER_USUAL" => Some(Self::Usual),
+            "ORDER_NAME" => Some(Self::Name),
+            "ORDER_ADDED" => Some(Self::Added),
+            "ORDER_NEWEST" => Some(Self::Newest),
+            "ORDER_OLDEST" => Some(Self::Oldest),
+            "ORDER_LONGEST" => Some(Self::Longest),
+            "ORDER_RATING" => Some(Self::Rating),
             _ => None,
         }
     }
@@ -13791,6 +14111,28 @@ pub mod library_client {
                 .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
             self.inner.unary(req, path, codec).await
         }
+        /// Who has played what through this node in the last half minute. Needs no quorum.
+        pub async fn list_playbacks(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPlaybacksRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ListPlaybacks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "ListPlaybacks"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
         pub async fn get_thumbnail(
             &mut self,
@@ -13887,6 +14229,11 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::Languages>,
         ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
+        /// Who has played what through this node in the last half minute. Needs no quorum.
+        async fn list_playbacks(
+            &self,
+            request: tonic::Request<super::ListPlaybacksRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status>;
         /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
         async fn get_thumbnail(
             &self,
@@ -14353,6 +14700,51 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetLanguagesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/ListPlaybacks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPlaybacksSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ListPlaybacksRequest>
+                    for ListPlaybacksSvc<T> {
+                        type Response = super::Playbacks;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPlaybacksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::list_playbacks(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPlaybacksSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15662,6 +16054,9 @@ pub struct Line {
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+    /// For an event: all of it in words, with titles in place of ids.
+    #[prost(string, tag = "6")]
+    pub sentence: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CheckRequest {
@@ -17899,6 +18294,12 @@ pub struct FindRequest {
     /// Lists the series with these words before the videos.
     #[prost(bool, tag = "8")]
     pub with_series: bool,
+    /// If nothing else is found, finds the titles that have the typed letters in their order, as `bgbkbny` does Big Buck Bunny.
+    #[prost(bool, tag = "9")]
+    pub fuzzy: bool,
+    /// Leaves out the episodes of the series that are listed.
+    #[prost(bool, tag = "10")]
+    pub without_their_episodes: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetIndexRequest {}

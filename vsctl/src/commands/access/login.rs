@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use vs_client::{
     cli::{
         Origin,
@@ -21,7 +21,10 @@ use vs_core::{
 };
 use vs_wire::{TokenKind, v1};
 
-use super::prompt;
+use super::{
+    approve::{self, ApproveArgs},
+    prompt,
+};
 use crate::{
     app::App,
     commands::config_file::ConfigFile,
@@ -42,8 +45,10 @@ const HOST_CHARS_MAX: usize = 40;
 
 /// Log in to a library, with a token or a password
 #[derive(Args, Debug)]
-#[command(after_help = AFTER_HELP)]
+#[command(after_help = AFTER_HELP, disable_help_subcommand = true)]
 pub(crate) struct LoginArgs {
+    #[command(subcommand)]
+    pub(crate) command: Option<LoginCommand>,
     /// Nodes of the cluster [default: those in use]
     #[arg(value_name = "HOST:PORT[,…]", value_parser = flags::endpoints)]
     addrs: Option<Endpoints>,
@@ -61,6 +66,11 @@ pub(crate) struct LoginArgs {
     name: Option<String>,
 }
 
+#[derive(Debug, Subcommand)]
+pub(crate) enum LoginCommand {
+    Approve(ApproveArgs),
+}
+
 /// End the session, and forget the token
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  vsctl logout\n  vsctl logout --context home")]
@@ -68,6 +78,18 @@ pub(crate) struct LogoutArgs {}
 
 /// Runs `vsctl login`.
 pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
+    if let Some(LoginCommand::Approve(approval)) = args.command {
+        if args.user.is_some()
+            || args.addrs.is_some()
+            || args.name.is_some()
+            || args.authority.is_some()
+        {
+            let failure = Failure::new(ErrorCode::Invalid, "`approve` comes right after `login`");
+            return Err(failure.hint("vsctl login approve CODE --user NAME").into());
+        }
+        return approve::run(approval, app).await;
+    }
+
     TOKENS.check(&app.style)?;
     let addrs = args.addrs.map_or_else(|| app.connection.endpoints.value.clone(), |addrs| addrs.0);
     let (name, known) =

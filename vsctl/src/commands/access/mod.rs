@@ -1,5 +1,6 @@
 //! Logging in, accounts, groups, tokens, links and the audit log.
 
+mod approve;
 pub(crate) mod audit;
 pub(crate) mod group;
 pub(crate) mod lists;

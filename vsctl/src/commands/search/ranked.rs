@@ -86,7 +86,7 @@ async fn fetch(
             offset: offset.saturating_add(entries.len() as u64),
             limit: u32::try_from(count - entries.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX),
             consistency: app.consistency(),
-            with_series: false,
+            ..Default::default()
         };
         let page_offset = request.offset;
         let mut page = app.query_long_running(request, rpc!(search.find)).await?;

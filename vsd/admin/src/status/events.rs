@@ -5,6 +5,8 @@ use vs_core::error::Failure;
 use vs_wire::v1;
 use vsd_core_state::meta::{View, table::Event};
 
+use super::event_sentence::sentence;
+
 /// Fields with a counted id, and the letter that such an id is shown with.
 const ID_LETTERS: [(&str, char); 7] = [
     ("node", 'n'),
@@ -30,7 +32,10 @@ pub(crate) fn list(
 ) -> Result<Vec<v1::Line>, Failure> {
     let last = view.last_event()?;
     let events = view.events(after.unwrap_or(last.saturating_sub(limit.into())), limit)?;
-    Ok(events.iter().map(|event| to_line(view, event)).collect())
+    let with_sentence = |event: &Event| {
+        Ok(v1::Line { sentence: sentence(view, &event.kind)?, ..to_line(view, event) })
+    };
+    events.iter().map(with_sentence).collect()
 }
 
 fn to_line(view: &View<'_>, event: &Event) -> v1::Line {

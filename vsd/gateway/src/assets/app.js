@@ -8,7 +8,8 @@ import {
   offerCopy,
   offerWayBack,
 } from './conveniences.js';
-import { keepLive, reloadSoon } from './live.js';
+import { awaitApproval, keepLive, reloadSoon } from './live.js';
+import { keepPlace, listenToRemote } from './remote/pages.js';
 import { suggestWhileTyping } from './suggestions.js';
 
 document.querySelectorAll('.menu').forEach(closeWhenLeft);
@@ -20,3 +21,7 @@ document.querySelectorAll('[data-reload]').forEach(reloadSoon);
 document.querySelectorAll('[data-guarded]').forEach(guardUnsaved);
 document.querySelectorAll('[data-back]').forEach(offerWayBack);
 document.querySelectorAll('[role="search"]').forEach(suggestWhileTyping);
+document.querySelectorAll('[data-waiting]').forEach(awaitApproval);
+
+listenToRemote();
+if (document.querySelector('.cards, .hero')) keepPlace();

@@ -11,8 +11,9 @@ export function closeWhenLeft(menu) {
   document.addEventListener('pointerdown', closeIfOutside);
   document.addEventListener('keyup', closeIfOutside);
 
-  document.addEventListener('keydown', ({ key }) => {
-    if (key !== 'Escape' || !menu.hasAttribute('open')) return;
+  document.addEventListener('keydown', (event) => {
+    if (event.key !== 'Escape' || !menu.hasAttribute('open')) return;
+    event.preventDefault();
     menu.removeAttribute('open');
     need('summary', HTMLElement, menu).focus();
   });
@@ -25,7 +26,7 @@ export function closeWhenLeft(menu) {
  */
 export function hideIfBroken(image) {
   image.addEventListener('error', () => image.remove());
-  if (image.complete && image.currentSrc.endsWith('.jpg') && !image.naturalWidth) image.remove();
+  if (image.complete && image.currentSrc.includes('.jpg') && !image.naturalWidth) image.remove();
 }
 
 /** @param {Element} bar */

@@ -31,3 +31,16 @@ export function reloadSoon() {
     if (!isInUse) location.reload();
   }, RETRY_MS);
 }
+
+/** The page of a log-in code is loaded again once the code is confirmed, or has expired. */
+export async function awaitApproval() {
+  for (;;) {
+    await sleep(REFRESH_MS);
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const answer = await fetch(location.href, { signal }).catch(() => undefined);
+    if (answer?.redirected) return location.replace(answer.url);
+
+    const page = answer?.ok ? await answer.text().catch(() => '') : '';
+    if (page && !page.includes('data-waiting')) return location.reload();
+  }
+}

@@ -1,11 +1,10 @@
 // Shows the best matches below the search box as one types. They are ordinary links, which the arrow keys reach.
 
+import { hideIfBroken } from './conveniences.js';
 import { need, sleep } from './dom.js';
+import { keyOf } from './remote/keys.js';
 
-const SUGGESTIONS = 6;
 const TYPING_PAUSE_MS = 120;
-
-/** @typedef {{id: string, title: string, start_ms?: number, excerpt?: string}} Match */
 
 /** @param {Element} form */
 export function suggestWhileTyping(form) {
@@ -27,8 +26,10 @@ export function suggestWhileTyping(form) {
     request.abort();
     request = new AbortController();
     const { signal } = request;
-    const matches = await findSoon(box.value.trim(), signal);
-    if (!signal.aborted) list.replaceChildren(...matches.map(linkTo));
+    const links = await findSoon(box.value.trim(), signal);
+    if (signal.aborted) return;
+    list.replaceChildren(...links);
+    list.querySelectorAll('img').forEach(hideIfBroken);
   });
 
   for (const type of ['pointerdown', 'focusin']) {
@@ -38,7 +39,7 @@ export function suggestWhileTyping(form) {
   form.addEventListener('keydown', (event) => {
     if (!(event instanceof KeyboardEvent) || event.isComposing || !list.hasChildNodes()) return;
 
-    if (event.key === 'Escape') {
+    if (event.key === 'Escape' || keyOf(event) === 'Back') {
       box.focus();
       close();
     } else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
@@ -46,7 +47,7 @@ export function suggestWhileTyping(form) {
     } else {
       return;
     }
-    // The player has its own use for these keys.
+    // The page and the player have their own use for these keys.
     event.preventDefault();
     event.stopPropagation();
   });
@@ -57,34 +58,16 @@ export function suggestWhileTyping(form) {
  *
  * @param {string} text
  * @param {AbortSignal} signal
- * @returns {Promise<Match[]>}
+ * @returns {Promise<HTMLAnchorElement[]>}
  */
 async function findSoon(text, signal) {
   await sleep(TYPING_PAUSE_MS);
   if (!text) return [];
 
-  const query = new URLSearchParams({ q: text, limit: String(SUGGESTIONS) });
-  const page = await fetch(`/search?${query}`, { signal })
-    .then((answer) => answer.json())
-    .catch(() => ({}));
-  return page.items ?? [];
-}
-
-/** @param {Match} match */
-function linkTo(match) {
-  const link = document.createElement('a');
-  const start =
-    match.start_ms === undefined ? '' : `?t=${Math.floor(match.start_ms / 1000)}#autoplay`;
-  link.href = `/watch/${match.id}${start}`;
-
-  link.append(
-    Object.assign(document.createElement('span'), { textContent: match.title, dir: 'auto' }),
-  );
-  if (match.excerpt) {
-    const excerpt = { textContent: match.excerpt, dir: 'auto', className: 'muted' };
-    link.append(Object.assign(document.createElement('span'), excerpt));
-  }
-  return link;
+  const markup = await fetch(`/suggestions?${new URLSearchParams({ q: text })}`, { signal })
+    .then((answer) => (answer.ok ? answer.text() : ''))
+    .catch(() => '');
+  return [...new DOMParser().parseFromString(markup, 'text/html').querySelectorAll('a')];
 }
 
 /**

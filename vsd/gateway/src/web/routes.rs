@@ -9,11 +9,11 @@ use vsd_base::http::route::Route;
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{groups, login, password, people, preview, register, sign_on},
-    browse::{library, lists, shared},
+    account::{device, groups, login, password, people, preview, register, sign_on},
+    browse::{film, library, lists, shared, suggestions},
     live,
     manage::{edit, folder, selection, share},
-    parts::assets,
+    parts::{assets, urls::ClipList},
     status, upload, watch,
 };
 use crate::{live::streams::NewStream, state::Gateway};
@@ -29,7 +29,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 type Routes = Vec<Route<Arc<Gateway>>>;
 
 pub(crate) fn all() -> Routes {
-    [watching(), managing(), streaming(), accounts()].into_iter().flatten().collect()
+    [watching(), managing(), streaming(), accounts(), devices()].into_iter().flatten().collect()
 }
 
 fn watching() -> Routes {
@@ -39,11 +39,17 @@ fn watching() -> Routes {
             .query::<library::Shown>()
             .gives(HTML),
         Route::new("GET /browse/{list}", READ, lists::page)
-            .summary("The page folders, series, timeline, continue or next")
+            .summary("The page films, series, folders, timeline, new, continue or next")
             .query::<lists::Place>()
+            .gives(HTML),
+        Route::new("GET /film/{id}", READ, film::page).summary("The page of a film").gives(HTML),
+        Route::new("GET /suggestions", READ, suggestions::links)
+            .summary("The links below the search box")
+            .query::<suggestions::Typed>()
             .gives(HTML),
         Route::new("GET /watch/{id}", Need::Play, watch::page)
             .summary("The page of a video")
+            .query::<ClipList>()
             .gives(HTML),
         Route::new("GET /shared", Need::Play, shared::page)
             .summary("The page of a link to a folder")
@@ -195,6 +201,29 @@ fn accounts() -> Routes {
         Route::new("GET /people/preview", ADMIN, preview::page)
             .summary("The page of what one account sees")
             .query::<preview::Previewed>()
+            .gives(HTML),
+    ]
+}
+
+fn devices() -> Routes {
+    vec![
+        Route::new("POST /login/code", Need::Nothing, device::begin)
+            .summary("Get a code to log in by")
+            .takes::<device::Afterwards>(FORM)
+            .answers(StatusCode::SEE_OTHER, "To the page with the code")
+            .answers(StatusCode::TOO_MANY_REQUESTS, "Too many codes"),
+        Route::new("GET /login/code", Need::Nothing, device::code_page)
+            .summary("The page with the code")
+            .query::<device::Afterwards>()
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "It was confirmed: sets the session cookie"),
+        Route::new("GET /code", Need::Account, device::approval_page)
+            .summary("The page that takes a code, and tells which device shows it")
+            .query::<device::Approval>()
+            .gives(HTML),
+        Route::new("POST /code", Need::Account, device::approve)
+            .summary("Log that device in")
+            .takes::<device::Approval>(FORM)
             .gives(HTML),
     ]
 }

@@ -36,6 +36,10 @@ impl library_server::Library for Adapter {
         reply(self.library.neighbours(&call.caller, &request.video).await)
     }
 
+    async fn list_playbacks(&self, _: Request<v1::ListPlaybacksRequest>) -> Reply<v1::Playbacks> {
+        reply(Ok(self.library.playbacks.list()))
+    }
+
     async fn get_thumbnail(
         &self,
         request: Request<v1::GetThumbnailRequest>,

@@ -1,4 +1,4 @@
-//! Lists folders, series and what the caller is watching.
+//! Lists films, series, folders and what the caller is watching.
 
 use prost::Message;
 use tokio::task::block_in_place;
@@ -11,8 +11,8 @@ use vs_core::{
 use vs_wire::v1::{self, entry::Item};
 use vsd_base::{boxed, rpc::check_limit};
 use vsd_core_cluster::catalog::{
-    SeriesSummary,
-    listings::{Entry, FolderSummary, History, Listings, Shelf},
+    Entry, FolderSummary, Neighbours, Order, SeriesSummary, Shelf, TitleChoices, TitleFilter,
+    listings::{History, Listings},
 };
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
@@ -61,7 +61,10 @@ impl Library {
                 }
                 _ => {}
             }
-            Ok(listings.page(&shelf, wanted))
+            let choices = request.filter.as_ref().and_then(|_| listings.choices(&shelf));
+            answer.choices =
+                choices.map(|TitleChoices { genres, years }| v1::TitleChoices { genres, years });
+            Ok(listings.page(&shelf, order_of(request.order()), wanted))
         };
         let (state, page) = self.with_listings(caller, &history, read_page).await?;
 
@@ -69,6 +72,7 @@ impl Library {
         answer.entries = self.describe_entries(&state.view(), caller, page.entries)?;
         let videos = answer.entries.iter_mut().filter_map(|entry| match &mut entry.item {
             Some(Item::Video(video)) => Some(video),
+            Some(Item::Folder(folder)) => folder.film.as_deref_mut(),
             _ => None,
         });
         let videos = videos.collect();
@@ -87,11 +91,35 @@ impl Library {
         let (state, found) = self
             .with_listings(caller, &history, |listings| Ok(listings.neighbours(video.id)))
             .await?;
+        self.describe_neighbours(&state.view(), caller, found)
+    }
+
+    /// The clips around a clip, by this node's state: those of its folder in this order, or without
+    /// one those of the timeline.
+    #[boxed]
+    pub async fn neighbours_of_clip(
+        &self,
+        caller: &Caller,
+        name: &str,
+        in_folder: Option<v1::Order>,
+    ) -> Result<v1::Neighbours, Failure> {
+        let video = find_playable(&self.meta.local().view(), caller, name)?;
+        let order = in_folder.map(|order| order_of(order).unwrap_or(Order::Name));
+        let find = |listings: Listings<'_>| Ok(listings.neighbours_of_clip(video.id, order));
+        let (state, found) = self.with_listings(caller, &History::new(), find).await?;
+        self.describe_neighbours(&state.view(), caller, found)
+    }
+
+    fn describe_neighbours(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        found: Option<Neighbours>,
+    ) -> Result<v1::Neighbours, Failure> {
         let Some(found) = found else { return Ok(v1::Neighbours::default()) };
 
-        let view = state.view();
-        let context = self.describe_context(&view, caller)?;
-        let describe = |id| self.describe_listed(&view, id, &context);
+        let context = self.describe_context(view, caller)?;
+        let describe = |id| self.describe_listed(view, id, &context);
         Ok(v1::Neighbours {
             number: found.number as u64,
             count: found.count as u64,
@@ -136,12 +164,12 @@ impl Library {
 
     /// The folders to suggest to the caller.
     #[boxed]
-    pub async fn recent_folders(
+    pub async fn suggested_folders(
         &self,
         caller: &Caller,
         limit: usize,
     ) -> Result<Vec<FolderPath>, Failure> {
-        let list = |listings: Listings<'_>| Ok(listings.recent_folders(limit));
+        let list = |listings: Listings<'_>| Ok(listings.suggested_folders(limit));
         Ok(self.with_listings(caller, &History::new(), list).await?.1)
     }
 
@@ -194,7 +222,9 @@ impl Library {
 
         for entry in entries {
             let item = match entry {
-                Entry::Folder(folder) => Item::Folder(folder_to_wire(view, &folder, &context)?),
+                Entry::Folder(folder) => {
+                    Item::Folder(self.describe_folder(view, folder, &context)?)
+                }
                 Entry::Series(series) => Item::Series(series_to_wire(series)),
                 Entry::Video(id) => Item::Video(self.describe_listed(view, id, &context)?),
             };
@@ -206,6 +236,27 @@ impl Library {
             }
         }
         Ok(described)
+    }
+
+    fn describe_folder(
+        &self,
+        view: &View<'_>,
+        folder: FolderSummary,
+        context: &DescribeContext<'_>,
+    ) -> Result<v1::Folder, Failure> {
+        // The rules of other uploaders are about videos that the caller may not know of.
+        let own = VideoAccess { owner: context.caller.account(), ..VideoAccess::default() };
+        let viewers = context.rules.viewers(view, &context.directory, &folder.path, &own)?;
+        let film = folder.film.map(|id| self.describe_listed(view, id, context)).transpose()?;
+
+        Ok(v1::Folder {
+            path: folder.path.as_str().to_owned(),
+            videos: folder.videos as u64,
+            cover: id_text(folder.cover),
+            viewers: viewers.map(|ids| viewer_names(view, &ids)).transpose()?,
+            film: film.map(Box::new),
+            series: folder.series.map(series_to_wire),
+        })
     }
 
     /// `id` is from the catalog of this state.
@@ -224,10 +275,14 @@ impl Library {
 
 fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
     let name = request.name.clone();
-    if name.chars().nth(TITLE_CHARS_MAX).is_some() {
+    let v1::TitleFilter { genre, year_min, year_max, unwatched } =
+        request.filter.clone().unwrap_or_default();
+    if [&name, &genre].iter().any(|text| text.chars().nth(TITLE_CHARS_MAX).is_some()) {
         let what = format!("a name or a search has at most {TITLE_CHARS_MAX} characters");
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
+    let genre = Some(genre).filter(|genre| !genre.is_empty());
+    let filter = TitleFilter { genre, year_min, year_max, is_unwatched: unwatched };
 
     Ok(match request.shelf() {
         v1::Shelf::RecentlyAdded => Shelf::RecentlyAdded,
@@ -243,26 +298,28 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failu
         v1::Shelf::Recorded => Shelf::Recorded,
         v1::Shelf::Folder => Shelf::Folder(FolderPath::of_tag(&name)),
         v1::Shelf::Subfolders => Shelf::Subfolders(FolderPath::of_tag(&name)),
-        v1::Shelf::AllSeries => Shelf::AllSeries,
+        v1::Shelf::NewTitles => Shelf::NewTitles,
+        v1::Shelf::Clips => Shelf::Clips,
+        v1::Shelf::Films => Shelf::Films(filter),
+        v1::Shelf::Related => Shelf::Related(name.parse().map_err(|_| {
+            Failure::new(ErrorCode::Invalid, "this list needs the whole id of a video")
+        })?),
+        v1::Shelf::AllSeries => Shelf::AllSeries(filter),
         v1::Shelf::Series => Shelf::Series(name),
         v1::Shelf::Search => Shelf::Search(name),
     })
 }
 
-fn folder_to_wire(
-    view: &View<'_>,
-    folder: &FolderSummary,
-    context: &DescribeContext<'_>,
-) -> Result<v1::Folder, Failure> {
-    // The rules of other uploaders are about videos that the caller may not know of.
-    let own = VideoAccess { owner: context.caller.account(), ..VideoAccess::default() };
-    let viewers = context.rules.viewers(view, &context.directory, &folder.path, &own)?;
-    Ok(v1::Folder {
-        path: folder.path.as_str().to_owned(),
-        videos: folder.videos as u64,
-        cover: id_text(folder.cover),
-        viewers: viewers.map(|ids| viewer_names(view, &ids)).transpose()?,
-    })
+fn order_of(order: v1::Order) -> Option<Order> {
+    match order {
+        v1::Order::Usual => None,
+        v1::Order::Name => Some(Order::Name),
+        v1::Order::Added => Some(Order::Added),
+        v1::Order::Newest => Some(Order::Newest),
+        v1::Order::Oldest => Some(Order::Oldest),
+        v1::Order::Longest => Some(Order::Longest),
+        v1::Order::Rating => Some(Order::Rating),
+    }
 }
 
 pub fn series_to_wire(series: SeriesSummary) -> v1::Series {

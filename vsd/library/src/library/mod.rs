@@ -23,6 +23,7 @@ pub mod lookup;
 pub(crate) mod manifest;
 pub mod media;
 mod piece_waits;
+pub mod playbacks;
 pub(crate) mod positions;
 pub mod reader;
 pub mod redundancy;

@@ -9,7 +9,8 @@ use vsd_cluster::DaemonHost;
 use vsd_meta::Meta;
 
 use super::{
-    piece_waits::PieceWaits, positions::Positions, views::ViewCounter, watch_time::WatchTime,
+    piece_waits::PieceWaits, playbacks::Playbacks, positions::Positions, views::ViewCounter,
+    watch_time::WatchTime,
 };
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
@@ -23,6 +24,7 @@ pub struct Library {
     time_zone: TimeZone,
     pub positions: Arc<Positions>,
     pub watch_time: Arc<WatchTime>,
+    pub playbacks: Arc<Playbacks>,
     pub piece_waits: Arc<PieceWaits>,
 }
 
@@ -33,6 +35,7 @@ impl Library {
             positions,
             watch_time: Arc::new(WatchTime::new(meta.clone())),
             piece_waits: Arc::default(),
+            playbacks: Arc::default(),
             views: ViewCounter::start(meta.clone()),
             time_zone: config.time_zone().unwrap_or(TimeZone::UTC),
             meta,

@@ -42,6 +42,7 @@ impl Library {
         if request.age_ms.is_none() && request.watched.is_none() {
             let advanced_ms = request.position_ms.saturating_sub(progress.position_ms);
             self.watch_time.add(video, advanced_ms.min(at_ms.saturating_sub(progress.at_ms)));
+            self.playbacks.note(caller, &found.video, &found.asset, Some(request.position_ms));
         }
 
         if at_ms > progress.at_ms {
@@ -72,6 +73,7 @@ impl Library {
     ) -> Result<(), Failure> {
         let found = self.find_playable_soon(caller, name).await?;
         self.watch_time.add(found.video.id, played_ms);
+        self.playbacks.note(caller, &found.video, &found.asset, None);
         Ok(())
     }
 

@@ -56,22 +56,23 @@ impl Pictures {
         self.recent.weighted_size()
     }
 
-    /// A JPEG of an uploaded poster, or of a frame of a video track.
+    /// A JPEG of an uploaded picture that is at most this large, or of a frame of a video track.
     pub(super) async fn thumbnail(
         &self,
         media: &Arc<Media>,
         source: &Track,
+        side_max: u32,
     ) -> Result<Bytes, Failure> {
         let make = async {
             if source.kind == TrackKind::Poster {
-                let (input_args, output_args) = thumbnails::small_poster_args();
+                let (input_args, output_args) = thumbnails::small_poster_args(side_max);
                 return self
                     .convert(input_args, media.read(source, 0..source.bytes), &output_args)
                     .await;
             }
             self.best_frame(media, media.playable()?.picture().ok_or_else(no_picture)?).await
         };
-        self.once((source.sha256, "thumbnail".to_owned()), Box::pin(make)).await
+        self.once((source.sha256, format!("{side_max}.jpg")), Box::pin(make)).await
     }
 
     /// One strip of a storyboard.
@@ -86,11 +87,12 @@ impl Pictures {
         self.once((track.sha256, name), Box::pin(self.of_fragments(media, track, recipe))).await
     }
 
-    /// A thumbnail in as few pixels as a terminal draws.
+    /// A JPEG as the pixels that a terminal draws: `width` wide at 16 to 9, or else in its own shape.
     #[boxed]
-    pub async fn for_terminal(&self, jpeg: Bytes, width: u32) -> Result<Bytes, Failure> {
-        let key = (Hash::of(&jpeg), format!("{width}.ppm"));
-        let (input_args, output_args) = thumbnails::terminal_poster_args(width);
+    pub async fn for_terminal(&self, jpeg: Bytes, width: Option<u32>) -> Result<Bytes, Failure> {
+        let key = (Hash::of(&jpeg), format!("{width:?}.ppm"));
+        let (input_args, output_args) =
+            width.map_or_else(thumbnails::terminal_picture_args, thumbnails::terminal_poster_args);
         let input = stream::iter([Ok(jpeg)]).boxed();
         self.once(key, Box::pin(self.convert(input_args, input, &output_args))).await
     }

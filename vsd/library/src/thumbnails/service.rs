@@ -16,12 +16,15 @@ use vs_core::{
     error::Failure,
     hash::Hash,
     id::{AssetId, VideoId},
-    library::artwork::Artwork,
+    library::artwork::{Artwork, PictureRole},
     manifest::{POSTER_TRACK, Track, TrackKind},
 };
 use vs_wire::v1;
 use vsd_base::{boxed, metrics::Metrics};
-use vsd_core_media::playlists::{presentation::track_version, thumbnails::POSTER_REVISION};
+use vsd_core_media::playlists::{
+    presentation::track_version,
+    thumbnails::{BACKDROP_SIDE_MAX, POSTER_REVISION, POSTER_SIDE_MAX},
+};
 use vsd_core_state::{
     access::caller::Caller,
     meta::table::{IngestStatus, Role},
@@ -60,6 +63,15 @@ pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
         .ok_or_else(no_picture)
 }
 
+/// The uploaded picture that suits this role best, or else the video track to make one of.
+pub fn source_for(found: &PlayableVideo, role: PictureRole) -> Result<&Track, Failure> {
+    let asset = &found.asset;
+    let names = role.track_names(found.video.naming().kind);
+    let uploaded = names.into_iter().find_map(|name| asset.track(name));
+    let frames = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
+    uploaded.or(frames).map_or_else(|| source_of(found), Ok)
+}
+
 /// Changes whenever the thumbnail of this source would.
 pub fn version_of(source: &Track) -> String {
     format!("{}-{POSTER_REVISION}", track_version(source))
@@ -94,7 +106,30 @@ impl Thumbnails {
         }
     }
 
-    /// The same as a worker gives it. This asks no other node, so two cannot wait for each other.
+    /// A picture for this role, as a JPEG. Unless it is the thumbnail, it is kept only in memory.
+    #[boxed]
+    pub async fn picture(
+        &self,
+        found: &PlayableVideo,
+        role: PictureRole,
+    ) -> Result<Bytes, Failure> {
+        let source = source_for(found, role)?;
+        let is_large = role == PictureRole::Backdrop && source.kind == TrackKind::Poster;
+        if !is_large && source.name == source_of(found)?.name {
+            return self.get(found).await;
+        }
+
+        let media = block_in_place(|| Media::open(&self.library, &self.reader, found))?;
+        let side_max = if is_large { BACKDROP_SIDE_MAX } else { POSTER_SIDE_MAX };
+        match Box::pin(self.pictures.thumbnail(&media, source, side_max)).await {
+            Ok(jpeg) => Ok(jpeg),
+            // A gateway without ffmpeg still gets the thumbnail from a worker.
+            Err(failure) if !failure.code.is_retryable() => self.get(found).await,
+            Err(failure) => Err(failure),
+        }
+    }
+
+    /// The thumbnail as a worker gives it. This asks no other node, so two cannot wait for each other.
     #[boxed]
     pub async fn own(&self, caller: &Caller, video: &str) -> Result<v1::Thumbnail, Failure> {
         let found = self.library.local().find_playable(caller, video)?;
@@ -123,7 +158,7 @@ impl Thumbnails {
     async fn make(&self, found: &PlayableVideo) -> Result<Bytes, Failure> {
         let source = source_of(found)?;
         let media = block_in_place(|| Media::open(&self.library, &self.reader, found))?;
-        let jpeg = Box::pin(self.pictures.thumbnail(&media, source)).await?;
+        let jpeg = Box::pin(self.pictures.thumbnail(&media, source, POSTER_SIDE_MAX)).await?;
 
         self.keep(found.asset.id, &version_of(source), &jpeg);
         self.made.fetch_add(1, Relaxed);

@@ -124,3 +124,31 @@ async fn search_finds_all_that_a_plain_list_does() {
         assert!(!plain.is_empty() && plain.iter().all(|title| ranked.contains(title)), "{part}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn some_letters_find_a_title_if_that_is_asked_for_and_nothing_else_matches() {
+    let node = happy_videos().await;
+    node.add("Big Buck Bunny", &[]).await;
+    node.add("Bring the good book back in May", &["Bnt"]).await;
+    node.catch_up().await;
+    let fuzzy =
+        async |text| titles(&node.page(v1::FindRequest { fuzzy: true, ..typed(text) }).await);
+
+    assert_eq!(fuzzy("bgbkbny").await, ["Big Buck Bunny", "Bring the good book back in May"]);
+    assert_eq!(fuzzy("bnt").await, ["Bring the good book back in May"]);
+    assert!(node.found("bgbkbny").await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_series_can_stand_for_its_episodes() {
+    let node = happy_videos().await;
+    node.add("Family/A day at the coast", &[]).await;
+    node.catch_up().await;
+    let request =
+        |text| v1::FindRequest { with_series: true, without_their_episodes: true, ..typed(text) };
+
+    let page = node.page(request("coast")).await;
+    assert_eq!(page.all_series().count(), 1);
+    assert_eq!(Vec::from_iter(page.videos().map(|video| &video.title)), ["A day at the coast"]);
+    assert_eq!(titles(&node.page(request("coast s02e01")).await), [COAST]);
+}

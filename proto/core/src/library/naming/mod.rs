@@ -231,6 +231,19 @@ impl Naming {
         Some(self.season.map_or(format!("E{episode:02}"), |season| episode_label(season, episode)))
     }
 
+    /// The title of a film without its edition and its part.
+    #[must_use]
+    pub fn film_title(&self) -> &str {
+        let without_part = self.part.and_then(|number| {
+            let endings = [format!(" CD{number}"), format!(" Part {number}")];
+            endings.iter().find_map(|ending| self.title.strip_suffix(ending))
+        });
+        let title = without_part.unwrap_or(&self.title);
+
+        let edition = self.edition.as_ref().map(|edition| format!(" - {edition}"));
+        edition.and_then(|ending| title.strip_suffix(&ending)).unwrap_or(title)
+    }
+
     /// The title of an episode without its series and its number.
     #[must_use]
     pub fn episode_name(&self) -> &str {

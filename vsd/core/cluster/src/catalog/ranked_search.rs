@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use vs_core::{
     id::VideoId,
+    library::naming::VideoKind,
     text::fold,
     unit::DAY_MS,
     words::{BOUNDARY, searchable_words},
@@ -11,7 +12,8 @@ use vs_core::{
 
 use super::{
     episode_query::EpisodeQuery,
-    listings::{Entry, Listings, Pager, ShelfPage},
+    listings::Listings,
+    pager::{Entry, Pager, SeriesSummary, ShelfPage},
     searchable::Wanted,
     video::VideoSummary,
 };
@@ -20,6 +22,14 @@ use crate::search::{
     query::{Query, Term},
     typo::Misspelt,
 };
+
+/// What a search does with a series that has the words in its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SeriesMatches {
+    Unlisted,
+    BeforeEpisodes,
+    InPlaceOfEpisodes,
+}
 
 /// How the names of a video match. The best sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,6 +93,10 @@ impl NameRanker {
     }
 }
 
+fn is_episode_of(video: &VideoSummary, series: &SeriesSummary) -> bool {
+    video.series().is_some_and(|name| name.eq_ignore_ascii_case(&series.name))
+}
+
 fn is_at_most_a_year(rest_of_title: &str) -> bool {
     let mut words = rest_of_title.split_terminator(' ').take_while(|word| *word != BOUNDARY);
     let is_year = |word: &str| matches!(word.parse(), Ok(1880..2040));
@@ -120,21 +134,25 @@ impl<'a> ForgivingTerm<'a> {
 impl Listings<'_> {
     /// The first `count` videos with the words in their names, after such series if those are wanted.
     #[must_use]
-    pub fn named(&self, query: &Query, count: usize, with_series: bool) -> ShelfPage {
+    pub fn named(&self, query: &Query, count: usize, series: SeriesMatches) -> ShelfPage {
         let ranker = NameRanker::new(query);
-        let found: Vec<_> = self.videos_where(|video| ranker.matches(video)).collect();
+        let mut found: Vec<_> = self.videos_where(|video| ranker.matches(video)).collect();
 
         let mut pager = Pager::new(0..count);
-        if with_series {
+        if series != SeriesMatches::Unlisted {
             let is_wanted = |series: &str| ranker.prefixes.are_all_in(&searchable_words(series));
             self.add_series(&mut pager, found.iter().copied(), is_wanted);
+        }
+        if series == SeriesMatches::InPlaceOfEpisodes {
+            found.retain(|video| !pager.page.series().any(|series| is_episode_of(video, series)));
         }
         if pager.is_full() {
             return ShelfPage { total: pager.page.total + found.len(), ..pager.page };
         }
 
         // Extras and lesser copies come after all that they may belong to.
-        let rank = |video| (!self.is_best_copy(video), video.is_extra, ranker.rank(video));
+        let is_extra = |video: &VideoSummary| video.kind == VideoKind::Extra;
+        let rank = |video| (!self.is_best_copy(video), is_extra(video), ranker.rank(video));
         pager.add(
             found.into_iter().map(|video| (rank(video), video)).collect(),
             |(a_rank, a), (b_rank, b)| a_rank.cmp(b_rank).then_with(|| a.cmp_by_name(b)),
@@ -203,6 +221,11 @@ impl Listings<'_> {
 
     pub fn sort_most_viewed_first(&self, ids: &mut [VideoId]) {
         ids.sort_by_cached_key(|id| Reverse(self.video(*id).map(|video| video.views)));
+    }
+
+    pub fn drop_episodes(&self, ids: &mut Vec<VideoId>, of: &[SeriesSummary]) {
+        let is_episode = |video| of.iter().any(|series| is_episode_of(video, series));
+        ids.retain(|id| !self.video(*id).is_some_and(is_episode));
     }
 
     /// Keeps the videos that the caller sees, and that have these texts as `vsctl find` means it.

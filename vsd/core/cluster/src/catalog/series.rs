@@ -5,14 +5,17 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use vs_core::{id::VideoId, natural::NaturalKey};
 
 use super::{
-    listings::{Entry, Listings, Pager, SeriesSummary},
-    video::VideoSummary,
+    listings::Listings,
+    order::{Order, Rank},
+    pager::{Entry, Pager, SeriesSummary},
+    title_filter::TitleFilter,
+    video::{AgeKey, VideoSummary},
 };
 
-/// The place of an episode in its series, or of a part in its film.
+/// The place of an episode in its series, of a part in its film, or of a clip among others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Neighbours {
-    /// From 1, within its season.
+    /// From 1. That of an episode is within its season.
     pub number: usize,
     /// How many its season has.
     pub count: usize,
@@ -63,8 +66,43 @@ impl<'a> Listings<'a> {
 
     /// In no particular order.
     pub(super) fn episodes(&self, name: &NaturalKey) -> Vec<&'a VideoSummary> {
-        let all = self.videos().filter(|video| video.name_key == *name && video.series().is_some());
-        all.filter(|video| self.is_best_copy(video)).collect()
+        self.listed(self.catalog.titles.series.get(name).into_iter().flatten()).collect()
+    }
+
+    pub(super) fn add_all_series(&self, pager: &mut Pager, filter: &TitleFilter, order: Order) {
+        let is_plain = order == Order::Name && *filter == TitleFilter::default();
+        let rank = |ages: &'a BTreeSet<AgeKey>| {
+            let newest = self.listed(ages).next()?;
+            if is_plain {
+                return Some(Rank::Unknown);
+            }
+
+            let describing = self.describing_episode(ages)?;
+            let is_hidden = filter.is_unwatched && self.listed(ages).all(|it| self.is_watched(it));
+            (filter.admits(describing) && !is_hidden).then(|| match order {
+                Order::Added => self.rank(newest, order),
+                Order::Longest => Rank::greatest_first(self.listed(ages).count() as u64),
+                _ => self.rank(describing, order),
+            })
+        };
+
+        let all = self.catalog.titles.series.iter();
+        pager.add(
+            all.filter_map(|(name, ages)| Some((rank(ages)?, name))).collect(),
+            Ord::cmp,
+            |(_, name)| Entry::Series(self.summary(self.episodes(name))),
+        );
+    }
+
+    /// One episode of each series, which has its genres, year and rating.
+    pub(super) fn describing_episodes(self) -> impl Iterator<Item = &'a VideoSummary> {
+        self.catalog.titles.series.values().filter_map(move |ages| self.describing_episode(ages))
+    }
+
+    /// An episode that was uploaded alone may be without the details of its series.
+    fn describing_episode(self, ages: &'a BTreeSet<AgeKey>) -> Option<&'a VideoSummary> {
+        let with_details = self.listed(ages).find(|episode| episode.details.is_some());
+        with_details.or_else(|| self.listed(ages).next())
     }
 
     /// Adds the series of these videos whose names are wanted.
@@ -88,13 +126,9 @@ impl<'a> Listings<'a> {
     pub(super) fn next_episodes(&self) -> impl Iterator<Item = (u64, VideoId)> {
         let played = self.history.keys().filter_map(|id| self.best_copy(*id));
         let names: HashSet<_> = by_series(played).into_keys().collect();
-        let followed = self
-            .videos()
-            .filter(|video| video.sequence.is_some() && names.contains(&video.name_key))
-            .filter(|video| self.is_best_copy(video));
 
-        by_series(followed).into_values().filter_map(|episodes| {
-            let (played_ms, next) = self.after_last_played(&in_order(episodes))?;
+        names.into_iter().filter_map(|name| {
+            let (played_ms, next) = self.after_last_played(&in_order(self.episodes(name)))?;
             (!self.is_begun(next)).then_some((played_ms, next.id))
         })
     }
@@ -102,7 +136,8 @@ impl<'a> Listings<'a> {
     /// `episodes` is not empty.
     fn summary(&self, episodes: Vec<&'a VideoSummary>) -> SeriesSummary {
         let episodes = in_order(episodes);
-        let seasons: BTreeSet<_> = episodes.iter().map(|video| video.step().season).collect();
+        let regular = episodes.iter().map(|video| video.step()).filter(|step| !step.is_special);
+        let seasons: BTreeSet<_> = regular.map(|step| step.season).collect();
         let ready = || episodes.iter().copied().filter(|video| self.is_ready(video));
         let next = self.after_last_played(&episodes).map(|(_, next)| next);
         let next = next.or_else(|| ready().find(|video| !self.is_watched(video)));
@@ -149,10 +184,6 @@ impl<'a> Listings<'a> {
     /// Whether it can be offered as the next one.
     fn is_open(&self, video: &VideoSummary) -> bool {
         !self.is_watched(video) && self.is_ready(video)
-    }
-
-    fn is_watched(&self, video: &VideoSummary) -> bool {
-        self.progress(video).is_some_and(|progress| progress.is_watched)
     }
 }
 

@@ -31,6 +31,7 @@ use super::{
     copy_index::CopyIndex,
     limit_index::LimitIndex,
     searchable::Wanted,
+    title_index::TitleIndex,
     video::{AgeKey, VideoSummary},
 };
 use crate::{
@@ -49,6 +50,7 @@ pub struct Catalog {
     ages: BTreeMap<VideoId, AgeKey>,
     limit_index: LimitIndex,
     pub(super) copy_index: CopyIndex,
+    pub(super) titles: TitleIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
@@ -241,7 +243,8 @@ impl Catalog {
     pub(super) fn by_folder<'a>(
         &'a self,
         top: &FolderPath,
-    ) -> impl Iterator<Item = (&'a FolderPath, impl Iterator<Item = &'a VideoSummary>)> {
+    ) -> impl Iterator<Item = (&'a FolderPath, impl DoubleEndedIterator<Item = &'a VideoSummary>)>
+    {
         let summaries =
             |ages: &'a BTreeSet<AgeKey>| ages.iter().filter_map(|age| self.videos.get(age));
         self.limit_index.within(top).map(move |(folder, ages)| (folder, summaries(ages)))
@@ -278,6 +281,10 @@ impl Catalog {
 
     pub(super) fn video(&self, id: VideoId) -> Option<&VideoSummary> {
         self.videos.get(self.ages.get(&id)?)
+    }
+
+    pub(super) fn video_of_age(&self, age: &AgeKey) -> Option<&VideoSummary> {
+        self.videos.get(age)
     }
 
     /// The summary of an asset, if it is live.
@@ -330,6 +337,7 @@ impl Catalog {
             self.ages.remove(&id).and_then(|age| self.videos.remove_entry(&age))
         {
             self.limit_index.remove(age, &old);
+            self.titles.remove(age, &old);
             if let Some(work) = old.work {
                 self.copy_index.remove(work, id);
             }
@@ -347,6 +355,7 @@ impl Catalog {
     fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
         let summary = VideoSummary::new(record);
         self.limit_index.insert(record.position().key(), &summary);
+        self.titles.insert(record.position().key(), &summary);
         if let Some(work) = summary.work {
             self.copy_index.insert(work, record.id);
         }

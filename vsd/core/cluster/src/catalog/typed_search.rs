@@ -3,11 +3,7 @@
 
 use vs_core::words::{searchable_words, typed_words};
 
-use super::{
-    episode_query::EpisodeQuery,
-    listings::{Listings, Pager},
-    searchable::Wanted,
-};
+use super::{episode_query::EpisodeQuery, listings::Listings, pager::Pager, searchable::Wanted};
 
 impl Listings<'_> {
     /// Adds the series that have all words in their names, the episodes that the words describe,
@@ -23,7 +19,7 @@ impl Listings<'_> {
         let mut with_words: Vec<_> = self.videos_where(|video| video.names.has(&wanted)).collect();
         with_words.retain(|video| self.is_best_copy(video));
         let is_wanted = |series: &str| wanted.are_all_in(&searchable_words(series));
-        // Without words it lists every video, as the page of a shared folder does.
+        // Without words it lists every video.
         if !typed.is_empty() {
             self.add_series(pager, with_words.iter().copied(), is_wanted);
         }

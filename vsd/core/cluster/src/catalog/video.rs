@@ -7,7 +7,7 @@ use vs_core::{
     library::{
         LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
         folder::FolderPath,
-        naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count},
+        naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count, year_in},
     },
     natural::NaturalKey,
     text::fold,
@@ -39,7 +39,10 @@ pub struct VideoSummary {
     /// Its last view, or else its upload.
     pub(super) used_ms: u64,
     pub(super) dates: RecordingDates,
-    pub(super) is_extra: bool,
+    pub(super) kind: VideoKind,
+    pub(super) film: Option<Box<Film>>,
+    /// Those of a film, or of the series of an episode.
+    pub(super) details: Option<Box<Details>>,
     pub(super) is_live_photo: bool,
     /// Present for a film, an episode with a number, or a download with the id of its source.
     pub(super) work: Option<WorkKey>,
@@ -72,6 +75,57 @@ impl WorkKey {
             _ => (record.tags.get(SOURCE_TAG)?, record.tags.get(SOURCE_ID_TAG)?).hash(&mut hasher),
         }
         Some(Self(hasher.finish()))
+    }
+}
+
+/// Which film a video is of, and which edition and part.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Film {
+    /// By its path if that names it, so that a new title does not part an edition from the others.
+    pub(super) key: NaturalKey,
+    pub(super) title_key: NaturalKey,
+    pub(super) cut: Cut,
+}
+
+/// The plain edition and the first part sort first.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Cut {
+    pub(super) edition: Option<NaturalKey>,
+    part: Option<u32>,
+}
+
+impl Film {
+    fn of(naming: &Naming) -> Option<Self> {
+        (naming.kind == VideoKind::Film).then(|| Self {
+            key: NaturalKey::of(naming.film.as_deref().unwrap_or(naming.film_title())),
+            title_key: NaturalKey::of(naming.film_title()),
+            cut: Cut { edition: naming.edition.as_deref().map(NaturalKey::of), part: naming.part },
+        })
+    }
+}
+
+/// What films and series are filtered and sorted by.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Details {
+    year: Option<u32>,
+    rating_tenths: Option<u32>,
+    /// Each on a line. Every episode has a copy, so they take one allocation.
+    genres: Box<str>,
+}
+
+impl Details {
+    /// `None` for an episode without details of its series, and for what is neither.
+    fn of(record: &VideoRecord, naming: &Naming) -> Option<Self> {
+        let (about, year) = match (naming.kind, &record.facts.about_series) {
+            (VideoKind::Film, _) => (record.facts.about.as_deref(), naming.year),
+            (VideoKind::Episode, Some(about)) => (Some(&**about), about.year),
+            _ => return None,
+        };
+        Some(Self {
+            year,
+            rating_tenths: about.and_then(|about| about.rating_tenths),
+            genres: about.map(|about| about.genres.join("\n")).unwrap_or_default().into(),
+        })
     }
 }
 
@@ -134,7 +188,9 @@ impl VideoSummary {
             views: record.views,
             used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
             dates: RecordingDates::of(record),
-            is_extra: naming.kind == VideoKind::Extra,
+            kind: naming.kind,
+            film: Film::of(&naming).map(Box::new),
+            details: Details::of(record, &naming).map(Box::new),
             is_live_photo: record.tags.contains_key(LIVE_PHOTO_TAG),
             work: WorkKey::of(record, &naming, &name_key),
             named_lines: named_lines(&record.file_name).unwrap_or(0),
@@ -161,6 +217,20 @@ impl VideoSummary {
         self.sequence.as_ref()?.series.as_deref()
     }
 
+    /// The year of its film or of its series.
+    pub(super) fn year(&self) -> Option<u32> {
+        let known = self.details.as_ref().and_then(|details| details.year);
+        known.or_else(|| year_in(self.series()?))
+    }
+
+    pub(super) fn genres(&self) -> impl Iterator<Item = &str> {
+        self.details.iter().flat_map(|details| details.genres.lines())
+    }
+
+    pub(super) fn rating_tenths(&self) -> Option<u32> {
+        self.details.as_ref()?.rating_tenths
+    }
+
     pub(super) fn step(&self) -> Step {
         self.sequence.as_ref().map(|sequence| sequence.step).unwrap_or_default()
     }
@@ -174,7 +244,7 @@ impl VideoSummary {
     fn place(&self) -> (Option<&str>, Option<(Step, &NaturalKey)>, VideoId) {
         let in_sequence =
             self.sequence.as_ref().map(|sequence| (sequence.step, &sequence.title_key));
-        (self.is_extra.then(|| self.title_words()), in_sequence, self.id)
+        ((self.kind == VideoKind::Extra).then(|| self.title_words()), in_sequence, self.id)
     }
 }
 

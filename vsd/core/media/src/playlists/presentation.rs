@@ -311,12 +311,11 @@ impl Presentation {
         refused.extend(self.audio(Audience::Source));
         refused.retain(|stream| !stream.plays_in_browsers() && !has_rendition(stream));
 
-        let name = |Stream { track, .. }: &&Stream| {
-            format!("{} track {} ({})", track.kind.as_str(), track.name, track.codec)
-        };
-        let names = refused.iter().map(name).collect::<Vec<_>>().join(", ");
-        (!refused.is_empty()).then(|| {
-            format!("most browsers play {names} only as a rendition, which a worker makes")
+        let mut kinds: Vec<_> = refused.iter().map(|stream| stream.track.kind.as_str()).collect();
+        kinds.dedup();
+        (!kinds.is_empty()).then(|| {
+            let kinds = kinds.join(" and ");
+            format!("most browsers cannot play its {kinds} as it is, so the library converts it for them")
         })
     }
 

@@ -15,7 +15,11 @@ pub const POSTER_REVISION: u8 = 2;
 const CONTRAST_STEP: u8 = 8;
 /// No later frame is looked at once one has this [`contrast`].
 pub const CONTRAST_ENOUGH: u8 = 5;
-const POSTER_SIDE_MAX: u32 = 640;
+pub const POSTER_SIDE_MAX: u32 = 640;
+/// A backdrop spans a TV.
+pub const BACKDROP_SIDE_MAX: u32 = 1920;
+/// A terminal scales a picture of this size itself.
+const TERMINAL_SIDE_MAX: u32 = 320;
 const TILE_SIDE_MAX: u32 = 160;
 const STRIP_TILES: usize = 10;
 /// A long video has one tile for several pieces, so that it has at most this many.
@@ -78,15 +82,22 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }
 
-/// The input and output arguments of ffmpeg that make an uploaded poster no larger than one that is
-/// made of a frame.
+/// The input and output arguments of ffmpeg that make a JPEG of an uploaded picture, with no side
+/// longer than `side_max`.
 #[must_use]
-pub fn small_poster_args() -> (&'static str, String) {
-    let size = format!("'min({POSTER_SIDE_MAX},iw)':'min({POSTER_SIDE_MAX},ih)'");
-    (
-        IMAGE_INPUT,
-        format!("-vf scale={size}:force_original_aspect_ratio=decrease,format=yuvj420p {JPEG}"),
-    )
+pub fn small_poster_args(side_max: u32) -> (&'static str, String) {
+    (IMAGE_INPUT, format!("-vf {},format=yuvj420p {JPEG}", shrink(side_max)))
+}
+
+/// The input and output arguments of ffmpeg that give a terminal the pixels of a picture, in its
+/// own shape.
+#[must_use]
+pub fn terminal_picture_args() -> (&'static str, String) {
+    (IMAGE_INPUT, format!("-vf format=rgb24,{} {PPM}", shrink(TERMINAL_SIDE_MAX)))
+}
+
+fn shrink(side_max: u32) -> String {
+    format!("scale='min({side_max},iw)':'min({side_max},ih)':force_original_aspect_ratio=decrease")
 }
 
 /// The input and output arguments of ffmpeg that make any poster as small as a terminal draws it:

@@ -42,6 +42,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
         &[
             "/vs.v1.Access/GetIdentity",
             "/vs.v1.Access/ChangePassword",
+            "/vs.v1.Access/ApproveLogin",
             "/vs.v1.Access/CreateToken",
             "/vs.v1.Access/ListTokens",
             "/vs.v1.Access/RevokeToken",
@@ -144,6 +145,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Fault/RecordSteps",
             "/vs.v1.Operations/ListLogs",
             "/vs.v1.Operations/ListEvents",
+            "/vs.v1.Library/ListPlaybacks",
             "/vs.v1.Operations/CheckNode",
             "/vs.v1.Operations/CheckCluster",
             "/vs.v1.Operations/GetUpgrade",
@@ -195,6 +197,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
         &[
             "PUT /chunk/*/*",
             "/vs.v1.Library/GetThumbnail",
+            "/vs.v1.Access/FindDevices",
             "/vs.v1.Live/Relay",
             "/vs.v1.Live/Release",
         ],

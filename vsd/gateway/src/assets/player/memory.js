@@ -67,14 +67,22 @@ export function countPlayedTime(video, post, signal) {
   signal?.addEventListener('abort', report);
 }
 
+/** @param {HTMLVideoElement} video */
+function playedSeconds({ played }) {
+  let seconds = 0;
+  for (let at = 0; at < played.length; at++) seconds += played.end(at) - played.start(at);
+  return seconds;
+}
+
 /**
  * Counts the view, and reports the position until `signal` says that another video follows.
  *
  * @param {HTMLVideoElement} video
  * @param {VideoInfo} info
+ * @param {number} start In seconds.
  * @param {AbortSignal} signal
  */
-export function rememberWatching(video, info, signal) {
+export function rememberWatching(video, info, start, signal) {
   const countView = () => send('POST', `${info.base}/views`, {});
   video.addEventListener('playing', countView, { once: true, signal });
   if (!info.languages) {
@@ -82,11 +90,16 @@ export function rememberWatching(video, info, signal) {
     return;
   }
 
+  // Somebody who only looks something up keeps their place.
+  let isLookup = start !== info.positionMs / 1000;
+  countPlayedTime(video, (body) => isLookup && send('POST', `${info.base}/played`, body), signal);
+
   // A tab that stands still must not undo what was watched elsewhere meanwhile.
   let reportedMs = -1;
   const report = () => {
     const positionMs = video.ended ? info.durationMs : Math.round(video.currentTime * 1000);
-    if (video.played.length === 0 || positionMs === reportedMs) return;
+    isLookup &&= playedSeconds(video) * 1000 < info.lookupMsMax;
+    if (isLookup || video.played.length === 0 || positionMs === reportedMs) return;
 
     reportedMs = positionMs;
     send('PUT', `${info.base}/position`, { position_ms: positionMs });

@@ -1,7 +1,6 @@
-// The settings inside the player: audio, subtitles, quality, speed and chapters. They are plain
-// menus, so that a phone shows its own picker.
+// What the menus of the player offer: audio, subtitles, quality, speed and chapters.
 
-import { need } from '../dom.js';
+import { Choice } from './choice.js';
 import { preferredLanguages, rememberLanguage } from './memory.js';
 
 /** @import { Level, MediaPlaylist } from 'hls.js' */
@@ -43,24 +42,6 @@ function forcedSubtitles(subtitles, audio) {
 }
 
 /**
- * Makes a menu, which is shown unless there is nothing to choose.
- *
- * @param {string} name
- * @param {string[]} options
- * @param {(at: number) => void} choose
- */
-function addMenu(name, options, choose) {
-  const menu = Object.assign(document.createElement('select'), { name });
-  menu.append(...options.map((text) => new Option(text)));
-  menu.addEventListener('change', () => choose(menu.selectedIndex));
-
-  const label = document.createElement('label');
-  label.append(name, menu);
-  if (options.length > 1) need('#choices', HTMLElement).append(label);
-  return menu;
-}
-
-/**
  * Offers the languages, and turns on the subtitles that the viewer prefers.
  *
  * @param {Stream} stream
@@ -73,15 +54,15 @@ export function offerLanguages(stream, audio, subtitles) {
   let hasChosenSubtitles = preferred !== undefined;
 
   const audioNames = audio.map((track) => track.name);
-  const audioMenu = addMenu('Audio', audioNames, (at) => {
+  const audioMenu = new Choice('audio', 'Audio', audioNames, (at) => {
     if (!hasChosenSubtitles) showSubtitles(forcedSubtitles(subtitles, audio[at]));
     stream.chooseAudio(audio[at]);
     rememberLanguage(stream.info, 'audio', audio[at].lang);
   });
-  audioMenu.value = stream.audio?.name ?? '';
+  audioMenu.chosen = audioNames.indexOf(stream.audio?.name ?? '');
 
   const subtitleNames = ['Off', ...subtitles.map((track) => track.name)];
-  const subtitleMenu = addMenu('Subtitles', subtitleNames, (at) => {
+  const subtitleMenu = new Choice('subtitles', 'Subtitles', subtitleNames, (at) => {
     hasChosenSubtitles = true;
     stream.chooseSubtitles(at - 1);
     const isOff = at === 0 || subtitles[at - 1].forced;
@@ -91,7 +72,7 @@ export function offerLanguages(stream, audio, subtitles) {
   /** @param {number} at */
   const showSubtitles = (at) => {
     stream.chooseSubtitles(at);
-    subtitleMenu.selectedIndex = at + 1;
+    subtitleMenu.chosen = at + 1;
   };
   const firstAt = preferred
     ? subtitles.indexOf(preferred)
@@ -107,7 +88,7 @@ export function offerQualities(stream) {
 
   const { qualities } = stream;
   if (qualities.length < 2) return;
-  addMenu('Quality', ['Automatic', ...qualities.map(describe)], (at) =>
+  new Choice('settings', 'Quality', ['Automatic', ...qualities.map(describe)], (at) =>
     stream.chooseQuality(qualities[at - 1]),
   );
 }
@@ -115,12 +96,12 @@ export function offerQualities(stream) {
 /** @param {HTMLVideoElement} video */
 export function offerSpeeds(video) {
   const names = SPEEDS.map((speed) => (speed === 1 ? 'Normal' : `${speed}×`));
-  const menu = addMenu('Speed', names, (at) => {
+  const menu = new Choice('settings', 'Speed', names, (at) => {
     video.playbackRate = SPEEDS[at];
     // The next episode begins with this one.
     video.defaultPlaybackRate = SPEEDS[at];
   });
-  menu.selectedIndex = SPEEDS.indexOf(video.defaultPlaybackRate);
+  menu.chosen = SPEEDS.indexOf(video.defaultPlaybackRate);
 }
 
 /**
@@ -133,14 +114,14 @@ export function offerSpeeds(video) {
 export function offerChapters(video, { chapters }, signal) {
   const starts = chapters.map((chapter) => chapter.startMs / 1000);
   const labels = chapters.map((chapter) => chapter.label);
-  const menu = addMenu('Chapter', labels, (at) => {
+  const menu = new Choice('settings', 'Chapter', labels, (at) => {
     video.currentTime = starts[at];
   });
 
   const follow = () => {
     // A seek may end on the frame before the start.
     const playing = starts.findLastIndex((start) => start <= video.currentTime + 0.1);
-    if (playing !== menu.selectedIndex) menu.selectedIndex = playing;
+    if (playing !== menu.chosen) menu.chosen = playing;
   };
   video.addEventListener('timeupdate', follow, { signal });
 }

@@ -1,7 +1,8 @@
-// Goes on to the next episode. The video element stays, so that full screen and the browser's
+// Goes on to the next episode or clip, or back. The video element stays, so that full screen and the browser's
 // permission to play do too.
 
 import { fetchPage, need } from '../dom.js';
+import { focusPicture } from './input.js';
 
 const PAUSE_MS = 5000;
 const TIMEOUT_MS = 10_000;
@@ -21,6 +22,7 @@ async function turnTo(url) {
     return undefined;
   }
 
+  if (document.querySelector('#about:focus-within')) focusPicture();
   need('#about', HTMLElement).replaceWith(need('#about', HTMLElement, page));
   document.title = page.title;
   history.replaceState(null, '', url);
@@ -34,35 +36,46 @@ async function turnTo(url) {
  * @param {(player: HTMLElement) => void} playNext
  */
 export function followWithNext(video, notice, signal, playNext) {
-  const link = document.querySelector('[rel=next]');
-  if (!(link instanceof HTMLAnchorElement)) return;
-
   let timer = 0;
   const stay = () => {
     clearTimeout(timer);
+    if (notice.matches(':focus-within')) focusPicture();
     notice.hidden = true;
   };
+
   let isLeaving = false;
-  const goOn = async () => {
+  /** @param {HTMLAnchorElement} link */
+  const follow = async (link) => {
     if (isLeaving) return;
     isLeaving = true;
     stay();
     const player = await turnTo(link.href);
     if (player) playNext(player);
   };
+
+  for (const link of document.querySelectorAll('a')) {
+    if (!link.matches('#about :is([rel=next], [rel=prev])')) continue;
+    link.addEventListener('click', (event) => {
+      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+      event.preventDefault();
+      follow(link);
+    });
+  }
+
+  const next = document.querySelector('#about [rel=next]');
+  if (!(next instanceof HTMLAnchorElement) || next.dataset.sequel === 'offered') return;
+
+  const playNow = need('.primary', HTMLElement, notice);
   const announce = () => {
     notice.hidden = false;
-    need('p', HTMLElement, notice).textContent = link.textContent;
-    timer = setTimeout(goOn, PAUSE_MS);
+    need('p', HTMLElement, notice).textContent = next.textContent;
+    if (!document.activeElement?.matches('input, textarea')) playNow.focus({ preventScroll: true });
+    timer = setTimeout(() => follow(next), PAUSE_MS);
   };
+  const atEnd = next.dataset.sequel === 'at-once' ? () => follow(next) : announce;
 
-  video.addEventListener('ended', announce, { signal });
+  video.addEventListener('ended', atEnd, { signal });
   video.addEventListener('seeking', stay, { signal });
   need('[data-cancel]', HTMLElement, notice).addEventListener('click', stay, { signal });
-  need('.primary', HTMLElement, notice).addEventListener('click', goOn, { signal });
-  link.addEventListener('click', (event) => {
-    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-    event.preventDefault();
-    goOn();
-  });
+  playNow.addEventListener('click', () => follow(next), { signal });
 }

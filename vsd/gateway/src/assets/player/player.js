@@ -1,9 +1,11 @@
 // The script of a video's page. It joins the stream, the controls and what is remembered.
 
 import { need } from '../dom.js';
+import { noteWatching } from '../remote/pages.js';
 import { Chat } from '../streams/chat.js';
+import { removeChoices } from './choice.js';
 import { Gateways } from './gateways.js';
-import { listenToKeys, listenToTaps } from './input.js';
+import { listenToKeys, listenToSwipes, listenToTaps } from './input.js';
 import { preferredLanguages, rememberWatching } from './memory.js';
 import { inLanguage, offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
 import { followWithNext } from './next.js';
@@ -48,7 +50,7 @@ function streamWithMenus(info, signal) {
     signal,
   );
 
-  need('#choices', HTMLElement).replaceChildren();
+  removeChoices();
   stream.hls.once(Hls.Events.MANIFEST_PARSED, (_, { subtitleTracks }) => {
     // A player empties its lists when it is destroyed.
     offerLanguages(stream, stream.audioTracks, [...subtitleTracks]);
@@ -72,12 +74,11 @@ function show(player) {
   showTrouble('');
   video.addEventListener('error', () => video.error && showRefusal(info), { signal });
 
-  // After a reload, the remembered position is newer than a time in the address.
-  const forgetTime = () => history.replaceState(null, '', location.pathname);
   if (info.languages) video.addEventListener('playing', forgetTime, { once: true, signal });
+  if (info.isClip) listenToSwipes(video, signal);
 
   // This comes before the stream, so that its last report does too.
-  rememberWatching(video, info, signal);
+  rememberWatching(video, info, startOf(info), signal);
   if (Hls.isSupported()) streamWithMenus(info, signal);
   else video.src = `${info.base}/all.m3u8#t=${startOf(info)}`;
 
@@ -87,6 +88,14 @@ function show(player) {
   });
   shareWithTime();
   new Chat(info.base, new Gateways(info.gateways), video, signal).follow(COMMENTS_POLL_MS);
+}
+
+/** After a reload, the remembered position counts, and not a time in the address. */
+function forgetTime() {
+  const url = new URL(location.href);
+  url.searchParams.delete('t');
+  url.hash = '';
+  history.replaceState(null, '', url);
 }
 
 /** Lets the page for sharing offer a link that starts at this moment. */
@@ -105,16 +114,19 @@ if (Hls.isSupported()) {
   controller.classList.add('ready');
   listenToKeys(video);
   listenToTaps(video);
-  video.addEventListener('playing', () => controller.scrollIntoView({ block: 'nearest' }), {
-    once: true,
-  });
+
+  // On a TV the picture is all that should be seen while it plays.
+  const once = !matchMedia('(min-width: 110rem)').matches;
+  video.addEventListener('play', () => controller.scrollIntoView({ block: 'nearest' }), { once });
 } else {
   // Older iPhones play HLS only by themselves, and choose tracks in their own controls.
   controller.replaceWith(video, need('#trouble', HTMLElement), upNext);
 }
 show(controller);
 
-// Whoever follows a match of a search has asked to hear it.
+video.addEventListener('playing', noteWatching);
+
+// Whoever comes by a card, by Play or by a match of a search has asked to see it.
 if (location.hash === '#autoplay') {
   video.addEventListener('loadedmetadata', () => play(video), { once: true });
 }

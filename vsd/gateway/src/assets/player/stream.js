@@ -26,6 +26,8 @@ import {
  * @property {{startMs: number, label: string}[]} chapters
  * @property {number} positionMs Where the viewer has left it.
  * @property {number} durationMs
+ * @property {number} lookupMsMax Whoever begins elsewhere has to watch for this long to lose that place.
+ * @property {boolean} isClip
  * @property {Languages | null} languages It is null if nothing is remembered for the viewer.
  * @property {boolean} isUpright
  * @property {boolean} needsConversion Whether some browsers need a rendition that it has not got.

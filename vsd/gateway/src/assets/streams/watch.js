@@ -2,6 +2,7 @@
 // picture. Whenever that ends, HLS is back.
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { Choice } from '../player/choice.js';
 import { Gateways, Refusal, reasonOf } from '../player/gateways.js';
 import { listenToKeys, listenToTaps } from '../player/input.js';
 import { countPlayedTime } from '../player/memory.js';
@@ -41,16 +42,15 @@ let stopHls = () => {};
  * @param {Record<string, string>} choices
  */
 function offer(title, name, choices) {
-  const menu = Object.assign(document.createElement('select'), { name });
-  for (const [value, text] of Object.entries(choices)) {
-    menu.add(new Option(text, value, false, value === asked.get(name)));
-  }
-  menu.addEventListener('change', () => begin());
+  const values = Object.keys(choices);
+  const setting = { value: values.find((value) => value === asked.get(name)) ?? values[0] };
 
-  const label = document.createElement('label');
-  label.append(title, menu);
-  need('#choices', HTMLElement).append(label);
-  return menu;
+  const menu = new Choice('settings', title, Object.values(choices), (at) => {
+    setting.value = values[at];
+    begin();
+  });
+  menu.chosen = values.indexOf(setting.value);
+  return setting;
 }
 
 /** @param {string} file */

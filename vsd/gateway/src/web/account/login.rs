@@ -106,6 +106,7 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
         form.fields.login method="post" action="/login" {
             h1 { "Log in" }
             (note)
+            button form="by-code" { "On a TV? Log in by a code" }
             @if let Some(provider) = provider {
                 // The cookie has to be set for the host that the provider sends the browser back to.
                 @let path = with_query("/auth/oidc/login", &[("next", &form.next)]);
@@ -130,6 +131,7 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
             }
             (tls_note(call))
         }
+        form #by-code method="post" action="/login/code" { input type="hidden" name="next" value=(form.next); }
     };
     Frame::titled("Log in").around(call, content)
 }

@@ -14,7 +14,7 @@ use vsd_base::{
 use crate::{
     state::Shared,
     web::parts::{
-        cards::{PAGE_CARDS, more_button, video_card},
+        cards::{Cards, PAGE_CARDS, Purpose, more_button},
         frame::Frame,
         urls::with_query,
     },
@@ -66,7 +66,7 @@ pub(crate) async fn page(
             }
             @if elsewhere > 0 { span.badge { "Elsewhere: " (counted(elsewhere, "video")) } }
         }
-        ul.cards { @for video in videos.videos() { (video_card(&call, video)) } }
+        (Cards::new(&call, Purpose::Playing).of_list(&videos))
         (more_button(videos.next_offset(from).map(|from| url(&name, from))))
     };
     Ok(Frame::titled(&title).around(&call, content))

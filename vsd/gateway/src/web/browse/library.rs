@@ -4,33 +4,35 @@ use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_wire::v1::{Consistency, Shelf};
+use vs_wire::v1::{self, Consistency, Shelf};
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::Params},
 };
 use vsd_core_state::meta::table::Scope;
 
-use super::{lists::read_shelf, search};
+use super::{read::read_list, search};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
     web::parts::{
-        cards::{PAGE_CARDS, card, more_button, selection_bar, video_card},
+        cards::{Cards, PAGE_CARDS, Purpose, more_button},
         frame::Frame,
+        selection_bar::selection_bar,
         words::span,
     },
 };
 
-const ROW_CARDS: u32 = 10;
+const ROW_CARDS: u32 = 12;
 /// The rows of the first page, each with its title and the page of its whole list.
-const ROWS: [(Shelf, &str, &str); 6] = [
-    (Shelf::Live, "Live now", "/live"),
-    (Shelf::Continue, "Continue watching", "/browse/continue"),
-    (Shelf::NextEpisodes, "Next episodes", "/browse/next"),
-    (Shelf::RecentlyAdded, "Recently added", "/?tab=recent"),
-    (Shelf::AllSeries, "Series", "/browse/series"),
-    (Shelf::Subfolders, "Folders", "/browse/folders"),
+const ROWS: [(Shelf, Purpose, &str, &str); 7] = [
+    (Shelf::Live, Purpose::Playing, "Live now", "/live"),
+    (Shelf::Continue, Purpose::Playing, "Continue watching", "/browse/continue"),
+    (Shelf::NextEpisodes, Purpose::Playing, "Next episodes", "/browse/next"),
+    (Shelf::NewTitles, Purpose::Browsing, "Recently added", "/browse/new"),
+    (Shelf::Films, Purpose::Browsing, "Films", "/browse/films"),
+    (Shelf::AllSeries, Purpose::Browsing, "Series", "/browse/series"),
+    (Shelf::Subfolders, Purpose::Browsing, "Folders", "/browse/folders"),
 ];
 const TRASH_TAB: &str = "trash";
 /// The label of each order, and its name in the URL.
@@ -94,17 +96,15 @@ pub(crate) async fn page(
 
 async fn first_page(gateway: &Gateway, call: &Call) -> Reply {
     let mut rows = Vec::new();
-    for (shelf, title, url) in ROWS {
-        let listed = read_shelf(gateway, call, shelf, "", 0, ROW_CARDS).await?;
+    for (shelf, purpose, title, url) in ROWS {
+        let listed = read_list(gateway, call, v1::BrowseRequest::of(shelf, "", ROW_CARDS)).await?;
         if listed.total > 0 {
             rows.push(html! {
                 .heading {
                     h2 { (title) }
-                    a href=(url) { "See all" span.unseen { ": " (title) } }
+                    a href=(url) data-no-arrows { "See all" span.unseen { ": " (title) } }
                 }
-                ul.cards.shelf aria-label=(title) {
-                    @for item in listed.items() { (card(call, item)) }
-                }
+                (Cards::new(call, purpose).shelf(&listed, title, url))
             });
         }
     }
@@ -140,7 +140,7 @@ async fn all_videos(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
         @if is_trash {
             p.muted { "Videos stay here for " (keep) ", and are then deleted for good." }
         }
-        ul.cards { @for video in &listed.items { (video_card(call, video)) } }
+        (Cards::new(call, Purpose::Playing).of_videos(&listed.items))
         @if listed.items.is_empty() { (why_empty(call, shown)) }
         (more_button(next))
     };

@@ -1,6 +1,13 @@
 //! The pages that list videos.
 
+pub(super) mod film;
+mod hero;
 pub(super) mod library;
 pub(super) mod lists;
+mod read;
 mod search;
+mod sections;
+mod series;
 pub(super) mod shared;
+pub(super) mod suggestions;
+mod wall;

@@ -7,8 +7,9 @@ use vsd_base::{call::Call, http::problem::Reply};
 use crate::{
     state::Gateway,
     web::parts::{
-        cards::{PAGE_CARDS, card, more_button, selection_bar},
+        cards::{Cards, PAGE_CARDS, Purpose, more_button},
         frame::Frame,
+        selection_bar::selection_bar,
         urls::with_query,
     },
 };
@@ -22,7 +23,12 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
         with_series: true,
         ..Default::default()
     };
-    let found = gateway.node.search.find(&call.caller, request).await?;
+    let mut found = gateway.node.search.find(&call.caller, request.clone()).await?;
+    let has_no_match = found.total == 0;
+    if has_no_match {
+        let by_letters = v1::FindRequest { fuzzy: true, ..request };
+        found = gateway.node.search.find(&call.caller, by_letters).await?;
+    }
     let url_from = |offset: u64| with_query("/", &[("q", text), ("from", &offset.to_string())]);
 
     let content = html! {
@@ -31,7 +37,10 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
             @if found.total > 0 { (selection_bar(call, &url_from(offset), false)) }
         }
         @if !found.notice.is_empty() { p.note role="status" { (found.notice) } }
-        ul.cards { @for item in found.items() { (card(call, item)) } }
+        @if has_no_match && found.total > 0 {
+            p.muted { "No video has all these words. These titles have their letters:" }
+        }
+        (Cards::new(call, Purpose::Browsing).of_list(&found))
         @if found.total == 0 { .empty { p { "No video has all these words." } } }
         (more_button(found.next_offset(offset).map(url_from)))
     };

@@ -1,10 +1,10 @@
 //! The page of a link to a folder.
 
 use axum::extract::State;
-use maud::html;
+use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::text::counted;
+use vs_core::{error::ErrorCode, library::folder::FolderPath, text::counted};
 use vs_wire::v1;
 use vsd_base::{
     call::Call,
@@ -13,15 +13,15 @@ use vsd_base::{
         request::Params,
     },
 };
-use vsd_core_state::meta::table::Grant;
 
-use super::lists::read_shelf;
+use super::read::read_list;
 use crate::{
     state::Shared,
     web::parts::{
-        cards::{PAGE_CARDS, more_button, video_card},
+        cards::{Cards, PAGE_CARDS, Purpose, more_button, play_all_button},
         frame::Frame,
         share_link::preview,
+        urls::{self, with_query},
     },
 };
 
@@ -29,7 +29,9 @@ use crate::{
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct Shown {
-    /// How many videos to skip.
+    /// The path of a subfolder, from the shared one on.
+    folder: String,
+    /// How many cards to skip.
     from: u64,
 }
 
@@ -38,22 +40,44 @@ pub(crate) async fn page(
     call: Call,
     Params(shown): Params<Shown>,
 ) -> Reply {
-    let grant = call.caller.holder().map(|holder| &holder.token.grant);
-    let Some(Grant::FolderLink { folder, .. }) = grant else {
-        return Err(not_found("shared folder without its link").into());
-    };
+    let shared =
+        urls::shared_folder(&call).ok_or_else(|| not_found("shared folder without its link"))?;
+    let folder = shared.join(&shown.folder);
 
-    // A search without words lists all that the link reaches, by name.
     gateway.library().freshest().await;
-    let listed = read_shelf(&gateway, &call, v1::Shelf::Search, "", shown.from, PAGE_CARDS).await?;
-    let count = counted(listed.total, "video");
-    let content = html! {
-        .heading { h1 dir="auto" { (folder.name()) } span.muted { (count) } }
-        ul.cards { @for video in listed.videos() { (video_card(&call, video)) } }
-        (more_button(listed.next_offset(shown.from).map(|next| format!("?from={next}"))))
+    let request = v1::BrowseRequest {
+        offset: shown.from,
+        order: v1::Order::Oldest.into(),
+        ..v1::BrowseRequest::of(v1::Shelf::Folder, folder.as_str(), PAGE_CARDS)
+    };
+    let listed = match read_list(&gateway, &call, request).await {
+        // The link works for as long as it lasts, even while its folder is empty.
+        Err(failure) if failure.code == ErrorCode::NotFound && folder == *shared => {
+            Default::default()
+        }
+        listed => listed?,
     };
 
-    let cover = listed.videos().next().map(|video| video.id.as_str());
-    let head = preview(&call, &gateway.access.link_base(&call), folder.name(), &count, cover);
+    let next = listed.next_offset(shown.from);
+    let url = |from: u64| with_query("", &[("folder", &shown.folder), ("from", &from.to_string())]);
+    let content = html! {
+        @if folder != *shared { (way_back(&call, &folder.parent())) }
+        .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }
+        (Cards::new(&call, Purpose::Browsing).of_list(&listed))
+        @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
+        (more_button(next.map(url)))
+    };
+
+    // Subfolders come first, so all that further pages have are counted as videos.
+    let in_subfolders: u64 = listed.folders().map(|subfolder| subfolder.videos).sum();
+    let count = counted(in_subfolders + listed.total - listed.folders().count() as u64, "video");
+    let covers = listed.folders().map(|subfolder| &subfolder.cover);
+    let cover = covers.chain(listed.videos().map(|video| &video.id)).find(|id| !id.is_empty());
+    let base = gateway.access.link_base(&call);
+    let head = preview(&call, &base, folder.name(), &count, cover.map(String::as_str));
     Ok(Frame { head, ..Frame::titled(folder.name()) }.around(&call, content))
+}
+
+fn way_back(call: &Call, parent: &FolderPath) -> Markup {
+    html! { p.crumbs { a href=(urls::folder_page_for(call, parent)) { (parent.name()) } } }
 }

@@ -47,7 +47,7 @@ pub(crate) async fn folder_field(
     name: &str,
     value: &str,
 ) -> Result<Markup, Failure> {
-    let known = gateway.library().recent_folders(&call.caller, SUGGESTED_FOLDERS_MAX).await?;
+    let known = gateway.library().suggested_folders(&call.caller, SUGGESTED_FOLDERS_MAX).await?;
     Ok(html! {
         label {
             "Folder"

@@ -55,6 +55,8 @@ pub(crate) struct Selection {
     /// At most 1,000 ids.
     #[serde(default)]
     video: Vec<String>,
+    /// For a mark: the name of a series, whose episodes are meant. A page asks whether they are.
+    series: Option<String>,
     /// The folder, or tags with commas between them. A page asks for it if it is left out.
     value: Option<String>,
     #[serde(default)]
@@ -74,6 +76,9 @@ pub(crate) async fn act(
         // The question carries the ids, so that nothing is purged that is trashed after it.
         let video = trashed_videos(&gateway, &call).await?;
         selection = Selection { action: Action::Purge, video, confirmed: false, ..selection };
+    }
+    if let Some(series) = selection.series.take() {
+        return ask_about_series(&gateway, &call, &series, selection).await;
     }
     if !(1..=PAGE_ITEMS_MAX as usize).contains(&selection.video.len()) {
         let what = format!("select between 1 and {PAGE_ITEMS_MAX} videos");
@@ -105,6 +110,43 @@ async fn trashed_videos(gateway: &Gateway, call: &Call) -> Result<Vec<String>, F
     let query = ListParams { filter, limit: PAGE_ITEMS_MAX, ..ListParams::default() }.to_query()?;
     let listed = gateway.library().list(&call.caller, &query, Consistency::Linearizable).await?;
     Ok(listed.items.into_iter().map(|video| video.id).collect())
+}
+
+/// One press of OK must not undo the marks of a whole series, so this asks first.
+async fn ask_about_series(
+    gateway: &Gateway,
+    call: &Call,
+    series: &str,
+    selection: Selection,
+) -> Reply {
+    let (is_watched, state) = match selection.action {
+        Action::Watched => (true, "watched"),
+        Action::Unwatched => (false, "not watched"),
+        _ => return Err(invalid("a whole series can only be marked").into()),
+    };
+
+    let mut video = Vec::new();
+    let mut offset = Some(0);
+    while let Some(from) = offset.filter(|_| video.len() < PAGE_ITEMS_MAX as usize) {
+        let first_page = v1::BrowseRequest::of(v1::Shelf::Series, series, PAGE_ITEMS_MAX);
+        let request = v1::BrowseRequest { offset: from, ..first_page };
+        let listed = gateway.library().browse(&call.caller, request).await?;
+        let others = listed.videos().filter(|episode| episode.watched != is_watched);
+        video.extend(others.map(|episode| episode.id.clone()));
+        offset = listed.next_offset(from);
+    }
+    video.truncate(PAGE_ITEMS_MAX as usize);
+    if video.is_empty() {
+        return Ok(Redirect::to(&selection.back).into_response());
+    }
+
+    let question = Question {
+        title: &format!("Mark {} as {state}?", counted(video.len(), "episode")),
+        consequence: &format!("the library then forgets how far you were in {series}"),
+        yes: "Mark them",
+        back: &selection.back,
+    };
+    Ok(question.ask(call, &Selection { video, ..selection.clone() }))
 }
 
 async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {

@@ -1,82 +1,334 @@
-//! The cards of videos, series and folders, and the bar that acts on selected ones.
+//! The cards of films, series, clips and folders, and how a list of them is laid out.
 
 use maud::{Markup, html};
 use vs_core::{
-    library::{folder::FolderPath, naming::episode_label, watching::is_begun},
+    library::{artwork::PictureRole, folder::FolderPath, naming::VideoKind, watching::is_begun},
     text::counted,
     unit::format_length,
 };
 use vs_wire::v1::{self, VideoStatus, entry::Item};
 use vsd_base::call::Call;
-use vsd_core_state::meta::table::Scope;
 
 use super::{
-    urls,
+    titles::{dotted, extra_title, season_name, short_title, when_made},
+    urls::{self, ClipList},
     words::{DAY, date},
 };
 
 pub(crate) const PAGE_CARDS: u32 = 48;
 /// How many moments of a video are shown at once. Further ones are folded away.
 const OPEN_MOMENTS: usize = 2;
-/// A season from this number on is the year of dated episodes.
-pub(crate) const FIRST_YEAR: u32 = 1_900;
 
-pub(crate) fn card(call: &Call, item: &Item) -> Markup {
-    match item {
-        Item::Video(video) => video_card(call, video),
-        Item::Series(series) => series_card(call, series),
-        Item::Folder(folder) => folder_card(call, folder),
+/// What a list is for, which decides what its cards say and where they lead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// A film is its poster, and leads to its page.
+    Browsing,
+    /// Every video is a still, and plays.
+    Playing,
+    /// The same among the clips of the timeline.
+    Timeline,
+    /// The same on the page of a film or a series, whose name the cards do not repeat.
+    PartOfTitle,
+}
+
+/// Draws the cards of one caller.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Cards<'a> {
+    pub(crate) call: &'a Call,
+    pub(crate) purpose: Purpose,
+}
+
+/// What one card stands for.
+#[derive(Clone, Copy, Debug)]
+enum Subject<'a> {
+    Video(&'a v1::Video),
+    Film(&'a v1::Video),
+    /// With the folder that it stands for, if any.
+    Series(&'a v1::Series, Option<&'a v1::Folder>),
+    Folder(&'a v1::Folder),
+}
+
+/// The shape of a picture. The policy allows no styles in the markup, so each has a class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shape {
+    Tall,
+    Upright,
+    Square,
+    Classic,
+    Wide,
+}
+
+/// What a card shows.
+struct Card {
+    url: String,
+    title: String,
+    second_line: String,
+    picture: Option<String>,
+    /// What lies over the picture.
+    overlay: Markup,
+    is_watched: bool,
+}
+
+impl Subject<'_> {
+    fn shape(self) -> Shape {
+        match self {
+            Self::Film(_) | Self::Series(..) => Shape::Upright,
+            Self::Video(video) if video.video_kind() == VideoKind::Clip => {
+                match (u64::from(video.width) * 100).checked_div(video.height.into()) {
+                    Some(..62) => Shape::Tall,
+                    Some(62..88) => Shape::Upright,
+                    Some(88..115) => Shape::Square,
+                    Some(115..155) => Shape::Classic,
+                    Some(155..) | None => Shape::Wide,
+                }
+            }
+            Self::Video(_) | Self::Folder(_) => Shape::Wide,
+        }
+    }
+
+    /// `None` for a series, whose episodes may differ.
+    fn is_private(self) -> Option<bool> {
+        match self {
+            Self::Video(video) | Self::Film(video) => Some(video.private),
+            Self::Folder(folder) | Self::Series(_, Some(folder)) => Some(folder.viewers.is_some()),
+            Self::Series(_, None) => None,
+        }
     }
 }
 
-pub(crate) fn video_card(call: &Call, video: &v1::Video) -> Markup {
-    let is_trashed = video.status() == VideoStatus::Trashed;
-    let has_cover = is_trashed || video.status() == VideoStatus::Ready;
-    let is_begun = is_begun(video.position_ms, video.duration_ms);
-    let corner = match video.status() {
+impl Shape {
+    fn class(self) -> &'static str {
+        match self {
+            Self::Tall => "tall",
+            Self::Upright => "upright",
+            Self::Square => "square",
+            Self::Classic => "classic",
+            Self::Wide => "wide",
+        }
+    }
+}
+
+impl<'a> Cards<'a> {
+    pub(crate) fn new(call: &'a Call, purpose: Purpose) -> Self {
+        Self { call, purpose }
+    }
+
+    /// The entries of a list, over the width of the page.
+    pub(crate) fn of_list(self, listed: &'a v1::BrowseResponse) -> Markup {
+        self.grid(&Vec::from_iter(listed.items().map(|item| self.subject_of(item))))
+    }
+
+    pub(crate) fn of_videos(self, videos: impl IntoIterator<Item = &'a v1::Video>) -> Markup {
+        self.grid(&Vec::from_iter(videos.into_iter().map(|video| self.subject_of_video(video))))
+    }
+
+    /// The start of a list, in one row that scrolls. Its last card leads to the rest, if there is any.
+    pub(crate) fn shelf(self, listed: &'a v1::BrowseResponse, label: &str, all: &str) -> Markup {
+        let subjects = Vec::from_iter(listed.items().map(|item| self.subject_of(item)));
+        let has_posters =
+            subjects.iter().any(|it| matches!(it, Subject::Film(_) | Subject::Series(..)));
+        html! {
+            ul.cards.shelf.high[has_posters] aria-label=(label) {
+                (self.items(&subjects))
+                @if listed.next_offset(0).is_some() {
+                    li.upright { a.rest href=(all) { "See all " (listed.total) } }
+                }
+            }
+        }
+    }
+
+    fn grid(self, subjects: &[Subject<'_>]) -> Markup {
+        let are_all = |shape| subjects.iter().all(|subject| subject.shape() == shape);
+        let layout = match (are_all(Shape::Wide), are_all(Shape::Upright)) {
+            (true, _) => "grid",
+            (_, true) => "wall",
+            _ => "mosaic",
+        };
+        html! { ul class={ "cards " (layout) } { (self.items(subjects)) } }
+    }
+
+    fn subject_of(self, item: &'a Item) -> Subject<'a> {
+        match item {
+            Item::Video(video) => self.subject_of_video(video),
+            Item::Series(series) => Subject::Series(series, None),
+            // A visitor has no page of a film or a series, and would miss what else the folder has.
+            Item::Folder(folder) if self.call.link.is_some() => Subject::Folder(folder),
+            Item::Folder(folder) => match (&folder.film, &folder.series) {
+                (Some(film), _) => Subject::Film(film),
+                (_, Some(series)) => Subject::Series(series, Some(folder)),
+                _ => Subject::Folder(folder),
+            },
+        }
+    }
+
+    fn subject_of_video(self, video: &'a v1::Video) -> Subject<'a> {
+        let is_poster = self.purpose == Purpose::Browsing
+            && video.video_kind() == VideoKind::Film
+            && video.status() == VideoStatus::Ready
+            && video.moments().next().is_none();
+        if is_poster { Subject::Film(video) } else { Subject::Video(video) }
+    }
+
+    fn items(self, subjects: &[Subject<'_>]) -> Markup {
+        // Only those that differ from most others are stamped.
+        let count =
+            |is_private| subjects.iter().filter(|it| it.is_private() == Some(is_private)).count();
+        let are_most_private = count(true) > count(false);
+        let stamp = |subject: &Subject<'_>| match subject.is_private() {
+            _ if self.call.link.is_some() => None,
+            Some(true) if !are_most_private => Some("Private"),
+            Some(false) if are_most_private => Some("Not private"),
+            _ => None,
+        };
+        html! { @for subject in subjects { (self.item(*subject, stamp(subject))) } }
+    }
+
+    fn item(self, subject: Subject<'_>, stamp: Option<&str>) -> Markup {
+        let card = match subject {
+            Subject::Video(video) => self.video_card(video),
+            Subject::Film(film) => self.film_card(film),
+            Subject::Series(series, _) => self.series_card(series),
+            Subject::Folder(folder) => self.folder_card(folder),
+        };
+
+        // The text comes first, so that the name of the link begins with the title.
+        html! {
+            li class=(subject.shape().class()) {
+                a href=(card.url) {
+                    strong dir="auto" { (card.title) }
+                    span.muted dir="auto" { (card.second_line) }
+                    .poster.stack[matches!(subject, Subject::Folder(_))] {
+                        @if let Some(picture) = card.picture { img src=(picture) alt="" loading="lazy"; }
+                        .marks {
+                            @if card.is_watched { span.watched { "Watched" } }
+                            @if let Some(stamp) = stamp { span { (stamp) } }
+                        }
+                        (card.overlay)
+                    }
+                }
+                @if let Subject::Video(video) | Subject::Film(video) = subject {
+                    (moments(self.call, video))
+                    @if self.call.link.is_none() {
+                        label.pick {
+                            input type="checkbox" name="video" value=(video.id) form="selection"
+                                aria-label={ "Select " (video.title) };
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    fn video_card(self, video: &v1::Video) -> Card {
+        let list = ClipList { timeline: self.purpose == Purpose::Timeline, all: false };
+        let url = match &video.best_moment {
+            Some(moment) => urls::watch_page_at(self.call, &video.id, moment.start_ms),
+            None => urls::play(self.call, &video.id, list),
+        };
+        let (title, second_line) = self.texts_of(video);
+        let has_picture = matches!(video.status(), VideoStatus::Ready | VideoStatus::Trashed);
+
+        Card {
+            url,
+            title,
+            second_line,
+            picture: self.picture(&video.id, PictureRole::Still).filter(|_| has_picture),
+            overlay: html! { span.corner { (state_of(video)) } (progress_in(video)) },
+            is_watched: video.watched,
+        }
+    }
+
+    /// The title and the second line.
+    fn texts_of(self, video: &v1::Video) -> (String, String) {
+        if video.status() == VideoStatus::Trashed {
+            let until = date(video.purge_at_ms, DAY).unwrap_or_default();
+            return (video.title.clone(), format!("Kept until {until}"));
+        }
+
+        let (film, cut) = video.film_name_and_cut();
+        match (video.video_kind(), self.purpose) {
+            (VideoKind::Extra, Purpose::PartOfTitle) => {
+                (extra_title(video).to_owned(), String::new())
+            }
+            (VideoKind::Film, Purpose::PartOfTitle) if !cut.is_empty() => {
+                (cut.to_owned(), String::new())
+            }
+            (VideoKind::Film, _) => (film.to_owned(), dotted([&when_made(video), cut])),
+            (_, Purpose::PartOfTitle) => (short_title(video), first_line(&video.description)),
+            _ if video.series.is_empty() => (short_title(video), when_made(video)),
+            _ => (short_title(video), dotted([&video.series, &season_name(video.season)])),
+        }
+    }
+
+    fn film_card(self, film: &v1::Video) -> Card {
+        let (name, cut) = film.film_name_and_cut();
+        let year = film.year.map(|year| year.to_string()).unwrap_or_default();
+        let url = match self.call.link {
+            Some(_) => urls::play(self.call, &film.id, ClipList::default()),
+            None => urls::film_page(&film.id),
+        };
+
+        Card {
+            url,
+            title: name.to_owned(),
+            second_line: dotted([&year, cut]),
+            picture: self.picture(&film.id, PictureRole::Poster),
+            overlay: html! { @if film.damaged { span.corner { "Damaged" } } (progress_in(film)) },
+            is_watched: film.watched,
+        }
+    }
+
+    fn series_card(self, series: &v1::Series) -> Card {
+        let is_watched = series.watched == series.episodes;
+        Card {
+            url: urls::series_page(&series.name),
+            title: series.name.clone(),
+            second_line: series.counts(),
+            picture: self.picture(&series.cover, PictureRole::Poster),
+            overlay: html! {
+                @if series.watched > 0 && !is_watched { (progress(series.watched, series.episodes)) }
+            },
+            is_watched,
+        }
+    }
+
+    fn folder_card(self, folder: &v1::Folder) -> Card {
+        let path = FolderPath::of_tag(&folder.path);
+        Card {
+            url: urls::folder_page_for(self.call, &path),
+            title: path.name().to_owned(),
+            second_line: format!("Folder · {}", counted(folder.videos, "video")),
+            picture: self.picture(&folder.cover, PictureRole::Still),
+            overlay: Markup::default(),
+            is_watched: false,
+        }
+    }
+
+    fn picture(self, video: &str, role: PictureRole) -> Option<String> {
+        (!video.is_empty()).then(|| urls::picture(self.call, video, role))
+    }
+}
+
+/// Its length, what is left of it, or why it cannot be played.
+fn state_of(video: &v1::Video) -> String {
+    match video.status() {
         _ if video.stream() == v1::StreamState::Live => "Live".to_owned(),
         _ if video.stream().is_open() => "Scheduled".to_owned(),
         VideoStatus::Failed => "Cannot be played".to_owned(),
         _ if video.damaged => "Damaged".to_owned(),
-        VideoStatus::Ready if is_begun => {
+        VideoStatus::Ready if is_begun(video.position_ms, video.duration_ms) => {
             format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
         }
         VideoStatus::Ready | VideoStatus::Trashed => format_length(video.duration_ms),
         _ => "Being prepared".to_owned(),
-    };
-
-    let url = match &video.best_moment {
-        Some(moment) => urls::watch_page_at(call, &video.id, moment.start_ms),
-        None => urls::watch_page(call, &video.id),
-    };
-
-    // The text comes first, so that the name of the link begins with the title.
-    html! {
-        li {
-            a href=(url) {
-                strong dir="auto" {
-                    @if is_trashed { (video.title) } @else { (short_title(video)) }
-                }
-                span.muted dir="auto" { (second_line(video)) }
-                .poster {
-                    @if has_cover { (cover(call, &video.id)) }
-                    .marks {
-                        @if video.watched { span.watched { "Watched" } }
-                        @if video.private && call.link.is_none() { span { "Private" } }
-                    }
-                    span.corner { (corner) }
-                    @if is_begun { (progress(video.position_ms, video.duration_ms)) }
-                }
-            }
-            (moments(call, video))
-            @if call.link.is_none() {
-                label.pick {
-                    input type="checkbox" name="video" value=(video.id) form="selection"
-                        aria-label={ "Select " (video.title) };
-                }
-            }
-        }
     }
+}
+
+/// As much of a plot as a card can show.
+fn first_line(plot: &str) -> String {
+    const CHARS_MAX: usize = 200;
+    plot.lines().next().unwrap_or_default().chars().take(CHARS_MAX).collect()
 }
 
 /// What a search has found in a video, as links that play from there.
@@ -101,90 +353,9 @@ fn moments(call: &Call, video: &v1::Video) -> Markup {
     }
 }
 
-/// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
-pub(crate) fn short_title(video: &v1::Video) -> String {
-    let title = video.title_in_series();
-    let is_dated = video.season >= Some(FIRST_YEAR);
-    let Some(episode) = video.episode.filter(|_| !is_dated && !video.series.is_empty()) else {
-        return title.to_owned();
-    };
-
-    let label = video.season.map_or(format!("E{episode:02}"), |it| episode_label(it, episode));
-    let name = title.strip_prefix(&label).unwrap_or(title);
-    let (numbers, name) = match name.strip_prefix("-E") {
-        Some(rest) => {
-            let (last, name) = rest.split_once(' ').unwrap_or((rest, ""));
-            (format!("Episodes {episode}–{}", last.trim_start_matches('0')), name)
-        }
-        None => (format!("Episode {episode}"), name.trim_start()),
-    };
-    if name.is_empty() { numbers } else { format!("{numbers} · {name}") }
-}
-
-pub(crate) fn season_name(season: Option<u32>) -> String {
-    match season {
-        None => "Episodes".to_owned(),
-        Some(0) => "Specials".to_owned(),
-        Some(year @ FIRST_YEAR..) => year.to_string(),
-        Some(season) => format!("Season {season}"),
-    }
-}
-
-fn second_line(video: &v1::Video) -> String {
-    if video.status() == VideoStatus::Trashed {
-        format!("Kept until {}", date(video.purge_at_ms, DAY).unwrap_or_default())
-    } else if video.series.is_empty() {
-        when_made(video)
-    } else {
-        format!("{} · {}", video.series, season_name(video.season))
-    }
-}
-
-/// The year of a film, or else the day of the recording or of the upload.
-pub(crate) fn when_made(video: &v1::Video) -> String {
-    let day = date(video.recorded_local_ms(), DAY).or_else(|| date(video.created_at_ms, DAY));
-    video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
-}
-
-fn series_card(call: &Call, series: &v1::Series) -> Markup {
-    html! {
-        li { a href=(urls::series_page(&series.name)) {
-            strong dir="auto" { (series.name) }
-            span.muted { (series_counts(series)) }
-            .poster.stack {
-                (cover(call, &series.cover))
-                @if series.watched == series.episodes {
-                    .marks { span.watched { "Watched" } }
-                } @else if series.watched > 0 {
-                    (progress(series.watched, series.episodes))
-                }
-            }
-        } }
-    }
-}
-
-pub(crate) fn series_counts(series: &v1::Series) -> String {
-    let episodes = counted(series.episodes, "episode");
-    if series.seasons > 1 { format!("{} seasons · {episodes}", series.seasons) } else { episodes }
-}
-
-fn folder_card(call: &Call, folder: &v1::Folder) -> Markup {
-    html! {
-        li { a href=(urls::folder_page(&folder.path)) {
-            strong dir="auto" { (FolderPath::of_tag(&folder.path).name()) }
-            span.muted { "Folder · " (counted(folder.videos, "video")) }
-            .poster.stack {
-                (cover(call, &folder.cover))
-                @if folder.viewers.is_some() { .marks { span { "Private" } } }
-            }
-        } }
-    }
-}
-
-fn cover(call: &Call, video: &str) -> Markup {
-    html! {
-        @if !video.is_empty() { img src=(urls::thumbnail(call, video)) alt="" loading="lazy"; }
-    }
+fn progress_in(video: &v1::Video) -> Markup {
+    let &v1::Video { position_ms, duration_ms, .. } = video;
+    html! { @if is_begun(position_ms, duration_ms) { (progress(position_ms, duration_ms)) } }
 }
 
 fn progress(done: u64, all: u64) -> Markup {
@@ -195,31 +366,18 @@ pub(crate) fn more_button(url: Option<String>) -> Markup {
     html! { @if let Some(url) = url { .empty { a.button rel="next" href=(url) { "Show more" } } } }
 }
 
-/// The switch that shows a box on each card, and the bar of what can be done with those that are
-/// ticked. `back` is the page that it is on.
-pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Markup {
-    let mut actions = Vec::new();
-    if is_trash {
-        actions.extend([("restore", "Restore"), ("purge", "Delete for good")]);
-    } else {
-        if call.caller.has(Scope::Upload) {
-            actions.extend([
-                ("move", "Move"),
-                ("tag", "Tag"),
-                ("share", "Share"),
-                ("trash", "Trash"),
-            ]);
-        }
-        actions.extend([("watched", "Watched"), ("unwatched", "Not watched")]);
-    }
+/// The button that plays the clips of a list in turn, if it has several.
+pub(crate) fn play_all_button(call: &Call, listed: &v1::BrowseResponse, timeline: bool) -> Markup {
+    let is_clip = |video: &&v1::Video| {
+        video.video_kind() == VideoKind::Clip && video.status() == VideoStatus::Ready
+    };
+    let clips: Vec<_> = listed.videos().filter(is_clip).collect();
 
     html! {
-        label.button.switch { input #selecting type="checkbox" autocomplete="off"; "Select" }
-        form #selection.row method="post" action="/selection" aria-label="Selected videos" {
-            input type="hidden" name="back" value=(back);
-            output {}
-            button type="button" data-all hidden { "All" }
-            @for (action, label) in actions { button name="action" value=(action) { (label) } }
+        @if let [first, _, ..] = clips[..] {
+            a.button.primary href=(urls::play(call, &first.id, ClipList { timeline, all: true })) {
+                "Play all"
+            }
         }
     }
 }

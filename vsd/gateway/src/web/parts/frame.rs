@@ -19,20 +19,23 @@ const PLAYER_STYLES: &str = include_str!("../../assets/vendor/media-chrome.style
 /// The name and the path of a page in the navigation, and what it needs.
 type Destination = (&'static str, &'static str, Scope);
 
-const MAIN_PAGES: [Destination; 5] = [
+const MAIN_PAGES: [Destination; 6] = [
     ("Library", "/", Scope::Read),
+    ("Films", "/browse/films", Scope::Read),
     ("Series", "/browse/series", Scope::Read),
     ("Folders", "/browse/folders", Scope::Read),
     ("Timeline", "/browse/timeline", Scope::Read),
     ("Upload", "/upload", Scope::Upload),
 ];
-const MENU_PAGES: [Destination; 3] = [
+const MENU_PAGES: [Destination; 4] = [
+    ("All videos", "/?tab=recent", Scope::Read),
     ("Live", "/live", Scope::Read),
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),
 ];
 /// The pages that only a library with accounts has.
-const ACCOUNT_PAGES: [Destination; 3] = [
+const ACCOUNT_PAGES: [Destination; 4] = [
+    ("Log a TV in", "/code", Scope::Read),
     ("Shared links", "/links", Scope::Upload),
     ("People", "/people", Scope::Admin),
     ("Change password", "/password", Scope::Read),
@@ -95,7 +98,9 @@ impl<'a> Frame<'a> {
             (self.head)
             link rel="icon" href=(asset_url("icon.svg"));
             link rel="apple-touch-icon" href=(asset_url("icon.png"));
-            link rel="stylesheet" href=(asset_url("style.css"));
+            @for sheet in ["style.css", "cards.css", "title.css"] {
+                link rel="stylesheet" href=(asset_url(sheet));
+            }
             @if call.link.is_none() { link rel="manifest" href=(asset_url("app.webmanifest")); }
             @if self.is_live { noscript { meta http-equiv="refresh" content="5"; } }
             script type="module" src=(asset_url("app.js")) {}

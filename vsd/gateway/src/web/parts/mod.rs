@@ -6,6 +6,8 @@ pub(crate) mod errors;
 pub(super) mod forms;
 pub(super) mod frame;
 pub(super) mod seen_by;
+pub(super) mod selection_bar;
 pub(super) mod share_link;
+pub(super) mod titles;
 pub(super) mod urls;
 pub(super) mod words;

@@ -15,7 +15,7 @@ const PREVIEW_CHARS_MAX: usize = 200;
 pub(crate) fn link_box(title: &str, url: &str) -> Markup {
     html! {
         .panel.share-link {
-            .qr role="img" aria-label="The link as a QR code" { (qr_code(url)) }
+            (qr_code(url))
             .fields {
                 label { "Link for " bdi { (title) } input readonly value=(url); }
                 .row {
@@ -27,12 +27,13 @@ pub(crate) fn link_box(title: &str, url: &str) -> Markup {
     }
 }
 
-/// The QR code of a URL, as SVG. It needs no escaping, since the drawing has only numbers in it and
-/// none of the text.
-fn qr_code(url: &str) -> Markup {
+pub(crate) fn qr_code(url: &str) -> Markup {
     let Ok(code) = QrCode::new(url) else { return Markup::default() };
     let file = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();
-    PreEscaped(file[file.find("<svg").unwrap_or(0)..].to_owned())
+
+    // It needs no escaping, since the drawing has only numbers in it and none of the text.
+    let drawing = PreEscaped(&file[file.find("<svg").unwrap_or(0)..]);
+    html! { .qr role="img" aria-label="The link as a QR code" { (drawing) } }
 }
 
 /// Says so if links will not simply open.

@@ -1,7 +1,22 @@
 //! The URLs that pages link to. Whoever came by a link stays below it.
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::library::{artwork::PictureRole, folder::FolderPath};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Grant;
+
+/// Among which others a clip is played. It is the query string of the page of a video.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct ClipList {
+    /// The next clip is that of the timeline, and not that of its folder.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) timeline: bool,
+    /// The next clip follows by itself.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) all: bool,
+}
 
 pub(crate) fn with_query(path: &str, pairs: &[(&str, &str)]) -> String {
     format!("{path}?{}", serde_urlencoded::to_string(pairs).unwrap_or_default())
@@ -9,6 +24,25 @@ pub(crate) fn with_query(path: &str, pairs: &[(&str, &str)]) -> String {
 
 pub(crate) fn folder_page(path: &str) -> String {
     with_query("/browse/folders", &[("name", path)])
+}
+
+/// The folder that the caller's link is for.
+pub(crate) fn shared_folder(call: &Call) -> Option<&FolderPath> {
+    match &call.caller.holder()?.token.grant {
+        Grant::FolderLink { folder, .. } => Some(folder),
+        _ => None,
+    }
+}
+
+/// The page on which the caller sees a folder. For a visitor that is below their link.
+pub(crate) fn folder_page_for(call: &Call, folder: &FolderPath) -> String {
+    let Some((link, shared)) = call.link.as_ref().zip(shared_folder(call)) else {
+        return folder_page(folder.as_str());
+    };
+    match shared.way_to(folder).filter(|way| !way.is_empty()) {
+        Some(way) => with_query(link, &[("folder", way)]),
+        None => link.clone(),
+    }
 }
 
 /// The page of a folder after a change, which also says who sees its videos.
@@ -20,8 +54,19 @@ pub(crate) fn series_page(name: &str) -> String {
     with_query("/browse/series", &[("name", name)])
 }
 
+pub(crate) fn film_page(id: &str) -> String {
+    format!("/film/{id}")
+}
+
 pub(crate) fn watch_page(call: &Call, id: &str) -> String {
     format!("{}/watch/{id}", call.link.as_deref().unwrap_or_default())
+}
+
+/// The URL that plays a video at once, from where it was left.
+pub(crate) fn play(call: &Call, id: &str, list: ClipList) -> String {
+    let query = serde_urlencoded::to_string(list).unwrap_or_default();
+    let separator = if query.is_empty() { "" } else { "?" };
+    format!("{}{separator}{query}#autoplay", watch_page(call, id))
 }
 
 /// The URL that plays a video from a position. It plays from the whole second before, so that no
@@ -41,6 +86,10 @@ pub(crate) fn video_files(call: &Call, id: &str) -> String {
 
 pub(crate) fn thumbnail(call: &Call, id: &str) -> String {
     format!("{}/thumbnail.jpg", video_files(call, id))
+}
+
+pub(crate) fn picture(call: &Call, id: &str, role: PictureRole) -> String {
+    with_query(&thumbnail(call, id), &[("picture", role.as_str())])
 }
 
 /// A URL from a request if it stays on this site, and otherwise the first page. Browsers take

@@ -27,6 +27,16 @@ pub(crate) fn span(time: Duration) -> String {
     }
 }
 
+/// The length of a film, such as `1 h 42 min`.
+pub(crate) fn running_time(time: Duration) -> String {
+    let minutes = time.as_secs() / 60;
+    match (minutes / 60, minutes % 60) {
+        (0, 0) => format!("{} s", time.as_secs()),
+        (0, minutes) => format!("{minutes} min"),
+        (hours, minutes) => format!("{hours} h {minutes} min"),
+    }
+}
+
 /// Advice for whoever runs the library, with what stands in backticks as code.
 pub(crate) fn with_code(text: &str) -> Markup {
     html! {

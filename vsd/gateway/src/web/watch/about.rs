@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use vs_core::{
-    library::folder::FOLDER_TAG,
+    library::{folder::FOLDER_TAG, naming::VideoKind},
     manifest::TrackKind,
     text::counted,
     unit::{format_length, human_bytes},
@@ -10,18 +10,47 @@ use vs_core::{
 use vs_json::video::tag_text;
 use vs_wire::v1::{self, VideoStatus};
 use vsd_base::call::Call;
-use vsd_core_state::{access::routes::Need, meta::table::Grant};
+use vsd_core_state::access::routes::Need;
 
 use crate::web::parts::{
-    cards::{season_name, short_title, when_made},
     errors::for_people,
-    urls::{self, with_query},
+    titles::{season_name, short_title, when_made},
+    urls::{self, ClipList, with_query},
 };
+
+/// What becomes of the next video when this one ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Sequel {
+    /// It waits to be chosen.
+    Offered,
+    /// It follows after a few seconds, in which it can be cancelled.
+    Announced,
+    AtOnce,
+}
+
+impl Sequel {
+    /// As `assets/player/next.js` reads it.
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Offered => "offered",
+            Self::Announced => "announced",
+            Self::AtOnce => "at-once",
+        }
+    }
+}
+
+/// The videos before and after this one.
+#[derive(Debug)]
+pub(super) struct Around {
+    pub(super) neighbours: v1::Neighbours,
+    pub(super) sequel: Sequel,
+    pub(super) list: ClipList,
+}
 
 pub(super) struct About<'a> {
     pub(super) video: &'a v1::Video,
     pub(super) detail: &'a v1::VideoDetail,
-    pub(super) neighbours: &'a v1::Neighbours,
+    pub(super) around: &'a Around,
     pub(super) may_change: bool,
     /// The size of its file, if it was a stream.
     pub(super) recording_bytes: Option<u64>,
@@ -30,6 +59,7 @@ pub(super) struct About<'a> {
 impl About<'_> {
     pub(super) fn markup(&self, call: &Call) -> Markup {
         let video = self.video;
+        let Around { neighbours, sequel, .. } = self.around;
         let is_listed = video.status() != VideoStatus::Trashed;
         // Whoever came by a link can open no other page, and wants nothing but the video.
         let is_member = call.link.is_none();
@@ -43,6 +73,9 @@ impl About<'_> {
             p.muted {
                 @if !video.stream().is_open() { (format_length(video.duration_ms)) " · " }
                 (when_made(video))
+                @if *sequel != Sequel::Announced && neighbours.count > 1 {
+                    " · " (neighbours.number) " of " (neighbours.count)
+                }
                 @if is_member {
                     " · " (counted(video.views, "view"))
                     @if video.watched { " · Watched" }
@@ -65,41 +98,48 @@ impl About<'_> {
         }
     }
 
-    /// A link to the series or the folder.
+    /// A link to the film, the series, the timeline or the folder.
     fn way_back(&self, call: &Call) -> Markup {
-        let v1::Video { series, season, .. } = self.video;
-        let folder = self.video.folder();
-        match (&call.link, call.caller.holder().map(|holder| &holder.token.grant)) {
-            (Some(link), Some(Grant::FolderLink { folder, .. })) => {
-                html! { a href=(link) { (folder.name()) } }
+        let video = self.video;
+        let folder = video.folder();
+        let to_folder =
+            || html! { a href=(urls::folder_page_for(call, &folder)) { (folder.name()) } };
+
+        html! {
+            @if call.link.is_some() {
+                @if urls::shared_folder(call).is_some() { (to_folder()) }
+            } @else if !video.series.is_empty() {
+                a href=(urls::series_page(&video.series)) { (video.series) } " › " (season_name(video.season))
+            } @else if video.video_kind() == VideoKind::Film && video.status() == VideoStatus::Ready {
+                a href=(urls::film_page(&video.id)) { "About this film" }
+            } @else if self.around.list.timeline {
+                a href="/browse/timeline" { "Timeline" }
+            } @else if !folder.is_top() {
+                (to_folder())
             }
-            (None, _) if !series.is_empty() => {
-                html! {
-                    a href=(urls::series_page(series)) { (series) } " › " (season_name(*season))
-                }
-            }
-            (None, _) if !folder.is_top() => {
-                html! { a href=(urls::folder_page(folder.as_str())) { (folder.name()) } }
-            }
-            _ => Markup::default(),
         }
     }
 
     fn buttons(&self, call: &Call) -> Markup {
         let id = &self.video.id;
+        let Around { neighbours, sequel, list } = self.around;
         let may_download = call.caller.require(Need::Download).is_ok();
         let original =
             self.detail.tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
         let file_bytes = original.map(|track| track.bytes).or(self.recording_bytes);
 
         html! {
-            @if let Some(next) = &self.neighbours.next {
-                a.button.primary rel="next" href=(urls::watch_page(call, &next.id)) {
+            @if let Some(previous) = &neighbours.previous {
+                a.button rel="prev" href=(urls::play(call, &previous.id, *list)) { "Previous" }
+            }
+            @if let Some(next) = &neighbours.next {
+                a.button rel="next" href=(urls::play(call, &next.id, *list))
+                    data-sequel=(sequel.as_str()) {
                     "Next: " (short_title(next))
                 }
-            }
-            @if let Some(previous) = &self.neighbours.previous {
-                a.button rel="prev" href=(urls::watch_page(call, &previous.id)) { "Previous" }
+                @if *sequel == Sequel::Offered {
+                    a.button href=(urls::play(call, id, ClipList { all: true, ..*list })) { "Play all" }
+                }
             }
             @if self.may_change {
                 @if self.video.stream().is_open() {

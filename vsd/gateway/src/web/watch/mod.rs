@@ -12,27 +12,34 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::unit::format_length;
+use vs_core::{error::Failure, library::naming::VideoKind, unit::format_length};
 use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
 use vsd_base::{
     call::Call,
     http::{
         problem::{Reply, invalid},
-        request::InPath,
+        request::{InPath, Params},
     },
 };
 use vsd_core_state::meta::table::Role;
 use vsd_library::library::change::{Change, Edit};
 use vsd_meta::meta::cluster_view::addrs_with_role;
 
-use super::parts::{errors::for_people, forms::Fields, frame::Frame, share_link::preview};
+use super::parts::{
+    errors::for_people, forms::Fields, frame::Frame, share_link::preview, urls::ClipList,
+};
 use crate::state::{Gateway, Shared};
-use about::About;
+use about::{About, Around, Sequel};
 use player::Player;
 
 const OTHER_GATEWAYS_MAX: usize = 8;
 
-pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(list): Params<ClipList>,
+) -> Reply {
     let caller = &call.caller;
     let library = gateway.library();
     let state = library.freshest().await;
@@ -41,10 +48,11 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let video = &detail.video.take().unwrap_or_default();
     let may_change = state.may_change(caller, &video.id);
 
-    let mut neighbours = v1::Neighbours::default();
+    let mut around =
+        Around { neighbours: v1::Neighbours::default(), sequel: Sequel::Offered, list };
     let mut media = None;
     if video.status() == VideoStatus::Ready {
-        neighbours = library.neighbours(caller, &video.id).await?;
+        around = videos_around(&gateway, &call, video, list).await?;
         media = Some(gateway.open_in(state, caller, &video.id).await?);
     }
     let presentation = media.as_ref().and_then(|media| media.playable().ok());
@@ -63,8 +71,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let has_chat_beside = video.stream() != StreamState::None;
     let recording_bytes =
         media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
-    let about =
-        About { video, recording_bytes, detail: &detail, neighbours: &neighbours, may_change };
+    let about = About { video, recording_bytes, detail: &detail, around: &around, may_change };
     let content = html! {
         article.film.streaming[has_chat_beside] {
             (screen)
@@ -79,6 +86,32 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let player =
         if is_stream { Some("streams/watch.js") } else { presentation.map(|_| "player/player.js") };
     Ok(Frame { head, gateways, player, ..Frame::titled(&video.title) }.around(&call, content))
+}
+
+/// The episodes or parts around a video, or else the clips around it.
+async fn videos_around(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    list: ClipList,
+) -> Result<Around, Failure> {
+    let library = gateway.library();
+    let is_clip = video.video_kind() == VideoKind::Clip;
+    let is_in_clip_list = is_clip && (list.all || list.timeline);
+    if !is_in_clip_list {
+        // A clip may be one of several parts, such as the first disc of a wedding.
+        let neighbours = library.neighbours(&call.caller, &video.id).await?;
+        if !is_clip || neighbours.count > 1 {
+            return Ok(Around { neighbours, sequel: Sequel::Announced, list });
+        }
+    }
+
+    // These are the orders of the pages that list a folder.
+    let order = if call.link.is_some() { v1::Order::Oldest } else { v1::Order::Name };
+    let in_folder = (!list.timeline).then_some(order);
+    let neighbours = library.neighbours_of_clip(&call.caller, &video.id, in_folder).await?;
+    let sequel = if list.all { Sequel::AtOnce } else { Sequel::Offered };
+    Ok(Around { neighbours, sequel, list })
 }
 
 /// The origins at which the player goes on if this gateway dies.

@@ -3,7 +3,11 @@
 use maud::{Markup, html};
 use serde::Serialize;
 use vs_core::{
-    library::watching::{Languages, is_begun},
+    library::{
+        artwork::PictureRole,
+        naming::VideoKind,
+        watching::{Languages, is_begun, lookup_ms_max},
+    },
     unit::format_length,
 };
 use vs_wire::v1;
@@ -33,6 +37,8 @@ struct VideoInfo<'a> {
     chapters: Vec<Chapter>,
     position_ms: u64,
     duration_ms: u64,
+    lookup_ms_max: u64,
+    is_clip: bool,
     languages: Option<&'a Languages>,
     is_upright: bool,
     needs_conversion: bool,
@@ -73,13 +79,15 @@ impl Player<'_> {
             self.presentation.video(Audience::Browsers).pop().map(|stream| &stream.track);
         let shape = smallest.map(|track| track.picture());
         VideoInfo {
-            poster: urls::thumbnail(call, &self.video.id),
+            poster: urls::picture(call, &self.video.id, PictureRole::Still),
             gateways: self.gateways,
             storyboard: smallest
                 .map(|track| format!("{base}/{}/storyboard.vtt", self.presentation.path_of(track))),
             chapters: self.chapters.iter().map(chapter).collect(),
             position_ms: if is_begun(position_ms, duration_ms) { position_ms } else { 0 },
             duration_ms,
+            lookup_ms_max: lookup_ms_max(duration_ms),
+            is_clip: self.video.video_kind() == VideoKind::Clip,
             languages: self.languages.as_ref(),
             is_upright: shape.is_some_and(|shape| shape.height > shape.width),
             needs_conversion: !self.presentation.plays_in_browsers(),
@@ -106,8 +114,9 @@ pub(super) fn controls() -> Markup {
                 media-mute-button notooltip {}
                 media-volume-range {}
                 media-time-display showduration notoggle {}
-                button #open-choices aria-expanded="false" aria-controls="choices" { "Settings" }
-                #choices role="group" aria-label="Settings" hidden {}
+                (menu("audio", "Audio"))
+                (menu("subtitles", "Subtitles"))
+                (menu("settings", "Settings"))
                 media-airplay-button notooltip {}
                 media-pip-button notooltip {}
                 media-fullscreen-button notooltip {}
@@ -117,5 +126,15 @@ pub(super) fn controls() -> Markup {
             p role="status" dir="auto" {}
             .row { button.primary { "Play now" } button data-cancel { "Cancel" } }
         }
+    }
+}
+
+/// A button and the menu that it opens. The script shows the button once the menu has a choice.
+fn menu(id: &str, name: &str) -> Markup {
+    html! {
+        button.opener aria-haspopup="menu" aria-expanded="false" aria-controls=(id) aria-label=(name) hidden {
+            span { (name) }
+        }
+        .choices id=(id) role="menu" aria-label=(name) hidden {}
     }
 }

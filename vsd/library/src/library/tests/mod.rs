@@ -11,5 +11,6 @@ mod limits;
 mod lists;
 mod names;
 mod support;
+mod titles;
 mod tracks;
 mod watching;

@@ -3,9 +3,11 @@
 use std::time::{Duration, Instant};
 
 use tokio_util::task::AbortOnDropHandle;
+use vs_core::library::naming::VideoKind;
 use vs_core::{error::ErrorCode, id::VideoId, library::watching::Languages};
 use vs_wire::v1::{self, Shelf};
 use vsd_base::{call::Call, metrics::Metrics};
+use vsd_core_state::meta::UploadBegin;
 use vsd_core_state::{
     access::caller::Caller,
     meta::table::{AccountRole, ViewerId},
@@ -17,7 +19,11 @@ use crate::testing::TempLibrary;
 const DURATION: Duration = Duration::from_secs(12);
 
 async fn add_film(library: &TempLibrary, path: &str) -> VideoId {
-    library.add_video_lasting(DURATION, |upload| place(upload, &anybody(), path)).await
+    let describe = |upload: &mut UploadBegin| {
+        place(upload, &anybody(), path);
+        upload.facts.kind = (path == "film").then_some(VideoKind::Film);
+    };
+    library.add_video_lasting(DURATION, describe).await
 }
 
 fn at(video: &str, position_ms: u64) -> v1::SetPositionRequest {
@@ -195,4 +201,42 @@ async fn views_and_time_watched_are_kept_by_day_for_whoever_may_change_the_video
     assert_eq!((sum(|day| day.views), sum(|day| day.watched_ms)), (1, 34_000));
     assert_eq!(library.show(&ben, "film").await.week_views, 1);
     assert_eq!(library.view_history(&ben.caller, id).expect("readable"), None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_clip_of_a_few_seconds_is_not_offered_to_be_continued() {
+    let library = TempLibrary::new().await;
+    for (title, seconds) in [("wave", 20), ("wedding", 60)] {
+        let describe = |upload: &mut _| place(upload, &anybody(), title);
+        library.add_video_lasting(Duration::from_secs(seconds), describe).await;
+        library.set_position(&anybody().caller, at(title, 9_000)).await.expect("it is noted");
+    }
+    assert_eq!(library.titles_on(&anybody(), Shelf::Continue, "").await, ["wedding"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn players_that_report_are_listed_as_playing_and_a_mark_is_not() {
+    let library = TempLibrary::new().await;
+    let ana = library.add_account("ana", AccountRole::Operator).await;
+    let guest = library.share_folder(&ana, "Trip").await;
+    let beach = add_film(&library, "Trip/beach").await.to_string();
+    add_film(&library, "film").await;
+
+    library.set_position(&ana.caller, at("film", 3_000)).await.expect("it is noted");
+    library.set_position(&ana.caller, at("film", 6_000)).await.expect("it is noted");
+    library.count_played(&guest.caller, &beach, 1_000).await.expect("it is counted");
+    let mark = v1::SetPositionRequest { watched: Some(true), ..at("beach", 0) };
+    library.set_position(&ana.caller, mark).await.expect("it is noted");
+
+    let playbacks = library.playbacks.list().items.into_iter();
+    let mut seen =
+        Vec::from_iter(playbacks.map(|it| (it.title, it.account, it.is_by_link, it.position_ms)));
+    seen.sort();
+    assert_eq!(
+        seen,
+        [
+            ("beach".into(), "ana".into(), true, None),
+            ("film".into(), "ana".into(), false, Some(6_000))
+        ]
+    );
 }

@@ -1,0 +1,81 @@
+//! `vsctl login approve`: logs in the TV that shows a code.
+
+use std::time::Duration;
+
+use clap::Args;
+use vs_core::{error::Exit, text::sanitize, unit::human_ago};
+use vs_json::values::{Timestamp, timestamp};
+use vs_wire::v1;
+
+use crate::{
+    app::{App, now_ms},
+    output::{
+        self,
+        schema::{Schema, keys, row},
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl login approve KX7M4D
+  vsctl login approve KX7M4D --user kids
+
+The TV gets its code on the log-in page of the library. The command says which
+device shows the code, and asks before it logs that in.";
+
+/// Log in the TV that shows this code
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct ApproveArgs {
+    /// Six letters and digits
+    code: String,
+    /// As this account, if you are an admin [default: yours]
+    #[arg(long, value_name = "NAME")]
+    user: Option<String>,
+}
+
+row! {
+    /// A device that was logged in by a code.
+    struct ApprovalRow(approval: &v1::LoginApproval) {
+        /// That of its session.
+        id: String = approval.token.clone(),
+        account: String = approval.account.clone(),
+        device: String = approval.device.clone(),
+        address: String = approval.address.clone(),
+        expires_at: Option<Timestamp> = timestamp(approval.expires_at_ms),
+    }
+}
+
+static APPROVAL: Schema = Schema { id: "id", keys: keys::<ApprovalRow>, columns: &[] };
+
+/// Runs `vsctl login approve`.
+pub(super) async fn run(
+    ApproveArgs { code, user }: ApproveArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    APPROVAL.check(&app.style)?;
+    let request =
+        v1::ApproveLoginRequest { code, account: user.unwrap_or_default(), dry_run: true };
+
+    // The calls are not retried, because a refusal for too many attempts is a final answer.
+    let client = app.node_client().await?;
+    let mut approval =
+        app.call_node("ApproveLogin", client.access().approve_login(request.clone())).await?;
+    let asked = human_ago(Duration::from_millis(now_ms().saturating_sub(approval.asked_at_ms)));
+    let device = sanitize(&format!("{} at {}", approval.device, approval.address));
+    let account = sanitize(&approval.account);
+
+    if !app.dry_run {
+        app.confirm(&format!("{device} has asked {asked}. Log it in as {account}?")).await?;
+        let request = v1::ApproveLoginRequest { dry_run: false, ..request };
+        approval = app.call_node("ApproveLogin", client.access().approve_login(request)).await?;
+    }
+
+    let undo = format!("to end that: vsctl token revoke {}", sanitize(&approval.token));
+    app.print_change(
+        &format!("log in {device} as {account}"),
+        &format!("logged in {device} as {account}\n  {undo}"),
+    );
+    output::data(&app.style, &APPROVAL, &ApprovalRow::new(&approval))?;
+    Ok(Exit::Ok)
+}

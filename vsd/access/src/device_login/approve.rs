@@ -1,0 +1,144 @@
+//! The side of the person who confirms a code.
+
+use std::{sync::atomic::Ordering::Relaxed, time::Duration};
+
+use futures::future::join_all;
+use vs_client::connect::{Client, channel::call};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+};
+use vs_wire::v1;
+use vsd_base::{
+    boxed,
+    call::Call,
+    rpc::find_account,
+    system::{as_millis, wall_ms},
+};
+use vsd_core_state::{
+    access::{caller::Caller, routes::Need},
+    meta::{
+        AccessCommand,
+        table::{AccountRecord, Grant, Reason, Rejection, Role, Scope, TokenRecord},
+    },
+};
+
+use super::code::Code;
+use crate::{
+    change::change,
+    logins::SIGN_ON_LIFETIME,
+    passwords::SESSION_LIFETIME,
+    service::AccessService,
+    tokens::{check_not_from_provider, manages_tokens, secret_hash},
+};
+
+const GATEWAY_TIMEOUT: Duration = Duration::from_secs(2);
+
+impl AccessService {
+    /// Opens a session for the device that shows a code. A dry run only tells which device that is.
+    #[boxed]
+    pub async fn approve_login(
+        &self,
+        call: &Call,
+        request: v1::ApproveLoginRequest,
+    ) -> Result<v1::LoginApproval, Failure> {
+        let approver = approver_of(&call.caller)?;
+        let account = if request.account.is_empty() || request.account == approver.name {
+            approver.clone()
+        } else {
+            call.caller.require(Need::Scope(Scope::Admin))?;
+            find_account(&self.meta.read().await?.view(), &request.account)?
+        };
+        let code = Code::parse(&request.code)?;
+
+        let devices = &self.logins.devices;
+        devices.take_guess(approver.id)?;
+        let found = self.device_showing(code).await.transpose();
+        let Some(found) = found else {
+            devices.wrong.fetch_add(1, Relaxed);
+            return Err(Failure::new(ErrorCode::Conflict, "no device shows this code")
+                .because("it is mistyped, has expired, or was confirmed already")
+                .hint("compare it with the screen of the TV, or get a new code there"));
+        };
+        devices.give_guess_back(approver.id);
+        let (hash, device) = found?;
+
+        let expires_at_ms = expiry_for(&account, &call.caller);
+        let label = format!("{}, by a code", device.device);
+        let session = TokenRecord {
+            expires_ms: Some(expires_at_ms),
+            ..TokenRecord::new(hash, Grant::Session, Some(account.id), &label)
+        };
+
+        let subject = format!("session {} {}, at {}", hash.short(), account.name, device.address);
+        let add = AccessCommand::TokenAdd(session);
+        change(&self.meta, &call.repeatable(), add, subject, request.dry_run).await?;
+        devices.approved.fetch_add((!request.dry_run).into(), Relaxed);
+
+        Ok(v1::LoginApproval {
+            device: device.device,
+            address: device.address,
+            asked_at_ms: device.asked_at_ms,
+            account: account.name,
+            token: hash.short(),
+            expires_at_ms,
+        })
+    }
+
+    /// The device that waits with this code at any gateway, and the hash of its secret. If two do,
+    /// nobody knows which is meant, so there is none.
+    async fn device_showing(
+        &self,
+        code: Code,
+    ) -> Result<Option<(Hash, v1::WaitingDevice)>, Failure> {
+        let nodes = self.meta.cluster_state().nodes;
+        let others = nodes.iter().filter(|node| {
+            node.id != self.meta.node().0 && node.has_role(Role::Gateway) && node.status().is_up()
+        });
+        let answers = join_all(others.map(|node| self.ask_gateway(node, code))).await;
+        let own = self.logins.devices.showing(code, wall_ms());
+
+        let state = self.meta.read().await?;
+        let mut found = Vec::new();
+        for device in answers.into_iter().flatten().flatten().chain(own) {
+            let hash = secret_hash(&device.secret_sha256)?;
+            let is_new = found.iter().all(|(known, _)| *known != hash);
+            if is_new && state.view().token(hash)?.is_none() {
+                found.push((hash, device));
+            }
+        }
+        Ok(if found.len() == 1 { found.pop() } else { None })
+    }
+
+    /// `None` if it does not answer. Its devices cannot poll it then either.
+    async fn ask_gateway(&self, node: &v1::NodeInfo, code: Code) -> Option<Vec<v1::WaitingDevice>> {
+        let addrs = std::slice::from_ref(&node.addr);
+        let client = Client::connect(self.meta.connector(), addrs, GATEWAY_TIMEOUT).await.ok()?;
+        let request = v1::FindDevicesRequest { code: code.to_string() };
+        Some(call(GATEWAY_TIMEOUT, client.access().find_devices(request)).await.ok()?.items)
+    }
+}
+
+/// A session has all scopes and outlives the token that confirms it, so only those may confirm who
+/// may also make tokens.
+fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
+    let holder = caller.holder().ok_or(Rejection::from(Reason::NotSecured))?;
+    check_not_from_provider(caller, "log a device in")?;
+    if !manages_tokens(caller) {
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot log a device in")
+            .hint("use your password: `vsctl login --user NAME`"));
+    }
+    Ok(&holder.account)
+}
+
+/// The provider of single sign-on has to be asked again each day, so its people cannot make a session
+/// that outlasts their own.
+fn expiry_for(account: &AccountRecord, approver: &Caller) -> u64 {
+    if account.external_id.is_none() {
+        return wall_ms() + as_millis(SESSION_LIFETIME);
+    }
+
+    let own_token = approver.holder().filter(|holder| holder.account.id == account.id);
+    let own_expiry_ms = own_token.and_then(|holder| holder.token.expires_ms).unwrap_or(u64::MAX);
+    own_expiry_ms.min(wall_ms() + as_millis(SIGN_ON_LIFETIME))
+}

@@ -1,0 +1,226 @@
+//! Logging in by a code: the page of the TV, and the page on which somebody confirms it.
+
+use std::time::Duration;
+
+use axum::{
+    extract::State,
+    http::{HeaderMap, HeaderName, header},
+    response::{AppendHeaders, IntoResponse, Redirect, Response},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::error::Failure;
+use vs_wire::v1;
+use vsd_access::{
+    accounts,
+    cookie::Cookie,
+    device_login::{
+        code::Code,
+        waiting::{CODE_LIFETIME, DeviceState},
+    },
+};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::Reply,
+        request::{Params, header_text},
+    },
+    system::wall_ms,
+};
+use vsd_core_state::meta::table::Scope;
+
+use super::login::logged_in;
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        errors::form_again,
+        forms::{Fields, SMALL_FORM, buttons},
+        frame::Frame,
+        share_link::qr_code,
+        urls::with_query,
+        words::span,
+    },
+};
+
+const APPROVAL_TITLE: &str = "Log a TV in";
+/// The page of the code has one address for all TVs.
+const NOT_CACHED: [(HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
+
+/// Where the TV goes once it is logged in.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Afterwards {
+    /// The page that was asked for.
+    next: String,
+}
+
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Approval {
+    /// What the TV shows.
+    code: String,
+    /// The account to log it in as. Only an admin names another than their own.
+    account: String,
+}
+
+pub(crate) async fn begin(
+    State(gateway): Shared,
+    call: Call,
+    headers: HeaderMap,
+    Fields(Afterwards { next }): Fields<Afterwards, SMALL_FORM>,
+) -> Reply {
+    let user_agent = header_text(&headers, header::USER_AGENT).unwrap_or_default();
+    let ticket =
+        gateway.access.logins.devices.begin(&gateway.node.meta, &call, user_agent, wall_ms())?;
+
+    // The cookie outlasts the code, which may be confirmed in its last second.
+    let cookie = Cookie::Device.set(&ticket, 2 * CODE_LIFETIME.as_secs(), call.uses_tls);
+    let page = with_query("/login/code", &[("next", &next)]);
+    Ok(([(header::SET_COOKIE, cookie)], Redirect::to(&page)).into_response())
+}
+
+/// The TV asks for this page again and again, until it is sent on with its session.
+pub(crate) async fn code_page(
+    State(gateway): Shared,
+    call: Call,
+    headers: HeaderMap,
+    Params(Afterwards { next }): Params<Afterwards>,
+) -> Reply {
+    let ticket = Cookie::Device.value_in(&headers, call.uses_tls).unwrap_or_default();
+    let state = gateway.access.logins.devices.poll(&gateway.node.meta, ticket, wall_ms())?;
+    let is_live = matches!(state, DeviceState::Waiting(_));
+
+    let content = match state {
+        DeviceState::Approved(secret) => {
+            let removal = [(header::SET_COOKIE, Cookie::Device.set("", 0, call.uses_tls))];
+            let sent_on = logged_in(&call, secret, &next);
+            return Ok((NOT_CACHED, AppendHeaders(removal), sent_on).into_response());
+        }
+        DeviceState::Waiting(code) => instructions(&gateway.access.link_base(&call).url, code),
+        DeviceState::Ended => html! {
+            p { "The code is no longer valid." }
+            form method="post" {
+                input type="hidden" name="next" value=(next);
+                button.primary autofocus { "Show a new code" }
+            }
+        },
+    };
+    let content = html! {
+        .pairing {
+            h1 { "Log in by a code" }
+            (content)
+            p { a href=(with_query("/login", &[("next", &next)])) { "Use a password instead" } }
+        }
+    };
+    let page = Frame { is_live, ..Frame::titled("Log in by a code") }.around(&call, content);
+    Ok((NOT_CACHED, page).into_response())
+}
+
+fn instructions(site: &str, code: Code) -> Markup {
+    let address = format!("{site}/code");
+    html! {
+        .steps data-waiting {
+            (qr_code(&with_query(&address, &[("code", &code.to_string())])))
+            div {
+                p { "Scan the picture with a phone that is logged in, or open " b { (address) } " there and type:" }
+                p #code { (code) }
+                p.muted { "This page goes on by itself. The code lasts for " (span(CODE_LIFETIME)) "." }
+            }
+        }
+    }
+}
+
+/// Asks for the code, or with one whether its device is meant.
+pub(crate) async fn approval_page(
+    State(gateway): Shared,
+    call: Call,
+    Params(form): Params<Approval>,
+) -> Reply {
+    if form.code.is_empty() {
+        return Ok(ask_for_code(&call, "", Markup::default()));
+    }
+
+    let request =
+        v1::ApproveLoginRequest { code: form.code.clone(), dry_run: true, ..Default::default() };
+    let asking = match gateway.access.approve_login(&call, request).await {
+        Ok(asking) => asking,
+        Err(failure) => {
+            return Ok(form_again(failure, |note| ask_for_code(&call, &form.code, note)));
+        }
+    };
+
+    let ago = span(Duration::from_millis(wall_ms().saturating_sub(asking.asked_at_ms)));
+    let content = html! {
+        .panel {
+            p { strong { (asking.device) } }
+            p.muted { "It has asked " (ago) " ago, from the address " (asking.address) "." }
+        }
+        form.fields method="post" action="/code" {
+            input type="hidden" name="code" value=(form.code);
+            p {
+                "Go on only if you can see the code " b { (form.code.to_uppercase()) } " on your own screen. "
+                "Whoever uses that device can then do all that the account can."
+            }
+            (account_field(&gateway, &call, &asking.account).await?)
+            (buttons("Log it in", "/"))
+        }
+    };
+    Ok(Frame::titled("Log this device in?").narrow(&call, content))
+}
+
+/// A TV is for the whole household, so an admin can give it an account that may do less.
+async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Markup, Failure> {
+    if !call.caller.has(Scope::Admin) {
+        return Ok(html! { p { "It will be logged in as " b { (own) } "." } });
+    }
+
+    let all = accounts::list(&gateway.node.meta).await?;
+    Ok(html! {
+        label {
+            "Log it in as"
+            select name="account" {
+                @for account in &all {
+                    option value=(account.name) selected[account.name == own] {
+                        (account.name) " (" (account.role) ")"
+                    }
+                }
+            }
+        }
+    })
+}
+
+pub(crate) async fn approve(
+    State(gateway): Shared,
+    call: Call,
+    Fields(Approval { code, account }): Fields<Approval, SMALL_FORM>,
+) -> Response {
+    let request = v1::ApproveLoginRequest { code: code.clone(), account, dry_run: false };
+    match gateway.access.approve_login(&call, request).await {
+        Ok(approval) => {
+            let content = html! {
+                p { (approval.device) " is now logged in as " b { (approval.account) } "." }
+                p.muted { "To end that, choose Menu and then Log out there." }
+                a.button href="/" { "Back to the library" }
+            };
+            Frame::titled("The device is logged in").narrow(&call, content)
+        }
+        Err(failure) => form_again(failure, |note| ask_for_code(&call, &code, note)),
+    }
+}
+
+fn ask_for_code(call: &Call, typed: &str, note: Markup) -> Response {
+    let content = html! {
+        (note)
+        form.fields method="get" action="/code" {
+            p { "Open this library in the browser of the TV, and choose “Log in by a code” there." }
+            label {
+                "The code that it shows"
+                input name="code" value=(typed) required autofocus autocomplete="off"
+                    autocapitalize="characters" spellcheck="false";
+            }
+            (buttons("Go on", "/"))
+        }
+    };
+    Frame::titled(APPROVAL_TITLE).narrow(call, content)
+}

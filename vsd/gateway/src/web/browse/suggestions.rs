@@ -1,0 +1,97 @@
+//! The links that appear below the search box as one types.
+
+use axum::{
+    extract::State,
+    response::{Html, IntoResponse},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::library::{artwork::PictureRole, naming::VideoKind};
+use vs_wire::v1::{self, Consistency, entry::Item};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+
+use crate::{
+    state::Shared,
+    web::parts::{
+        titles::{dotted, when_made},
+        urls::{self, ClipList},
+    },
+};
+
+const SUGGESTIONS: u32 = 6;
+
+/// The query string of the suggestions.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Typed {
+    /// What is in the search box.
+    q: String,
+}
+
+pub(crate) async fn links(
+    State(gateway): Shared,
+    call: Call,
+    Params(typed): Params<Typed>,
+) -> Reply {
+    let request = v1::FindRequest {
+        text: typed.q,
+        limit: SUGGESTIONS,
+        consistency: Consistency::Stale.into(),
+        with_series: true,
+        without_their_episodes: true,
+        fuzzy: true,
+        ..Default::default()
+    };
+    let found = gateway.node.search.find(&call.caller, request).await?;
+
+    let links = html! {
+        @for item in found.items() {
+            @match item {
+                Item::Series(series) => (series_link(&call, series)),
+                Item::Video(video) => (video_link(&call, video)),
+                Item::Folder(_) => {}
+            }
+        }
+    };
+    Ok(Html(links.0).into_response())
+}
+
+fn series_link(call: &Call, series: &v1::Series) -> Markup {
+    let picture = urls::picture(call, &series.cover, PictureRole::Poster);
+    link(
+        &urls::series_page(&series.name),
+        &picture,
+        &series.name,
+        &dotted(["Series", &series.counts()]),
+    )
+}
+
+fn video_link(call: &Call, video: &v1::Video) -> Markup {
+    let is_film = video.video_kind() == VideoKind::Film;
+    let role = if is_film { PictureRole::Poster } else { PictureRole::Still };
+    let (url, note) = match &video.best_moment {
+        Some(moment) => {
+            (urls::watch_page_at(call, &video.id, moment.start_ms), moment.excerpt.clone())
+        }
+        None if is_film => (urls::film_page(&video.id), "Film".to_owned()),
+        None if !video.series.is_empty() => {
+            (urls::play(call, &video.id, ClipList::default()), "Episode".to_owned())
+        }
+        None => (urls::play(call, &video.id, ClipList::default()), when_made(video)),
+    };
+    link(&url, &urls::picture(call, &video.id, role), &video.title, &note)
+}
+
+fn link(url: &str, picture: &str, title: &str, note: &str) -> Markup {
+    html! {
+        a href=(url) {
+            span.picture { img src=(picture) alt=""; }
+            span dir="auto" { (title) }
+            span.muted dir="auto" { (note) }
+        }
+    }
+}

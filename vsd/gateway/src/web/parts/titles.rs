@@ -1,0 +1,57 @@
+//! What pages call episodes, seasons and films.
+
+use vs_core::library::naming::episode_label;
+use vs_wire::v1;
+
+use super::words::{DAY, date};
+
+/// A season from this number on is the year of dated episodes.
+const FIRST_YEAR: u32 = 1_900;
+
+/// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
+pub(crate) fn short_title(video: &v1::Video) -> String {
+    let title = video.title_in_series();
+    let is_dated = video.season >= Some(FIRST_YEAR);
+    let Some(episode) = video.episode.filter(|_| !is_dated && !video.series.is_empty()) else {
+        return title.to_owned();
+    };
+
+    let label = video.season.map_or(format!("E{episode:02}"), |it| episode_label(it, episode));
+    let name = title.strip_prefix(&label).unwrap_or(title);
+    let (numbers, name) = match name.strip_prefix("-E") {
+        Some(rest) => {
+            let (last, name) = rest.split_once(' ').unwrap_or((rest, ""));
+            (format!("Episodes {episode}–{}", last.trim_start_matches('0')), name)
+        }
+        None => (format!("Episode {episode}"), name.trim_start()),
+    };
+    if name.is_empty() { numbers } else { format!("{numbers} · {name}") }
+}
+
+pub(crate) fn season_name(season: Option<u32>) -> String {
+    match season {
+        None => "Episodes".to_owned(),
+        Some(0) => "Specials".to_owned(),
+        Some(year @ FIRST_YEAR..) => year.to_string(),
+        Some(season) => format!("Season {season}"),
+    }
+}
+
+/// The year of a film, or else the day of the recording or of the upload.
+pub(crate) fn when_made(video: &v1::Video) -> String {
+    let day = date(video.recorded_local_ms(), DAY).or_else(|| date(video.created_at_ms, DAY));
+    video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
+}
+
+/// An extra without the name of what it belongs to, as `Trailer`.
+pub(crate) fn extra_title(extra: &v1::Video) -> &str {
+    let own =
+        extra.title.strip_prefix(&extra.extra_of).map(|rest| rest.trim_start_matches([' ', '-']));
+    own.filter(|own| !own.is_empty()).unwrap_or(&extra.title)
+}
+
+/// Those of the texts that are not empty, on one line.
+pub(crate) fn dotted<T: AsRef<str>>(texts: impl IntoIterator<Item = T>) -> String {
+    let texts: Vec<_> = texts.into_iter().filter(|text| !text.as_ref().is_empty()).collect();
+    Vec::from_iter(texts.iter().map(AsRef::as_ref)).join(" · ")
+}
