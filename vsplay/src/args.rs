@@ -9,6 +9,7 @@ use clap::{
 use vs_client::cli::flags::{self, CommonArgs, Program};
 use vs_core::{
     error::{ErrorCode, Failure},
+    manifest::TrackKind,
     unit::{human_bytes, parse_bytes, parse_position, parse_seconds},
 };
 use vsplay_core::{
@@ -207,7 +208,11 @@ impl Args {
             PlayerKind::Builtin
         });
         let shows_forced = self.output.is_none() && !self.no_clock && player != PlayerKind::Ffplay;
-        let is_fixed = self.output.is_some() || self.no_clock || player.program().is_some();
+        let fixed: &[_] = match player {
+            _ if !shows_forced => &[TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle],
+            PlayerKind::Mpv => &[TrackKind::Video],
+            _ => &[],
+        };
         let is_watched_in_terminal = !self.headless && self.output.is_none();
         let is_interactive = is_watched_in_terminal && self.end.is_none();
         let saves_position = self.resume || is_watched_in_terminal;
@@ -238,7 +243,7 @@ impl Args {
             scheduler: self.scheduler,
             seed: if self.scheduler == Scheduler::Random { rand::random() } else { 0 },
             hedge: self.hedge == "auto",
-            adapts_quality: self.quality == "auto" && !is_fixed,
+            adapts_quality: self.quality == "auto" && fixed.is_empty(),
             zone: self.zone,
             costs_per_gib: self.cost,
         };
@@ -255,7 +260,7 @@ impl Args {
             serve: self.serve,
             netem: self.netem.map(|scenario| scenario.links(0)),
             tracks: TrackSelection {
-                is_fixed,
+                fixed,
                 shows_forced,
                 quality: Some(self.quality).filter(|name| name != "auto"),
                 video: self.video != VideoMode::Off,

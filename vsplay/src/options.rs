@@ -3,6 +3,7 @@
 use std::{net::SocketAddr, path::PathBuf};
 
 use clap::ValueEnum;
+use vs_core::manifest::TrackKind;
 use vsplay_core::{lab::network::Link, settings::PlayerSettings};
 
 /// How the picture is drawn, best first.
@@ -50,9 +51,9 @@ pub(crate) struct TrackSelection {
     pub(crate) subs: Option<String>,
     /// Whether the player can show subtitles that nobody has asked for.
     pub(crate) shows_forced: bool,
-    /// The tracks cannot change during playback: they go to a file or to another program, or are
-    /// played without a clock.
-    pub(crate) is_fixed: bool,
+    /// The kinds whose track cannot change during playback. With a file, ffplay or no clock that is all
+    /// of them, and with mpv the video.
+    pub(crate) fixed: &'static [TrackKind],
 }
 
 /// The checked command line.

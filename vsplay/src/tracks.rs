@@ -47,7 +47,7 @@ pub(crate) fn select_tracks(
 
         // Audio and subtitles can be turned on during playback, but video cannot.
         let is_video_off = kind == TrackKind::Video && chosen.is_none();
-        if !selection.is_fixed && !is_video_off {
+        if !selection.fixed.contains(&kind) && !is_video_off {
             // The AAC rendition of an audio track is only for browsers.
             let is_other = |track: &&Track| {
                 track.kind == kind
@@ -153,7 +153,7 @@ mod tests {
                 video,
                 audio: text(audio),
                 subs: text(subs),
-                is_fixed: false,
+                fixed: &[],
                 shows_forced: true,
             })
         };

@@ -38,7 +38,18 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     screen.press(&["q"]);
     screen.shows(&["Search: tales 10"]);
 
-    screen.press(&["/hill", "C-w", "C-t", "mood=calm", "Enter", "C-r", " é", "Enter"]);
+    screen.press(&[
+        "/bnyhl no",
+        "C-w",
+        "C-k",
+        "y",
+        "C-t",
+        "mood=calm",
+        "Enter",
+        "C-r",
+        " é",
+        "Enter",
+    ]);
     screen.shows(&["✓ Bunny Hill é"]);
     let video = tools.show("Bunny Hill é");
     assert_eq!(json!([video["watched"], video["tags"]["mood"]]), json!([true, "calm"]));
@@ -46,12 +57,30 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     screen.press(&["C-s"]);
     screen.shows(&["http://", "/watch/"]);
     screen.press(&["C-x"]);
-    screen.shows(&["is in the trash"]);
+    screen.shows(&["to the trash"]);
     assert_eq!(titles(tools, &["--filter", "status=trashed"]), ["Bunny Hill é"]);
-    screen.press(&["C-z"]);
-    screen.shows(&["restored"]);
+    screen.press(&["C-z", "C-z", "C-z", "C-z", "C-z"]);
+    screen.shows(&["there is nothing to undo"]);
+    let video = tools.show("Bunny Hill");
+    assert_eq!(json!([video["watched"], video["tags"]]), json!([false, {"folder": "Films"}]));
 
-    screen.press(&["Left", "q"]);
+    // The position of the second episode outlasts a mark that is undone.
+    screen.press(&["C-u", "tales s01e0", "Tab", "Tab", "C-f", "C-u", "Old", "Enter"]);
+    screen.shows(&["moved 2 videos to Old"]);
+    assert_eq!(titles(tools, &["--folder", "Old"]).len(), 2);
+    screen.press(&["C-k", "C-z", "C-z"]);
+    screen.shows(&["undone: moved 2 videos"]);
+    let episode = tools.show("S01E02");
+    assert_eq!(
+        json!([episode["position_ms"], episode["folder"]]),
+        json!([7000, "Bunny Tales/Season 1"])
+    );
+
+    // No key tells the list of this.
+    must(tools, "video edit S01E01 --title Tales-S01E0-Pilot");
+    screen.shows(&["Pilot"]);
+
+    screen.press(&["C-q"]);
     screen.shows(&["exit 0"]);
 }
 
@@ -83,4 +112,25 @@ fn words_play_the_next_episode_and_the_one_after_follows_in_the_same_language() 
     screen.press(&["Right"]);
     screen.shows(&["S01E10", "3 of 3", "Guten Morgen"]);
     wait_for("the mark", || (tools.show("S01E02")["watched"] == true).then_some(()));
+}
+
+#[test]
+fn a_look_at_a_match_keeps_the_position() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write(tools, "Bunny Tales/Season 1/S01E01.de.srt", SUBTITLES);
+    upload(tools, &VIDEOS[..1]);
+    let position = br#"{"position_ms": 9000}"#;
+    let path = format!("/videos/{}/position", id_of(tools, "S01E01"));
+    http::ask(node.addr(), "PUT", &path, &[], position).expect("it answers");
+    wait_for("the index", || tools.items(&["search", "abend"]).pop());
+
+    // At this speed, real watching would take 24 seconds.
+    let screen = Screen::open(tools, 200, 50, &format!("{VSPLAY} {SLOWLY}"));
+    screen.shows(&["Continue watching", "ctrl-g lines"]);
+    screen.press(&["abend", "Enter"]);
+    screen.shows(&["1 of 1"]);
+    screen.press(&["q"]);
+    screen.shows(&["Search: abend"]);
+    assert_eq!(tools.show("S01E01")["position_ms"], 9000);
 }

@@ -1,80 +1,157 @@
-//! What the keys of the library change in the cluster.
+//! What the keys of the library change in the cluster, and how each change is undone.
 
 use vs_client::rpc;
-use vs_core::{error::Failure, token::Secret};
+use vs_core::{error::Failure, library::folder::FolderPath, text::counted, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
 
+use super::undo::Undo;
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 const LINK_DAYS: u64 = 7;
 
-/// Each but a link may be sent twice without harm, and a link has its secret before it is sent.
+/// What one key changes. Each but a link may be sent twice without harm, and a link has its secret
+/// before it is sent.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Change {
-    Rename {
-        video: String,
-        title: String,
+    /// The same for each of these videos, by their ids.
+    Each(Vec<String>, Edit),
+    /// Moves all the videos, or none.
+    Move {
+        videos: Vec<String>,
+        folder: String,
+        /// The user has confirmed that more people may see them there.
+        may_widen: bool,
     },
-    /// `KEY`, `KEY=VALUE`, or `-KEY` to remove one.
-    Tag {
-        video: String,
-        tag: String,
-    },
-    Watched {
-        video: String,
-        is_watched: bool,
-    },
-    Trash(String),
-    Restore(String),
     Share(Grant),
 }
 
-impl Change {
-    /// Returns what to tell the user.
-    pub(super) async fn apply(self, library: &Library) -> Result<String, Failure> {
-        let cluster = &library.cluster;
-        let named = |video| v1::VideoRef { video, dry_run: false };
-        let edit = |request| cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.edit_video));
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Edit {
+    Rename(String),
+    /// `KEY`, `KEY=VALUE`, or `-KEY` to remove one.
+    Tag(String),
+    Mark {
+        is_watched: bool,
+    },
+    Trash,
+}
 
-        Ok(match self {
-            Self::Rename { video, title } => {
-                let request =
-                    v1::EditVideoRequest { video, title: Some(title), ..Default::default() };
-                format!("renamed to {}", edit(request).await?.value.title)
-            }
-            Self::Tag { video, tag } => {
-                let mut request = v1::EditVideoRequest { video, ..Default::default() };
-                match tag.strip_prefix('-') {
-                    Some(key) => request.unset_tags.push(key.to_owned()),
-                    None => request.set_tags.push(vs_wire::parse_tag(&tag)),
+impl Change {
+    /// Returns what to tell the user. `undo` gets the steps that take it back, also those of the part
+    /// that was done before a failure.
+    pub(super) async fn apply(
+        &self,
+        library: &Library,
+        undo: &mut Vec<Undo>,
+    ) -> Result<String, Failure> {
+        match self {
+            Self::Each(ids, edit) => {
+                let mut videos = Vec::new();
+                for id in ids {
+                    // Its row may be older than what an undo has to bring back.
+                    let video = library.describe(id).await?.video.unwrap_or_default();
+                    let outcome = edit.apply(library, id).await;
+                    undo.extend(may_be_done(&outcome).then(|| edit.undo_for(&video)));
+                    outcome?;
+                    videos.push(video);
                 }
-                format!("changed the tags of {}", edit(request).await?.value.title)
+                Ok(edit.outcome(&name_of(&videos)))
             }
-            Self::Watched { video, is_watched } => {
-                let request = v1::SetPositionRequest {
-                    video,
-                    watched: Some(is_watched),
-                    ..Default::default()
+            Self::Move { videos, folder, may_widen } => {
+                let mut before = Vec::new();
+                for id in videos {
+                    before.push(library.describe(id).await?.video.unwrap_or_default());
+                }
+
+                let request = v1::MoveVideosRequest {
+                    videos: videos.clone(),
+                    folder: folder.clone(),
+                    may_widen: *may_widen,
+                    dry_run: false,
                 };
-                cluster.query(ANSWER_TIMEOUT, request, rpc!(library.set_position)).await?;
-                if is_watched { "marked as watched" } else { "marked as not watched" }.to_owned()
+                let outcome =
+                    library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await;
+                if may_be_done(&outcome) {
+                    undo.extend(Undo::moves_back(&before));
+                }
+                outcome?;
+                Ok(format!("moved {} to {}", name_of(&before), FolderPath::of_tag(folder)))
             }
-            Self::Trash(video) => {
-                let trashed =
-                    cluster.query(ANSWER_TIMEOUT, named(video), rpc!(meta.trash_video)).await?;
-                format!("{} is in the trash; ctrl-z brings it back", trashed.value.title)
-            }
-            Self::Restore(video) => {
-                let restored =
-                    cluster.query(ANSWER_TIMEOUT, named(video), rpc!(meta.restore_video)).await?;
-                format!("restored {}", restored.value.title)
-            }
-            Self::Share(grant) => Box::pin(share(library, grant)).await?,
-        })
+            Self::Share(grant) => Box::pin(share(library, grant.clone(), undo)).await,
+        }
     }
 }
 
-async fn share(library: &Library, grant: Grant) -> Result<String, Failure> {
+impl Edit {
+    async fn apply(&self, library: &Library, id: &str) -> Result<(), Failure> {
+        let cluster = &library.cluster;
+        let video = id.to_owned();
+        let mut edit = v1::EditVideoRequest { video: video.clone(), ..Default::default() };
+
+        match self {
+            Self::Rename(title) => edit.title = Some(title.clone()),
+            Self::Tag(text) => match text.strip_prefix('-') {
+                Some(key) => edit.unset_tags.push(key.to_owned()),
+                None => edit.set_tags.push(vs_wire::parse_tag(text)),
+            },
+            Self::Mark { is_watched } => {
+                let request = v1::SetPositionRequest {
+                    video,
+                    watched: Some(*is_watched),
+                    ..Default::default()
+                };
+                return cluster
+                    .query(ANSWER_TIMEOUT, request, rpc!(library.set_position))
+                    .await
+                    .map(drop);
+            }
+            Self::Trash => {
+                let request = v1::VideoRef { video, dry_run: false };
+                return cluster
+                    .query(ANSWER_TIMEOUT, request, rpc!(meta.trash_video))
+                    .await
+                    .map(drop);
+            }
+        }
+        cluster.query(ANSWER_TIMEOUT, edit, rpc!(meta.edit_video)).await.map(drop)
+    }
+
+    fn undo_for(&self, before: &v1::Video) -> Undo {
+        match self {
+            Self::Rename(_) => Undo::rename_back(before),
+            Self::Tag(text) => Undo::tag_back(
+                before,
+                &vs_wire::parse_tag(text.strip_prefix('-').unwrap_or(text)).key,
+            ),
+            Self::Mark { .. } => Undo::mark_back(before),
+            Self::Trash => Undo::Restore(before.id.clone()),
+        }
+    }
+
+    fn outcome(&self, videos: &str) -> String {
+        match self {
+            Self::Rename(title) => format!("renamed {videos} to {title}"),
+            Self::Tag(_) => format!("changed the tags of {videos}"),
+            Self::Mark { is_watched: true } => format!("marked {videos} as watched"),
+            Self::Mark { is_watched: false } => format!("marked {videos} as not watched"),
+            Self::Trash => format!("moved {videos} to the trash"),
+        }
+    }
+}
+
+/// A change whose answer was lost may have been made, so it can be undone too.
+fn may_be_done<T>(outcome: &Result<T, Failure>) -> bool {
+    outcome.as_ref().err().is_none_or(|failure| failure.code.is_retryable())
+}
+
+pub(super) fn name_of(videos: &[v1::Video]) -> String {
+    match videos {
+        [only] => only.title.clone(),
+        _ => counted(videos.len(), "video"),
+    }
+}
+
+async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<String, Failure> {
     let cluster = &library.cluster;
     let identity = cluster
         .query(ANSWER_TIMEOUT, v1::GetIdentityRequest {}, rpc!(access.get_identity))
@@ -96,8 +173,9 @@ async fn share(library: &Library, grant: Grant) -> Result<String, Failure> {
         grant: Some(grant),
         ..Default::default()
     };
-    let shared =
-        cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?.value.label;
+    let link = cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?.value;
+    undo.push(Undo::Revoke(link.id));
+    let shared = link.label;
 
     let v1::Identity { web_url, web_warning, .. } = identity;
     Ok(format!(

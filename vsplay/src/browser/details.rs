@@ -1,79 +1,137 @@
-//! The poster and the details of the marked row.
+//! The picture and the details of the marked row.
 
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
-    style::Color,
     text::Line,
     widgets::{Paragraph, Widget, Wrap},
 };
 use vs_core::{
-    library::folder::FOLDER_TAG,
+    library::{artwork::PictureRole, folder::FOLDER_TAG, watching::is_begun},
     text::{counted, sanitize},
     unit::format_length,
 };
-use vs_json::{values::timestamp, video::tag_text};
-use vs_wire::v1::{self, entry::Item};
-use vsplay_core::picture::{Frame, Palette, Rgb};
+use vs_json::video::tag_text;
+use vs_wire::v1;
 
-use super::listing::{Row, shelf_title};
-use crate::ui::theme::Theme;
+use super::{
+    listing::Listing,
+    load::Preview,
+    posters::{Fit, ScreenPictures},
+    row::{Place, Row, shelf_title},
+    row_text::{RowText, day},
+    shorten::shorten,
+};
+use crate::ui::theme::{Theme, truncate};
 
-/// The poster is left out where it would leave fewer rows for the text.
-const TEXT_ROWS_MIN: u16 = 5;
-
-/// The video whose poster stands for an item.
-pub(super) fn cover_of(item: &Item) -> Option<&str> {
-    let id = match item {
-        Item::Folder(folder) => &folder.cover,
-        Item::Series(series) => &series.cover,
-        Item::Video(video) => &video.id,
-    };
-    Some(id.as_str()).filter(|id| !id.is_empty())
-}
+/// The picture is left out where it would leave fewer rows for the text.
+const TEXT_ROWS_MIN: u16 = 8;
+const PICTURE_ROWS_MAX: u16 = 18;
+const ACTORS_MAX: usize = 6;
+/// A long plot is cut, so that it leaves room for the extras.
+const PLOT_SHARE_PERCENT: usize = 30;
 
 pub(super) fn draw(
     cells: &mut Buffer,
     area: Rect,
-    row: &Row,
-    marked_moment: Option<&v1::Moment>,
-    poster: Option<&Frame>,
-    palette: Palette,
+    listing: &Listing,
+    preview: &Preview,
+    pictures: &mut ScreenPictures<'_>,
+    theme: Theme,
 ) {
-    // The poster's place is kept while it loads, so that the text does not jump.
-    let poster_rows = area.width * 9 / 32 + 1;
-    let has_poster = matches!(row, Row::Item(_))
-        && palette != Palette::None
-        && area.height >= poster_rows + TEXT_ROWS_MIN;
-    let poster_rows = Constraint::Length(if has_poster { poster_rows } else { 0 });
-    let [poster_area, text_area] = Layout::vertical([poster_rows, Constraint::Fill(1)]).areas(area);
-    if let Some(poster) = poster {
-        draw_poster(cells, poster_area, poster, palette);
+    let Some(row) = listing.marked() else { return };
+
+    // The picture's place is kept while it loads, so that the text does not jump. On a small screen,
+    // the videos of a folder and the extras of a film need the room.
+    let picture_rows = (area.width * 9 / 32).min(PICTURE_ROWS_MAX);
+    let has_contents = matches!(row, Row::Folder(_)) || !preview.rows.is_empty();
+    let text_rows_min = if has_contents { 2 * TEXT_ROWS_MIN } else { TEXT_ROWS_MIN };
+    let cover =
+        row.cover().filter(|_| pictures.are_drawn() && area.height >= picture_rows + text_rows_min);
+    let heights = [Constraint::Length(picture_rows), Constraint::Fill(1)];
+    let [picture_area, below] =
+        Layout::vertical(heights).spacing(u16::from(picture_rows > 8)).areas(area);
+
+    if let Some(video) = cover {
+        let role = match (row.is_title(), listing.is_on_tile()) {
+            (true, true) => PictureRole::Backdrop,
+            (true, false) => PictureRole::Poster,
+            (false, _) => PictureRole::Still,
+        };
+        pictures.place(video, role, picture_area, Fit::Whole);
     }
 
-    let theme = Theme::of(palette);
-    let (title, facts, description) = match row {
+    let text_area = if cover.is_some() { below } else { area };
+    let lines = lines_of(row, listing.marked_moment(), preview, text_area, theme);
+    Paragraph::new(lines).wrap(Wrap { trim: false }).render(text_area, cells);
+}
+
+fn lines_of(
+    row: &Row,
+    moment: Option<&v1::Moment>,
+    Preview { about, rows }: &Preview,
+    area: Rect,
+    theme: Theme,
+) -> Vec<Line<'static>> {
+    let (title, mut facts, plot) = match row {
         Row::Heading(shelf, _) => {
             (shelf_title(*shelf), vec!["Enter opens the whole list.".to_owned()], "")
         }
-        Row::Item(item) => match &**item {
-            Item::Folder(folder) => (folder.path.as_str(), folder_facts(folder), ""),
-            Item::Series(series) => (series.name.as_str(), series_facts(series), ""),
-            Item::Video(video) => {
-                (video.title.as_str(), video_facts(video), video.description.as_str())
-            }
-        },
+        Row::Folder(folder) => (folder.path.as_str(), folder_facts(folder), ""),
+        Row::Series(series) => (series.name.as_str(), series_facts(series), about.plot()),
+        Row::Video(video) => (video.title.as_str(), video_facts(video), video.description.as_str()),
     };
+    let genres = Some(about.genres.join(", ")).filter(|genres| !genres.is_empty());
+    let ratings = genres.into_iter().chain(about.age_rating.clone()).chain(about.rating());
+    facts.insert(facts.len().min(1), Vec::from_iter(ratings).join(" · "));
+
+    let dim = |text: &String| Line::styled(sanitize(text), theme.dim());
     let mut lines = vec![Line::styled(sanitize(title), theme.strong())];
-    if let Row::Item(item) = row
-        && let Item::Video(video) = &**item
-    {
-        lines.extend(moment_lines(video, marked_moment, theme));
+    lines.extend(row.video().into_iter().flat_map(|video| moment_lines(video, moment, theme)));
+    lines.extend(facts.iter().filter(|fact| !fact.is_empty()).map(dim));
+
+    let people = people(about);
+    let cells = usize::from(area.width) * usize::from(area.height);
+    let plot =
+        truncate(plot, if rows.is_empty() { cells } else { cells * PLOT_SHARE_PERCENT / 100 });
+    let paragraphs = [
+        plot.lines().map(|line| Line::from(sanitize(line))).collect(),
+        contents(row, rows, area.width.into(), theme),
+        people.iter().map(dim).collect(),
+    ];
+    for paragraph in paragraphs.into_iter().filter(|lines: &Vec<_>| !lines.is_empty()) {
+        lines.push(Line::default());
+        lines.extend(paragraph);
     }
-    lines.extend(facts.iter().map(|fact| Line::styled(sanitize(fact), theme.dim())));
-    lines.push(Line::default());
-    lines.extend(description.lines().map(|line| Line::from(sanitize(line))));
-    Paragraph::new(lines).wrap(Wrap { trim: true }).render(text_area, cells);
+    lines
+}
+
+fn people(about: &v1::About) -> Vec<String> {
+    let actors: Vec<_> =
+        about.cast.iter().take(ACTORS_MAX).map(|actor| actor.name.as_str()).collect();
+    let lists = [("By", about.directors.join(", ")), ("With", actors.join(", "))];
+    let known = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    known.map(|(label, names)| format!("{label} {names}")).collect()
+}
+
+/// The start of a folder, or the editions and extras of a film or a series.
+fn contents(row: &Row, rows: &[Row], columns: usize, theme: Theme) -> Vec<Line<'static>> {
+    let mut lines = Vec::new();
+    if row.is_title() && !rows.is_empty() {
+        lines.push(Line::styled("Editions and extras (ctrl-e)", theme.accent()));
+    }
+
+    // The name of the film or the series stands above them already.
+    let own_name = match row {
+        Row::Series(series) => series.name.as_str(),
+        _ => row.video().map_or("", |film| film.title.as_str()),
+    };
+    let prefix = sanitize(own_name) + " - ";
+    let texts: Vec<_> = rows.iter().map(|row| RowText::of_line(row, &Place::Home)).collect();
+    let names: Vec<_> =
+        texts.iter().map(|text| text.name.strip_prefix(&prefix).unwrap_or(&text.name)).collect();
+    lines.extend(names.iter().map(|name| Line::from(shorten(name, &names, columns))));
+    lines
 }
 
 /// What a search has found. It begins with the marked moment, so that this is always in view.
@@ -97,25 +155,6 @@ fn moment_lines(
         .collect()
 }
 
-/// A half block shows two pixels, so each row of cells takes two of the picture.
-fn draw_poster(cells: &mut Buffer, area: Rect, poster: &Frame, palette: Palette) {
-    for (row, pixels) in area.rows().zip(poster.pixels.chunks_exact(2 * poster.width)) {
-        let (upper, lower) = pixels.split_at(poster.width);
-        for ((at, upper), lower) in row.positions().zip(upper).zip(lower) {
-            cells[at].set_char('▀').set_fg(color(*upper, palette)).set_bg(color(*lower, palette));
-        }
-    }
-}
-
-fn color([red, green, blue]: Rgb, palette: Palette) -> Color {
-    if palette == Palette::True {
-        return Color::Rgb(red, green, blue);
-    }
-    // xterm's cube has the levels 0, 95, 135, 175, 215 and 255.
-    let level = |value: u8| if value < 48 { 0 } else { ((value - 35) / 40).max(1) };
-    Color::Indexed(16 + 36 * level(red) + 6 * level(green) + level(blue))
-}
-
 fn folder_facts(folder: &v1::Folder) -> Vec<String> {
     let mut facts = vec![counted(folder.videos, "video")];
     facts.extend(folder.viewers.as_ref().map(|viewers| audience(&viewers.names)));
@@ -123,10 +162,8 @@ fn folder_facts(folder: &v1::Folder) -> Vec<String> {
 }
 
 fn series_facts(series: &v1::Series) -> Vec<String> {
-    vec![
-        format!("{} · {}", counted(series.seasons, "season"), counted(series.episodes, "episode")),
-        format!("{} watched", series.watched),
-    ]
+    let watched = (series.watched > 0).then(|| format!("{} watched", series.watched));
+    vec![series.counts(), watched.unwrap_or_default()]
 }
 
 fn video_facts(video: &v1::Video) -> Vec<String> {
@@ -139,7 +176,7 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
     if !video.title.starts_with(&video.series) {
         facts.push(format!("Series: {}", video.series));
     }
-    if video.position_ms > 0 {
+    if is_begun(video.position_ms, video.duration_ms) {
         facts.push(format!("Goes on at {}", format_length(video.position_ms)));
     } else if video.watched {
         facts.push("Watched".to_owned());
@@ -163,9 +200,4 @@ fn audience(viewers: &[String]) -> String {
     } else {
         format!("Private, for {}", viewers.join(", "))
     }
-}
-
-/// Such as `2024-07-14`.
-pub(super) fn day(wall_ms: u64) -> Option<String> {
-    Some(timestamp(wall_ms)?.to_string().split_once('T')?.0.to_owned())
 }

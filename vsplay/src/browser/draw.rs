@@ -9,92 +9,102 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 use vs_core::{
-    library::{folder::FolderPath, naming::episode_label},
     text::{counted, sanitize},
     unit::format_length,
 };
-use vs_wire::v1::{self, Shelf, VideoStatus, entry::Item};
-use vsplay_core::picture::{Frame, Palette};
+use vs_wire::v1::Shelf;
+use vsplay_core::picture::Palette;
 
 use super::{
-    details::{self, day},
-    listing::{Listing, Place, Row, shelf_title},
+    details,
+    listing::Listing,
+    load::Preview,
+    posters::ScreenPictures,
+    row::{Place, Row, order_title, shelf_title},
+    row_text::RowText,
+    shorten::shorten,
     state::{Field, HELP, Mode, State},
+    tiles,
 };
-use crate::ui::theme::{Theme, truncate};
+use crate::ui::theme::Theme;
 
-/// The header, the rule below it, and two lines of keys.
-const FRAME_ROWS: u16 = 4;
-/// The line between list and details, with a space on each side of the details.
-const DETAILS_MARGIN: u16 = 3;
-const CHANGE_KEYS: &str = " ctrl-w watched  ctrl-r rename  ctrl-t tag  ctrl-s share  ctrl-x trash";
+const CHANGE_KEYS: [&str; 8] = [
+    "tab select",
+    "ctrl-k watched",
+    "ctrl-f move",
+    "ctrl-x trash",
+    "ctrl-z undo",
+    "ctrl-r rename",
+    "ctrl-t tag",
+    "ctrl-s share",
+];
 
-/// How many rows of a list fit.
-pub(super) fn list_height(screen: Rect) -> usize {
-    screen.height.saturating_sub(FRAME_ROWS).into()
-}
-
-/// The width of the details and of their poster. It is 0 where only the list fits.
-pub(super) fn details_width(screen: Rect) -> u16 {
-    match (screen.width, screen.height) {
-        (190.., 46..) => 96,
-        (130.., 34..) => 64,
-        (104.., 28..) => 48,
-        (72.., _) => 32,
-        _ => 0,
-    }
-}
-
+/// `preview` is of the marked row, once it has come.
 pub(super) fn draw(
     state: &State,
-    poster: Option<&Frame>,
-    screen: Rect,
+    preview: Option<&Preview>,
+    pictures: &mut ScreenPictures<'_>,
     palette: Palette,
 ) -> Buffer {
     let theme = Theme::of(palette);
-    let mut cells = Buffer::empty(screen);
-    let [header, body, footer] =
-        Layout::vertical([Constraint::Length(2), Constraint::Fill(1), Constraint::Length(2)])
-            .areas(screen);
-    let side_width =
-        Some(details_width(screen)).filter(|width| *width > 0 && state.listing.total() > 0);
-    let side_width = side_width.map_or(0, |width| width + DETAILS_MARGIN);
-    let [list, side] =
-        Layout::horizontal([Constraint::Fill(1), Constraint::Length(side_width)]).areas(body);
+    let viewport = *state.listing.viewport();
+    let mut cells = Buffer::empty(viewport.screen);
+    let body = viewport.list.union(viewport.details);
 
-    draw_header(&mut cells, header, state, theme);
+    draw_header(&mut cells, viewport.header, state, theme);
     if state.mode == Mode::Help {
         let line = |(keys, what): &(&str, &'static str)| {
-            Line::from(vec![Span::styled(format!("  {keys:<12}"), theme.accent()), (*what).into()])
+            Line::from(vec![Span::styled(format!("  {keys:<16}"), theme.accent()), (*what).into()])
         };
         Paragraph::new(HELP.iter().map(line).collect::<Vec<_>>()).render(body, &mut cells);
-    } else {
-        draw_list(&mut cells, list, &state.listing, theme);
+    } else if state.listing.total() > 0 {
+        draw_list(&mut cells, state, pictures, theme);
+
         let frame = Block::new()
             .borders(Borders::LEFT)
             .border_style(theme.dim())
             .padding(Padding::horizontal(1));
-        if let Some(row) = state.listing.row(state.listing.cursor) {
+        let area = frame.inner(viewport.details);
+        frame.render(viewport.details, &mut cells);
+        if !area.is_empty() {
+            let nothing = Preview::default();
             details::draw(
                 &mut cells,
-                frame.inner(side),
-                row,
-                state.listing.marked_moment(),
-                poster,
-                palette,
+                area,
+                &state.listing,
+                preview.unwrap_or(&nothing),
+                pictures,
+                theme,
             );
         }
-        frame.render(side, &mut cells);
+    } else if state.listing.loaded.is_some() {
+        Line::from(format!("  {}", why_empty(&state.listing.place))).render(body, &mut cells);
     }
 
+    let footer = viewport.footer;
     Paragraph::new(footer_lines(state, footer.width.into(), theme)).render(footer, &mut cells);
-    let notice = state.listing.loaded.as_ref().map(|rows| &rows.notice);
-    let notice = notice
-        .filter(|text| !text.is_empty() && matches!(state.mode, Mode::Searching | Mode::Browsing));
-    if let Some(message) = state.message.as_ref().or(notice) {
-        draw_message(&mut cells, &sanitize(message), theme);
+    if let Some(message) = message_of(state) {
+        pictures.clear(draw_message(&mut cells, &sanitize(&message), theme));
     }
     cells
+}
+
+fn why_empty(place: &Place) -> &'static str {
+    match place {
+        Place::Home => "The library is empty. Fill it with: vsctl upload -r FOLDER",
+        Place::Shelf(Shelf::Search, _) => "No video has all these words.",
+        Place::Shelf(..) => "There is nothing here.",
+        Place::Related { .. } => "It has no other editions and no extras.",
+    }
+}
+
+fn message_of(state: &State) -> Option<String> {
+    let notice = state.listing.loaded.as_ref().map(|rows| &rows.notice).filter(|it| !it.is_empty());
+    match &state.mode {
+        Mode::Confirming { question, .. } => Some(format!("{question}. Go on? [y/N]")),
+        Mode::Searching | Mode::Browsing => state.message.as_ref().or(notice).cloned(),
+        Mode::Editing { .. } | Mode::Help => None,
+    }
 }
 
 fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
@@ -105,6 +115,7 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
         Place::Shelf(Shelf::Search, words) => format!("Search: {words}{cursor}"),
         Place::Shelf(shelf, name) if name.is_empty() => shelf_title(*shelf).to_owned(),
         Place::Shelf(shelf, name) => format!("{} › {name}", shelf_title(*shelf)),
+        Place::Related { name, .. } => format!("{name} › {}", shelf_title(Shelf::Related)),
     };
 
     let line = Line::from(vec![
@@ -114,112 +125,106 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
     Paragraph::new(line)
         .block(Block::new().borders(Borders::BOTTOM).border_style(theme.dim()))
         .render(area, cells);
+
+    let mut facts = Vec::new();
+    if !state.selected.is_empty() {
+        facts.push(Span::styled(format!(" {} selected ", state.selected.len()), theme.warn()));
+    }
+    facts.extend(order_title(listing.order).map(|order| Span::from(format!(" {order} "))));
     if listing.place != Place::Home && listing.total() > 0 {
-        let or_more =
-            if listing.loaded.as_ref().is_some_and(|rows| rows.is_total_open) { "+" } else { "" };
-        let position = format!(" {}/{}{or_more} ", listing.cursor + 1, listing.total());
-        Line::from(Span::styled(position, theme.dim())).right_aligned().render(area, cells);
+        let is_open = listing.loaded.as_ref().is_some_and(|rows| rows.is_total_open);
+        let position = format!(
+            " {}/{}{} ",
+            listing.cursor + 1,
+            listing.total(),
+            if is_open { "+" } else { "" }
+        );
+        facts.push(Span::styled(position, theme.dim()));
+    }
+    Line::from(facts).right_aligned().render(area, cells);
+}
+
+fn draw_list(cells: &mut Buffer, state: &State, pictures: &mut ScreenPictures<'_>, theme: Theme) {
+    let listing = &state.listing;
+    let list = listing.viewport().list;
+
+    for placed in listing.arrangement.bands_on_screen(listing.top, listing.total(), list) {
+        let (y, band) = &placed;
+        if band.tile.is_some() {
+            tiles::draw(cells, state, &placed, pictures, theme);
+        } else if let Some(line) = line_of(state, band.positions.start, list.width.into(), theme) {
+            line.render(Rect { y: *y, height: 1, ..list }, cells);
+        }
     }
 }
 
-fn draw_list(cells: &mut Buffer, area: Rect, listing: &Listing, theme: Theme) {
-    if listing.loaded.is_some() && listing.total() == 0 {
-        let why = match listing.place {
-            Place::Home => "The library is empty. Fill it with: vsctl upload -r FOLDER",
-            Place::Shelf(Shelf::Search, _) => "No video has all these words.",
-            Place::Shelf(..) => "There is nothing here.",
-        };
-        Line::from(format!("  {why}")).render(area, cells);
-    }
+/// `None` for a row that is not loaded.
+fn line_of(state: &State, position: usize, columns: usize, theme: Theme) -> Option<Line<'static>> {
+    let listing = &state.listing;
+    let row = listing.row(position)?;
+    let RowText { mark, name, note } = RowText::of_line(row, &listing.place);
 
-    for (position, line_area) in (listing.top..).zip(area.rows()) {
-        let Some(row) = listing.row(position) else { continue };
-        let (name, note) = texts_of(row, &listing.place);
-        let room = usize::from(area.width).saturating_sub(note.width() + 3);
-        let name = truncate(&sanitize(&name), room);
-        let name = format!(" {name}{} ", " ".repeat(room.saturating_sub(name.width())));
-
-        let line = match row {
-            _ if position == listing.cursor => Line::styled(name + &note, Modifier::REVERSED),
-            Row::Heading(..) => Line::styled(name + &note, theme.accent().patch(theme.strong())),
-            Row::Item(_) => Line::from(vec![name.into(), Span::styled(note, theme.dim())]),
-        };
-        line.render(line_area, cells);
-    }
-}
-
-/// The left and the right side of a row.
-fn texts_of(row: &Row, place: &Place) -> (String, String) {
-    match row {
-        Row::Heading(shelf, total) => {
-            let note = total.map_or("›".to_owned(), |total| format!("{total} ›"));
-            (shelf_title(*shelf).to_owned(), note)
-        }
-        Row::Item(item) => match &**item {
-            Item::Folder(folder) => (
-                format!("  {}/", FolderPath::of_tag(&folder.path).name()),
-                counted(folder.videos, "video"),
-            ),
-            Item::Series(series) => {
-                let mark = if series.watched == series.episodes { '✓' } else { ' ' };
-                (format!("{mark} {}", series.name), counted(series.episodes, "episode"))
-            }
-            Item::Video(video) => texts_of_video(video, place),
-        },
-    }
-}
-
-fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
-    let mark = match (video.position_ms, video.watched) {
-        (1.., _) => '◐',
-        (0, true) => '✓',
-        (0, false) => ' ',
+    let is_selected = row.video().is_some_and(|video| state.is_selected(video));
+    let start = match row {
+        Row::Heading(..) => " ".to_owned(),
+        _ => format!("{}{mark} ", if is_selected { '●' } else { ' ' }),
     };
-    let title = match (place, video.season.zip(video.episode)) {
-        // A title that somebody has set may not say which episode it is.
-        (Place::Shelf(Shelf::Series, _), Some((season, episode)))
-            if video.title_in_series() == video.title =>
-        {
-            format!("{} {}", episode_label(season, episode), video.title)
-        }
-        (Place::Shelf(Shelf::Series, _), _) => video.title_in_series().to_owned(),
-        _ => video.title.clone(),
-    };
+    let beside = [position.wrapping_sub(1), position + 1].map(|at| {
+        listing.row(at).map(|row| RowText::of_line(row, &listing.place).name).unwrap_or_default()
+    });
+    let room = columns.saturating_sub(start.width() + note.width() + 2);
+    let name = shorten(&name, &[&beside[0], &beside[1]], room);
+    let left = format!("{start}{name}{} ", " ".repeat(room.saturating_sub(name.width())));
 
-    let note = match place {
-        _ if video.status() != VideoStatus::Ready || video.damaged => {
-            video.status_name().to_owned()
-        }
-        Place::Shelf(Shelf::Recorded, _) => day(video.recorded_local_ms()).unwrap_or_default(),
-        _ if let Some(moment) = &video.best_moment => {
-            format!("at {}", format_length(moment.start_ms))
-        }
-        _ if video.position_ms > 0 => {
-            format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
-        }
-        _ => format_length(video.duration_ms),
-    };
-    (format!("{mark} {title}"), if video.private { format!("private {note}") } else { note })
+    Some(match row {
+        _ if position == listing.cursor => Line::styled(left + &note, Modifier::REVERSED),
+        _ if is_selected => Line::styled(left + &note, theme.warn()),
+        Row::Heading(..) => Line::styled(left + &note, theme.accent().patch(theme.strong())),
+        _ => Line::from(vec![left.into(), Span::styled(note, theme.dim())]),
+    })
 }
 
 fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static>> {
-    let enter = what_enter_does(&state.listing);
-    let leave = if state.can_go_back() { "back" } else { "quit" };
-    let keys = match &state.mode {
+    let listing = &state.listing;
+    let enter = format!("enter {}", what_enter_does(listing));
+    let mut keys = match &state.mode {
         Mode::Help => {
             return vec![Line::default(), Line::styled(" any key goes back", theme.dim())];
         }
-        Mode::Editing { field, text, .. } => return editor_lines(*field, text, columns, theme),
-        Mode::Searching => format!(" ↑↓ move  enter {enter}  esc {leave}"),
-        Mode::Browsing => format!(" type to search  ↑↓ move  enter {enter}  ? help  q {leave}"),
+        Mode::Editing { field, videos, text } => {
+            return editor_lines(*field, videos.len(), text, columns, theme);
+        }
+        Mode::Searching => vec![&enter, "ctrl-w delete word"],
+        Mode::Browsing | Mode::Confirming { .. } => vec!["type to search", &enter, "? help"],
     };
+    if !state.selected.is_empty() {
+        keys.push("esc deselect");
+    } else if state.can_go_back() {
+        keys.push("esc back");
+    }
+    keys.push("ctrl-q quit");
+    keys.extend((listing.place.orders().len() > 1).then_some("ctrl-o sort"));
+    keys.extend(listing.viewport().is_wall.then_some("ctrl-g lines"));
 
-    let changes = match state.listing.marked_video() {
-        Some(video) if !video.further_moments.is_empty() => " ctrl-n next moment",
-        Some(_) => CHANGE_KEYS,
-        None => "",
-    };
-    vec![Line::styled(changes, theme.dim()), Line::styled(keys, theme.dim())]
+    let mut changes = Vec::new();
+    if listing.marked_video().is_some_and(|video| !video.further_moments.is_empty()) {
+        changes.push("ctrl-n next moment");
+    }
+    if listing.marked_video().is_some() || !state.selected.is_empty() {
+        changes.extend(CHANGE_KEYS);
+    }
+    [changes, keys].map(|keys| Line::styled(as_many_as_fit(&keys, columns), theme.dim())).into()
+}
+
+fn as_many_as_fit(keys: &[&str], columns: usize) -> String {
+    let mut line = String::new();
+    for key in keys {
+        if line.width() + key.width() + 1 > columns {
+            break;
+        }
+        line.extend([" ", key, " "]);
+    }
+    line
 }
 
 fn what_enter_does(listing: &Listing) -> String {
@@ -230,11 +235,22 @@ fn what_enter_does(listing: &Listing) -> String {
     }
 }
 
-fn editor_lines(field: Field, text: &str, columns: usize, theme: Theme) -> Vec<Line<'static>> {
+fn editor_lines(
+    field: Field,
+    videos: usize,
+    text: &str,
+    columns: usize,
+    theme: Theme,
+) -> Vec<Line<'static>> {
+    let videos = counted(videos, "video");
     let (label, keys) = match field {
-        Field::Title => (" Title: ", " enter save  ctrl-u clear  esc cancel"),
-        Field::Tag => {
-            (" Tag: ", " KEY or KEY=VALUE adds one, -KEY removes it  enter save  esc cancel")
+        Field::Title => (" Title: ".to_owned(), " enter save  ctrl-u clear  esc cancel"),
+        Field::Tag => (
+            format!(" Tag {videos}: "),
+            " KEY or KEY=VALUE adds one, -KEY removes it  enter save  esc cancel",
+        ),
+        Field::Folder => {
+            (format!(" Move {videos} to: "), " / is the top  enter move  ctrl-u clear  esc cancel")
         }
     };
 
@@ -249,8 +265,8 @@ fn editor_lines(field: Field, text: &str, columns: usize, theme: Theme) -> Vec<L
     ]
 }
 
-/// A message covers the keys, and as much of the list as it needs.
-fn draw_message(cells: &mut Buffer, message: &str, theme: Theme) {
+/// A message covers the keys, and as much of the list as it needs. Returns what it covers.
+fn draw_message(cells: &mut Buffer, message: &str, theme: Theme) -> Rect {
     let columns = usize::from(cells.area.width).max(1);
     let rows = u16::try_from(message.width() / columns + 2).unwrap_or(u16::MAX);
     let [_, area] =
@@ -261,4 +277,5 @@ fn draw_message(cells: &mut Buffer, message: &str, theme: Theme) {
         .style(theme.warn())
         .wrap(Wrap { trim: false })
         .render(area, cells);
+    area
 }

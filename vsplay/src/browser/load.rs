@@ -1,40 +1,57 @@
-//! Fetches rows and posters.
+//! Fetches the rows of a list, and the details of one row.
 
 use std::{ops::Range, time::Duration};
 
 use futures::future::try_join_all;
-use vs_client::{connect::chunk::ChunkClient, rpc};
-use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
-use vs_wire::v1::{self, Shelf};
-use vsplay_core::picture::Frame;
+use vs_core::{error::Failure, library::naming::VideoKind, limit::PAGE_ITEMS_MAX};
+use vs_wire::v1::{self, Order, Shelf};
 
-use super::listing::{Place, Row, Rows};
+use super::{
+    home::Section,
+    listing::Rows,
+    row::{Place, Row},
+};
 use crate::playback::open::Library;
 
 /// The lists whose first entries the first screen shows.
-const HOME_SHELVES: [Shelf; 6] = [
+const HOME_SHELVES: [Shelf; 7] = [
     Shelf::Live,
     Shelf::Continue,
     Shelf::NextEpisodes,
+    Shelf::NewTitles,
+    Shelf::Films,
     Shelf::AllSeries,
     Shelf::Subfolders,
-    Shelf::RecentlyAdded,
 ];
-const HOME_ROWS_PER_SHELF: u32 = 5;
-/// The gateway runs ffmpeg for a new poster, so none is asked for while the cursor passes by.
-const POSTER_DELAY: Duration = Duration::from_millis(80);
-const POSTER_TIMEOUT: Duration = Duration::from_secs(20);
+/// One list alone fills a screen of 50 lines.
+const HOME_ROWS_PER_SHELF: u32 = 45;
+const PREVIEW_ROWS: u32 = 24;
+
+/// What the details show beyond the row itself.
+#[derive(Debug, Default)]
+pub(super) struct Preview {
+    /// Of a film or a series.
+    pub(super) about: v1::About,
+    /// The editions and extras of a film or a series, or the start of a folder.
+    pub(super) rows: Vec<Row>,
+}
 
 pub(super) async fn rows(
     library: Library,
     place: Place,
+    order: Order,
     wanted: Range<usize>,
 ) -> Result<Rows, Failure> {
-    let Place::Shelf(shelf, name) = place else { return home(&library).await };
+    let (shelf, name) = match place {
+        Place::Home => return home(&library).await,
+        Place::Shelf(shelf, name) => (shelf, name),
+        Place::Related { video, .. } => (Shelf::Related, video),
+    };
 
     let limit = u32::try_from(wanted.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX);
     let request = v1::BrowseRequest {
         offset: wanted.start as u64,
+        order: order.into(),
         ..v1::BrowseRequest::of(shelf, &name, limit)
     };
     let is_search = shelf == Shelf::Search && !name.trim().is_empty();
@@ -49,7 +66,8 @@ pub(super) async fn rows(
         start,
         is_total_open: listed.is_total_open,
         notice: listed.notice.clone(),
-        rows: items_of(listed).collect(),
+        rows: Row::all_of(listed).collect(),
+        sections: Vec::new(),
     })
 }
 
@@ -57,48 +75,54 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
     let requests = HOME_SHELVES.map(|shelf| v1::BrowseRequest::of(shelf, "", HOME_ROWS_PER_SHELF));
     let lists = try_join_all(requests.map(|request| library.browse(request))).await?;
 
-    let mut rows = Vec::new();
-    for (shelf, listed) in
-        HOME_SHELVES.into_iter().zip(lists).filter(|(_, listed)| listed.total > 0)
-    {
-        // An earlier release answers a list that it does not know with its newest videos.
-        if shelf == Shelf::Live && !listed.videos().any(|video| video.stream().is_open()) {
-            continue;
+    let mut sections = Vec::new();
+    for (shelf, listed) in HOME_SHELVES.into_iter().zip(lists) {
+        if listed.total > 0 && is_answer_to(shelf, &listed) {
+            // The whole list of folders also has the videos that are in none.
+            let shelf = if shelf == Shelf::Subfolders { Shelf::Folder } else { shelf };
+            sections.push(Section {
+                shelf,
+                total: Some(listed.total),
+                rows: Row::all_of(listed).collect(),
+            });
         }
-
-        // The whole list of folders also has the videos that are in none.
-        let whole = if shelf == Shelf::Subfolders { Shelf::Folder } else { shelf };
-        rows.push(Row::Heading(whole, Some(listed.total)));
-        rows.extend(items_of(listed));
     }
-    if !rows.is_empty() {
-        rows.push(Row::Heading(Shelf::Recorded, None));
+    if !sections.is_empty() {
+        sections.push(Section { shelf: Shelf::Clips, total: None, rows: Vec::new() });
     }
-    Ok(Rows { offset: 0, total: rows.len(), start: 1, rows, ..Rows::default() })
+    Ok(Rows { start: 1, sections, ..Rows::default() })
 }
 
-fn items_of(listed: v1::BrowseResponse) -> impl Iterator<Item = Row> {
-    listed.entries.into_iter().filter_map(|entry| Some(Row::Item(Box::new(entry.item?))))
+/// An earlier release answers a list that it does not know with its newest videos.
+fn is_answer_to(shelf: Shelf, listed: &v1::BrowseResponse) -> bool {
+    match shelf {
+        Shelf::Live => listed.videos().any(|video| video.stream().is_open()),
+        Shelf::Films => listed.videos().all(|video| video.video_kind() == VideoKind::Film),
+        _ => true,
+    }
 }
 
-/// The poster of a video, `width` pixels wide. `None` if it has none, or no gateway is up.
-pub(super) async fn poster(library: Library, video: String, width: u16) -> Option<Frame> {
-    tokio::time::sleep(POSTER_DELAY).await;
+/// What cannot be loaded is left out, since the list itself reports a library that does not answer.
+pub(super) async fn preview(library: Library, row: Row, delay: Duration) -> Preview {
+    if !delay.is_zero() {
+        tokio::time::sleep(delay).await;
+    }
 
-    let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    let nodes =
-        library.cluster.query(POSTER_TIMEOUT, request, rpc!(admin.list_nodes)).await.ok()?;
-    let gateway = nodes
-        .value
-        .items
-        .into_iter()
-        .find(|node| node.status().is_up() && node.has_role("gateway"))?;
+    let list = async |shelf, name: &str| {
+        let listed = library.browse(v1::BrowseRequest::of(shelf, name, PREVIEW_ROWS)).await;
+        Vec::from_iter(Row::all_of(listed.unwrap_or_default()))
+    };
+    if let Row::Folder(folder) = &row {
+        return Preview { rows: list(Shelf::Folder, &folder.path).await, ..Preview::default() };
+    }
+    let Some(video) = row.cover().filter(|_| row.is_title()) else { return Preview::default() };
 
-    let path = format!("/videos/{video}/thumbnail.ppm?width={width}");
-    let ppm = ChunkClient::new(library.cluster.connector())
-        .get_from_gateway(&gateway.addr, &path, POSTER_TIMEOUT)
-        .await?;
-    let header = format!("P6\n{width} {}\n255\n", width * 9 / 16);
-    let (pixels, _) = ppm.strip_prefix(header.as_bytes())?.as_chunks();
-    Some(Frame { width: width.into(), pixels: pixels.to_vec() })
+    let (detail, mut rows) = tokio::join!(library.describe(video), list(Shelf::Related, video));
+    rows.retain(|row| {
+        row.video().is_some_and(|it| matches!(it.video_kind(), VideoKind::Film | VideoKind::Extra))
+    });
+
+    let detail = detail.unwrap_or_default();
+    let about = if matches!(row, Row::Series(_)) { detail.about_series } else { detail.about };
+    Preview { about: about.unwrap_or_default(), rows }
 }

@@ -4,34 +4,60 @@
 //! Invariant: a key that acts on a row sees the rows that all earlier keys have led to, however
 //! fast one types.
 
+mod arrangement;
 mod change;
 mod details;
 mod draw;
+mod home;
 mod listing;
 mod load;
+mod posters;
+mod row;
+mod row_text;
+mod shorten;
 mod state;
+#[cfg(test)]
+mod tests;
+mod tiles;
+mod typing;
+mod undo;
 
-use std::{collections::HashMap, time::Duration};
+use std::time::{Duration, Instant};
 
 use futures::{
     FutureExt,
     future::{BoxFuture, OptionFuture},
 };
-use vs_core::error::{ErrorCode, Exit, Failure};
-use vsplay_core::picture::{Frame, Palette};
+use tokio::time::sleep_until;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::counted,
+};
+use vs_wire::v1::Order;
 
 use crate::{
     playback::open::Library,
     ui::dashboard::{Dashboard, Input},
 };
-use listing::{Place, Rows};
-use state::{Request, State, needs_rows};
+use change::Change;
+use listing::Rows;
+use load::Preview;
+use posters::Posters;
+use row::{Place, Row, RowId};
+use state::{Mode, Request, State};
+use undo::History;
 
-/// Posters that are kept; beyond that, all are forgotten.
-const POSTERS_MAX: usize = 500;
+/// The list is loaded again this long after its last answer. Positions are no events, so only this also
+/// shows what was watched elsewhere.
+const REFRESH_PAUSE_MIN: Duration = Duration::from_secs(2);
+const REFRESH_PAUSE_MAX: Duration = Duration::from_secs(30);
+/// A list that is slow to make is left alone for this many times as long.
+const REFRESH_PAUSE_FACTOR: u32 = 100;
 
-/// The id of a video, and the width of its poster.
-type PosterKey = (String, u16);
+/// A refresh waits until no key was pressed for this long.
+const KEYS_AT_REST: Duration = Duration::from_millis(700);
+/// Keys that follow each other sooner than this are held down, and the rows on their way need no preview.
+const KEY_REPEAT: Duration = Duration::from_millis(120);
 
 /// How the user has left the library.
 #[derive(Debug)]
@@ -40,76 +66,94 @@ pub(crate) enum Choice {
     Exit(Exit),
 }
 
-/// It lasts while videos play, so that one comes back to the same place.
+/// Why rows are loaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Need {
+    /// The screen is without them.
+    Missing,
+    /// They may have changed. Nobody waits for these, and any key drops the request.
+    Refresh,
+}
+
+/// A request for rows that is under way.
+struct Loading {
+    list: (Place, Order),
+    began: Instant,
+    need: Need,
+    rows: BoxFuture<'static, Result<Rows, Failure>>,
+}
+
+/// The screen of the library. It lasts while videos play, so that one comes back to the same place.
 pub(crate) struct Browser {
     library: Library,
     state: State,
-    loading_rows: Option<(Place, BoxFuture<'static, Result<Rows, Failure>>)>,
-    /// Loading has failed, and is tried again at the next key.
+    loading: Option<Loading>,
+    /// Loading has failed, and is tried again at the next key or refresh.
     has_failed: bool,
-    posters: HashMap<PosterKey, Option<Frame>>,
-    loading_poster: Option<(PosterKey, BoxFuture<'static, Option<Frame>>)>,
+    refresh_at: Instant,
+    key_at: Instant,
+    is_key_held: bool,
+    posters: Posters,
+    /// Of the marked row, or of one that was marked before.
+    preview: Option<(RowId, Preview)>,
+    loading_preview: Option<(RowId, BoxFuture<'static, Preview>)>,
+    history: History,
 }
 
 impl Browser {
     /// Loads the first screen, or the matches of a search. It fails before the terminal is touched.
     pub(crate) async fn open(library: Library, search: Option<String>) -> Result<Self, Failure> {
         let mut state = State::new(search);
-        let first_rows = state.listing.missing_rows(0).unwrap_or_default();
-        state
-            .listing
-            .take(load::rows(library.clone(), state.listing.place.clone(), first_rows).await?);
+        let listing = &mut state.listing;
+        let first = load::rows(
+            library.clone(),
+            listing.place.clone(),
+            listing.order,
+            listing.wanted_rows(),
+        );
+        listing.take(first.await?);
 
         Ok(Self {
+            posters: Posters::new(library.clone()),
             library,
             state,
-            loading_rows: None,
+            loading: None,
             has_failed: false,
-            posters: HashMap::new(),
-            loading_poster: None,
+            refresh_at: Instant::now() + REFRESH_PAUSE_MIN,
+            key_at: Instant::now(),
+            is_key_held: false,
+            preview: None,
+            loading_preview: None,
+            history: History::default(),
         })
     }
 
     /// Shows the library until the user picks a video or quits.
     pub(crate) async fn choose(&mut self, terminal: &mut Dashboard) -> Choice {
         loop {
-            let height = draw::list_height(terminal.screen());
-            self.state.listing.move_by(0, height);
-            self.request_rows(height);
+            self.state.fit(terminal.screen(), terminal.still_mode().is_some());
+            self.request_missing_rows();
+            self.request_preview();
             self.show(terminal);
 
-            let rows = OptionFuture::from(self.loading_rows.as_mut().map(|(_, rows)| rows));
-            let poster = OptionFuture::from(self.loading_poster.as_mut().map(|(_, poster)| poster));
-            let input = tokio::select! {
+            let is_idle = self.loading.is_none();
+            let refresh_at = self.refresh_at.max(self.key_at + KEYS_AT_REST);
+            let rows = OptionFuture::from(self.loading.as_mut().map(|loading| &mut loading.rows));
+            let preview =
+                OptionFuture::from(self.loading_preview.as_mut().map(|(_, preview)| preview));
+            tokio::select! {
                 biased;
-                input = terminal.next_input() => input,
-                Some(rows) = rows => { self.take_rows(rows); continue; }
-                Some(poster) = poster => { self.take_poster(poster); continue; }
-            };
-            let key = match input {
-                Input::Key(key) => key,
-                Input::Resized => continue,
-                Input::Gone => return Choice::Exit(Exit::Ok),
-            };
-
-            self.has_failed = false;
-            if needs_rows(key) && !self.wait_for_rows(height).await {
-                continue;
-            }
-            match self.state.press(key, height) {
-                Some(Request::Play { video, moment }) => {
-                    self.state.listing.is_outdated = true;
-                    return Choice::Play { video, moment };
-                }
-                Some(Request::Change(change)) => {
-                    match Box::pin(change.apply(&self.library)).await {
-                        Ok(done) => self.state.message = Some(done),
-                        Err(failure) => self.report(&failure),
+                input = terminal.next_input() => {
+                    if let Some(choice) = self.handle(input).await {
+                        return choice;
                     }
-                    self.state.listing.is_outdated = true;
                 }
-                Some(Request::Exit(exit)) => return Choice::Exit(exit),
-                None => {}
+                Some(rows) = rows => self.take_rows(rows),
+                Some(preview) = preview => {
+                    self.preview = self.loading_preview.take().map(|(row, _)| (row, preview));
+                }
+                () = self.posters.next_loaded() => {}
+                () = sleep_until(refresh_at.into()), if is_idle => self.load_rows(Need::Refresh),
             }
         }
     }
@@ -120,61 +164,161 @@ impl Browser {
         self.state.message = Some(format!("{failure}{hint}"));
     }
 
-    fn show(&mut self, terminal: &Dashboard) {
-        let width = draw::details_width(terminal.screen());
-        let cover = self.state.listing.marked_item().and_then(details::cover_of);
-        let cover = cover.filter(|_| width > 0 && terminal.palette() != Palette::None);
-        let wanted = cover.map(|video| (video.to_owned(), width));
+    async fn handle(&mut self, input: Input) -> Option<Choice> {
+        let key = match input {
+            Input::Key(key) => key,
+            Input::Resized => return None,
+            Input::Gone => return Some(Choice::Exit(Exit::Ok)),
+        };
 
-        let missing = wanted.clone().filter(|key| !self.posters.contains_key(key));
-        if missing.as_ref() != self.loading_poster.as_ref().map(|(key, _)| key) {
-            self.loading_poster = missing.map(|(video, width)| {
-                let poster = load::poster(self.library.clone(), video.clone(), width);
-                ((video, width), poster.boxed())
-            });
+        self.has_failed = false;
+        self.is_key_held = self.key_at.elapsed() < KEY_REPEAT;
+        self.key_at = Instant::now();
+        self.loading.take_if(|loading| loading.need == Need::Refresh);
+        if self.state.needs_rows(key) && !self.wait_for_rows().await {
+            return None;
         }
 
-        let poster = wanted.and_then(|key| self.posters.get(&key)?.as_ref());
-        terminal.show_page(draw::draw(&self.state, poster, terminal.screen(), terminal.palette()));
+        let mut choice = None;
+        match self.state.press(key)? {
+            Request::Exit(exit) => choice = Some(Choice::Exit(exit)),
+            Request::Play { video, moment } => choice = Some(Choice::Play { video, moment }),
+            Request::Change(change) => Box::pin(self.make(change)).await,
+            Request::Undo => match Box::pin(self.history.undo(&self.library)).await {
+                Ok(undone) => self.state.message = Some(undone),
+                Err(failure) => self.report(&failure),
+            },
+            Request::Reload => self.posters.forget(),
+        }
+
+        // What is on its way may be older than the change.
+        self.loading = None;
+        self.preview = None;
+        self.loading_preview = None;
+        self.state.listing.mark_outdated();
+        choice
     }
 
-    fn take_poster(&mut self, poster: Option<Frame>) {
-        if self.posters.len() >= POSTERS_MAX {
-            self.posters.clear();
-        }
-        if let Some((key, _)) = self.loading_poster.take() {
-            self.posters.insert(key, poster);
+    async fn make(&mut self, change: Change) {
+        let mut undo = Vec::new();
+        let outcome = change.apply(&self.library, &mut undo).await;
+        let hint = if undo.is_empty() { "" } else { "  (ctrl-z undoes it)" };
+
+        match (outcome, change) {
+            (Ok(done), _) => {
+                self.history.push(&done, undo);
+                self.state.selected.clear();
+                self.state.message = Some(done + hint);
+            }
+            (Err(refusal), Change::Move { videos, folder, .. })
+                if refusal.code == ErrorCode::NotConfirmed =>
+            {
+                let change = Change::Move { videos, folder, may_widen: true };
+                self.state.mode = Mode::Confirming { question: refusal.what, change };
+            }
+            (Err(failure), _) if undo.is_empty() => self.report(&failure),
+            (Err(failure), _) => {
+                let changed = counted(undo.len(), "video");
+                self.state.message = Some(format!("stopped after {changed}: {failure}{hint}"));
+                self.history.push(&format!("changed {changed}"), undo);
+            }
         }
     }
 
-    fn request_rows(&mut self, height: usize) {
+    fn show(&mut self, terminal: &mut Dashboard) {
+        let marked = self.state.listing.marked().map(Row::id);
+        let preview = self.preview.as_ref().filter(|(row, _)| Some(row) == marked.as_ref());
+
+        let mut pictures = self.posters.for_screen(terminal.still_mode(), terminal.palette());
+        let preview = preview.map(|(_, preview)| preview);
+        let cells = draw::draw(&self.state, preview, &mut pictures, terminal.palette());
+        terminal.show_page(cells, pictures.finish());
+    }
+
+    fn request_preview(&mut self) {
         let listing = &self.state.listing;
-        self.loading_rows.take_if(|(place, _)| *place != listing.place);
+        let marked = listing.marked().filter(|_| !listing.viewport().details.is_empty());
+        let id = marked.map(Row::id);
 
-        if self.loading_rows.is_none()
-            && !self.has_failed
-            && let Some(wanted) = listing.missing_rows(height)
+        self.loading_preview.take_if(|(row, _)| Some(&*row) != id.as_ref());
+        if self.loading_preview.is_none()
+            && self.preview.as_ref().map(|(row, _)| row) != id.as_ref()
         {
-            let rows = load::rows(self.library.clone(), listing.place.clone(), wanted);
-            self.loading_rows = Some((listing.place.clone(), rows.boxed()));
+            self.load_preview();
         }
+    }
+
+    fn load_preview(&mut self) {
+        let listing = &self.state.listing;
+        let marked = listing.marked().filter(|_| !listing.viewport().details.is_empty());
+        let delay = if self.is_key_held { KEY_REPEAT } else { Duration::ZERO };
+        let load =
+            |row: &Row| (row.id(), load::preview(self.library.clone(), row.clone(), delay).boxed());
+        self.loading_preview = marked.map(load);
+    }
+
+    fn request_missing_rows(&mut self) {
+        let listing = &self.state.listing;
+        self.loading.take_if(|loading| loading.list != (listing.place.clone(), listing.order));
+
+        if self.loading.is_none() && !self.has_failed && !listing.is_complete() {
+            self.load_rows(Need::Missing);
+        }
+    }
+
+    fn load_rows(&mut self, need: Need) {
+        let listing = &self.state.listing;
+        let rows = load::rows(
+            self.library.clone(),
+            listing.place.clone(),
+            listing.order,
+            listing.wanted_rows(),
+        );
+        self.loading = Some(Loading {
+            list: (listing.place.clone(), listing.order),
+            began: Instant::now(),
+            need,
+            rows: rows.boxed(),
+        });
     }
 
     /// Returns whether the rows on the screen are current.
-    async fn wait_for_rows(&mut self, height: usize) -> bool {
-        self.request_rows(height);
-        let Some((_, loading)) = &mut self.loading_rows else { return true };
+    async fn wait_for_rows(&mut self) -> bool {
+        self.request_missing_rows();
+        let Some(loading) = &mut self.loading else { return true };
 
-        let rows = loading.await;
+        let rows = (&mut loading.rows).await;
         let is_loaded = rows.is_ok();
         self.take_rows(rows);
         is_loaded
     }
 
     fn take_rows(&mut self, rows: Result<Rows, Failure>) {
-        self.loading_rows = None;
+        let Some(Loading { began, need, .. }) = self.loading.take() else { return };
+        let is_refresh = need == Need::Refresh;
+        let pause = began.elapsed() * REFRESH_PAUSE_FACTOR;
+        self.refresh_at = Instant::now() + pause.clamp(REFRESH_PAUSE_MIN, REFRESH_PAUSE_MAX);
+
         match rows {
-            Ok(rows) => self.state.listing.take(rows),
+            Ok(rows) => {
+                if std::mem::take(&mut self.has_failed) {
+                    self.state.message = None;
+                }
+                let marked = self.state.listing.marked().map(Row::id);
+                self.state.listing.take(rows);
+                if is_refresh {
+                    self.load_preview();
+                    if marked.is_some() && marked != self.state.listing.marked().map(Row::id) {
+                        self.state
+                            .message
+                            .get_or_insert("what was marked has left this list".to_owned());
+                    }
+                }
+            }
+            // A refresh must not take away what is being typed, or a link that is being read.
+            Err(_)
+                if is_refresh
+                    && (self.state.message.is_some() || self.state.mode != Mode::Browsing) => {}
             // The last video has left this folder or series.
             Err(failure) if failure.code == ErrorCode::NotFound && self.state.can_go_back() => {
                 self.state.go_back()

@@ -1,49 +1,72 @@
 //! What the library's screen shows, and what each key does to it. It does no I/O.
 //!
-//! Letters start a search, so changes are on keys with ctrl.
+//! Every letter starts a search, so all else is on keys with ctrl.
 
 use std::time::Duration;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use vs_core::{error::Exit, limit::TITLE_CHARS_MAX};
-use vs_wire::v1::{self, Shelf, create_token_request::Grant, entry::Item};
+use crossterm::event::{KeyCode, KeyEvent};
+use ratatui::layout::Rect;
+use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX};
+use vs_wire::v1::{self, Order, Shelf, create_token_request::Grant};
 
 use super::{
-    change::Change,
-    listing::{Listing, Place, Row},
+    arrangement::{Direction, Viewport},
+    change::{Change, Edit, name_of},
+    listing::Listing,
+    row::{Place, Row},
+    typing::{is_typing, type_into, with_control},
 };
 
 /// All keys, as the help shows them.
 pub(super) const HELP: &[(&str, &str)] = &[
-    ("a-z 0-9 /", "search titles, folders, chapters and subtitles"),
+    ("a-z 0-9 /", "search; some letters of a title are enough"),
+    ("ctrl-w ctrl-u", "delete a word, or all that is typed"),
     ("ctrl-n", "choose the next moment that was found in a video"),
-    ("↑ ↓", "move; also page up, page down, home, end"),
-    ("enter →", "play a video, or open a list"),
-    ("esc ←", "back"),
-    ("q", "back; on the first screen, quit"),
-    ("ctrl-w", "mark as watched, or as not watched"),
+    ("arrows", "move; also page up, page down, home, end"),
+    ("enter", "play a video, or open a list"),
+    ("esc", "drop the selection, or else go back"),
+    ("ctrl-e", "list the editions and extras of a film or a series"),
+    ("ctrl-o", "sort the list in another order"),
+    ("ctrl-g", "show posters, or lines"),
+    ("tab", "select a video, to change several at once"),
+    ("ctrl-k", "mark as watched, or as not watched"),
     ("ctrl-r", "rename"),
+    ("ctrl-f", "move to another folder"),
     ("ctrl-t", "add or remove a tag"),
     ("ctrl-s", "share a video or a folder by a link"),
-    ("ctrl-x", "move to the trash; ctrl-z brings it back"),
-    ("ctrl-u", "clear what is typed"),
-    ("ctrl-l", "load the list again"),
+    ("ctrl-x", "move to the trash"),
+    ("ctrl-z", "undo the last change, and then the one before"),
+    ("ctrl-l", "load the list and its pictures again"),
+    ("ctrl-q ctrl-d", "quit"),
 ];
+/// As many as can be moved together.
+const SELECTED_MAX: usize = PAGE_ITEMS_MAX as usize;
 
 /// What a key asks for beyond the screen.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Request {
     Play { video: String, moment: Option<Duration> },
     Change(Change),
+    Undo,
+    Reload,
     Exit(Exit),
 }
 
 /// Where typed letters go.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) enum Mode {
     Browsing,
     Searching,
-    Editing { field: Field, video: String, text: String },
+    Editing {
+        field: Field,
+        videos: Vec<String>,
+        text: String,
+    },
+    /// `y` makes the change, and any other key drops it.
+    Confirming {
+        question: String,
+        change: Change,
+    },
     Help,
 }
 
@@ -51,8 +74,36 @@ pub(super) enum Mode {
 pub(super) enum Field {
     Title,
     Tag,
+    Folder,
 }
 
+/// What a key can do to videos.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Action {
+    Mark,
+    Rename,
+    Move,
+    Tag,
+    Share,
+    Trash,
+}
+
+impl Action {
+    /// The action of a letter that was pressed with ctrl.
+    fn of_letter(letter: char) -> Option<Self> {
+        Some(match letter {
+            'k' => Self::Mark,
+            'r' => Self::Rename,
+            'f' => Self::Move,
+            't' => Self::Tag,
+            's' => Self::Share,
+            'x' => Self::Trash,
+            _ => return None,
+        })
+    }
+}
+
+/// All that the screen shows but pictures and previews.
 #[derive(Debug)]
 pub(super) struct State {
     pub(super) listing: Listing,
@@ -61,108 +112,157 @@ pub(super) struct State {
     pub(super) mode: Mode,
     /// Shown until the next key.
     pub(super) message: Option<String>,
-    /// The videos that were trashed here, the latest last.
-    trashed: Vec<String>,
+    /// In the order in which they were selected, from any lists.
+    pub(super) selected: Vec<v1::Video>,
+    /// The user prefers lines to posters.
+    avoids_wall: bool,
+    /// Whether the screen and the terminal allow posters.
+    allows_wall: bool,
 }
 
 impl State {
     pub(super) fn new(search: Option<String>) -> Self {
-        let place = search.map_or(Place::Home, |words| Place::Shelf(Shelf::Search, words));
-        Self {
-            listing: Listing::new(place),
+        let mut state = Self {
+            listing: Listing::new(Place::Home),
             trail: Vec::new(),
             mode: Mode::Browsing,
             message: None,
-            trashed: Vec::new(),
+            selected: Vec::new(),
+            avoids_wall: false,
+            allows_wall: false,
+        };
+        if let Some(words) = search {
+            state.open(Place::Shelf(Shelf::Search, words));
         }
+        state
     }
 
     pub(super) fn can_go_back(&self) -> bool {
         !self.trail.is_empty()
     }
 
-    /// `height` is the number of rows on the screen.
-    pub(super) fn press(&mut self, key: KeyEvent, height: usize) -> Option<Request> {
+    pub(super) fn is_selected(&self, video: &v1::Video) -> bool {
+        self.selected.iter().any(|selected| selected.id == video.id)
+    }
+
+    /// Arranges the list for a screen.
+    pub(super) fn fit(&mut self, screen: Rect, draws_pictures: bool) {
+        self.allows_wall = draws_pictures && Viewport::fits_wall(screen);
+        let wants_wall = self.allows_wall && !self.avoids_wall && self.listing.place.has_posters();
+        self.listing.fit(Viewport::new(screen, wants_wall));
+    }
+
+    /// Whether a key acts on a row, and so has to wait for the rows of the keys before it.
+    pub(super) fn needs_rows(&self, key: KeyEvent) -> bool {
+        let is_about_list = matches!(self.mode, Mode::Browsing | Mode::Searching);
+        let leaves = key.code == KeyCode::Esc
+            || (key.code == KeyCode::Left && !self.listing.viewport().is_wall)
+            || matches!(with_control(key), Some('c' | 'd' | 'q' | 'z' | 'o'));
+        is_about_list && !leaves && !is_typing(key)
+    }
+
+    pub(super) fn press(&mut self, key: KeyEvent) -> Option<Request> {
         self.message = None;
-        if with_control(key) == Some('c') {
-            return Some(Request::Exit(Exit::Interrupted));
+        let is_editing = matches!(self.mode, Mode::Editing { .. });
+        let has_typed = self.mode == Mode::Searching && self.listing.place.search() != Some("");
+        match with_control(key) {
+            Some('c') => return Some(Request::Exit(Exit::Interrupted)),
+            // As in a shell, ctrl-d quits only on an empty line.
+            Some('d') if has_typed => return None,
+            Some('d' | 'q') if !is_editing => return Some(Request::Exit(Exit::Ok)),
+            _ => {}
         }
 
-        match self.mode {
+        match &self.mode {
             Mode::Help => self.mode = Mode::Browsing,
             Mode::Editing { .. } => return self.edit(key).map(Request::Change),
+            Mode::Confirming { change, .. } => {
+                let confirmed = (key == KeyCode::Char('y').into()).then(|| change.clone());
+                self.message = confirmed.is_none().then(|| "nothing was changed".to_owned());
+                self.mode = Mode::Browsing;
+                return confirmed.map(Request::Change);
+            }
             Mode::Searching if is_typing(key) => self.search(key),
             Mode::Searching | Mode::Browsing => {
                 return match with_control(key) {
-                    Some(letter) => self.command(letter).map(Request::Change),
-                    None => self.navigate(key, height),
+                    Some(letter) => self.command(key, letter),
+                    None => self.navigate(key),
                 };
             }
         }
         None
     }
 
-    fn navigate(&mut self, key: KeyEvent, height: usize) -> Option<Request> {
+    fn navigate(&mut self, key: KeyEvent) -> Option<Request> {
+        let listing = &mut self.listing;
+        let is_search = listing.place.search().is_some();
+        let page = listing.viewport().height();
+        let is_wall = listing.viewport().is_wall;
+
         match key.code {
-            KeyCode::Up | KeyCode::BackTab => self.listing.move_by(-1, height),
-            KeyCode::Down | KeyCode::Tab => self.listing.move_by(1, height),
-            KeyCode::PageUp => self.listing.move_by(-height.cast_signed(), height),
-            KeyCode::PageDown => self.listing.move_by(height.cast_signed(), height),
-            KeyCode::Home => self.listing.move_by(isize::MIN, height),
-            KeyCode::End => self.listing.move_by(isize::MAX, height),
+            KeyCode::Up => listing.move_vertically(Direction::Up, 1),
+            KeyCode::Down => listing.move_vertically(Direction::Down, 1),
+            KeyCode::PageUp => listing.move_vertically(Direction::Up, page),
+            KeyCode::PageDown => listing.move_vertically(Direction::Down, page),
+            KeyCode::Home => listing.move_to(0),
+            KeyCode::End => listing.move_to(usize::MAX),
+            KeyCode::Left if is_wall => listing.move_to(listing.cursor.saturating_sub(1)),
+            KeyCode::Right if is_wall => listing.move_to(listing.cursor + 1),
             KeyCode::Enter | KeyCode::Right => return self.open_marked(),
 
-            KeyCode::Char('q') | KeyCode::Esc if !self.can_go_back() => {
-                return Some(Request::Exit(Exit::Ok));
+            KeyCode::Backspace | KeyCode::Char(' ') if is_search => self.search(key),
+            KeyCode::Char(' ') => {}
+            KeyCode::Tab => self.toggle_selected(1),
+            KeyCode::BackTab => self.toggle_selected(-1),
+            KeyCode::Esc if !self.selected.is_empty() => self.selected.clear(),
+            KeyCode::Esc if !self.can_go_back() => {
+                self.tell("this is the first screen; ctrl-q quits")
             }
-            KeyCode::Backspace if self.listing.search().is_some() => self.search(key),
-            KeyCode::Char('q') | KeyCode::Esc | KeyCode::Left | KeyCode::Backspace => {
-                self.go_back()
-            }
+            KeyCode::Esc | KeyCode::Left | KeyCode::Backspace => self.go_back(),
 
             KeyCode::Char('?') => self.mode = Mode::Help,
             KeyCode::Char('/') => self.search_for(String::new()),
-            KeyCode::Char(' ') if self.listing.search().is_some() => self.search(key),
             KeyCode::Char(first) => self.search_for(first.into()),
             _ => {}
         }
         None
     }
 
-    fn open_marked(&mut self) -> Option<Request> {
-        let row = self.listing.row(self.listing.cursor)?.clone();
-        self.mode = Mode::Browsing;
+    fn tell(&mut self, text: &str) {
+        self.message = Some(text.to_owned());
+    }
 
-        self.open(match row {
-            Row::Heading(shelf, _) => Place::Shelf(shelf, String::new()),
-            Row::Item(item) => match *item {
-                Item::Video(video) => {
-                    let moment = self
-                        .listing
-                        .marked_moment()
-                        .map(|moment| Duration::from_millis(moment.start_ms));
-                    return Some(Request::Play { video: video.id, moment });
-                }
-                Item::Folder(folder) => Place::Shelf(Shelf::Folder, folder.path),
-                Item::Series(series) => Place::Shelf(Shelf::Series, series.name),
-            },
-        });
+    fn open_marked(&mut self) -> Option<Request> {
+        let place = match self.listing.marked()? {
+            Row::Heading(shelf, _) => Place::Shelf(*shelf, String::new()),
+            Row::Folder(folder) => Place::Shelf(Shelf::Folder, folder.path.clone()),
+            Row::Series(series) => Place::Shelf(Shelf::Series, series.name.clone()),
+            Row::Video(video) => {
+                let moment =
+                    self.listing.marked_moment().map(|it| Duration::from_millis(it.start_ms));
+                self.mode = Mode::Browsing;
+                return Some(Request::Play { video: video.id.clone(), moment });
+            }
+        };
+        self.open(place);
         None
     }
 
     fn open(&mut self, place: Place) {
+        self.mode = Mode::Browsing;
         self.trail.push(std::mem::replace(&mut self.listing, Listing::new(place)));
     }
 
     pub(super) fn go_back(&mut self) {
         self.mode = Mode::Browsing;
         if let Some(before) = self.trail.pop() {
-            self.listing = Listing { is_outdated: true, ..before };
+            self.listing = before;
+            self.listing.mark_outdated();
         }
     }
 
     fn search(&mut self, key: KeyEvent) {
-        let mut words = self.listing.search().unwrap_or_default().to_owned();
+        let mut words = self.listing.place.search().unwrap_or_default().to_owned();
         if words.is_empty() && key.code == KeyCode::Backspace {
             return self.go_back();
         }
@@ -171,97 +271,146 @@ impl State {
     }
 
     fn search_for(&mut self, words: String) {
-        self.mode = Mode::Searching;
         let place = Place::Shelf(Shelf::Search, words);
-        if self.listing.search().is_some() {
-            // The old rows stay until the new ones are there, so that the list does not flicker.
-            self.listing = Listing { loaded: self.listing.loaded.take(), ..Listing::new(place) };
+        if self.listing.place.search().is_some() {
+            self.listing.become_other(place, Order::Usual);
         } else {
             self.open(place);
         }
+        self.mode = Mode::Searching;
+    }
+
+    /// Selects the marked video or drops it, and moves on, as in fzf.
+    fn toggle_selected(&mut self, step: isize) {
+        match self.listing.marked_video() {
+            Some(video) if self.is_selected(video) => self.selected.retain(|it| it.id != video.id),
+            Some(_) if self.selected.len() >= SELECTED_MAX => {
+                return self.tell(&format!("at most {SELECTED_MAX} videos can be selected"));
+            }
+            Some(video) => self.selected.push(video.clone()),
+            None => self.tell("only videos can be selected"),
+        }
+        self.listing.move_to(self.listing.cursor.saturating_add_signed(step));
     }
 
     /// A letter that was pressed with ctrl.
-    fn command(&mut self, letter: char) -> Option<Change> {
-        match (letter, self.listing.marked_item()) {
-            ('l', _) => self.listing.is_outdated = true,
-            ('n', _) => self.listing.moments_skipped += 1,
-            ('z', _) => return self.trashed.pop().map(Change::Restore),
-            ('s', Some(Item::Folder(folder))) => {
-                let grant = v1::FolderLinkGrant { folder: folder.path.clone(), download: false };
-                return Some(Change::Share(Grant::FolderLink(grant)));
-            }
-            (_, Some(Item::Video(_))) => return self.change_video(letter),
-            ('r' | 's' | 't' | 'w' | 'x', _) => {
-                self.message = Some("move to a video first".to_owned())
-            }
+    fn command(&mut self, key: KeyEvent, letter: char) -> Option<Request> {
+        if let Some(action) = Action::of_letter(letter) {
+            return self.act(action).map(Request::Change);
+        }
+
+        match letter {
+            'l' => return Some(Request::Reload),
+            'z' => return Some(Request::Undo),
+            'u' | 'w' if self.listing.place.search().is_some() => self.search(key),
+            'w' => self.tell("ctrl-k marks a video as watched"),
+            'n' => self.listing.moments_skipped += 1,
+            'e' => self.open_related(),
+            'o' => self.sort(),
+            'g' if self.allows_wall => self.avoids_wall = !self.avoids_wall,
+            'g' => self.tell("a wall of posters needs colours, and a screen of 120×34"),
             _ => {}
         }
         None
     }
 
-    fn change_video(&mut self, letter: char) -> Option<Change> {
-        let v1::Video { id: video, title, watched, .. } = self.listing.marked_video()?.clone();
-        match letter {
-            'r' => self.mode = Mode::Editing { field: Field::Title, video, text: title },
-            't' => self.mode = Mode::Editing { field: Field::Tag, video, text: String::new() },
-            's' => {
-                return Some(Change::Share(Grant::Link(v1::LinkGrant { video, download: false })));
+    fn open_related(&mut self) {
+        let (video, name) = match self.listing.marked() {
+            Some(Row::Series(series)) => (&series.cover, &series.name),
+            Some(Row::Video(episode)) if !episode.series.is_empty() => {
+                (&episode.id, &episode.series)
             }
-            'w' => return Some(Change::Watched { video, is_watched: !watched }),
-            'x' => {
-                self.trashed.push(video.clone());
-                return Some(Change::Trash(video));
-            }
-            _ => {}
+            Some(row @ Row::Video(film)) if row.is_title() => (&film.id, &film.title),
+            _ => return self.tell("move to a film or a series first"),
+        };
+        self.open(Place::Related { video: video.clone(), name: name.clone() });
+    }
+
+    fn sort(&mut self) {
+        let Listing { place, order, .. } = &self.listing;
+        let mut later = place.orders().iter().cycle().skip_while(|other| *other != order).skip(1);
+        match later.next().filter(|next| *next != order) {
+            Some(next) => self.listing.become_other(place.clone(), *next),
+            None => self.tell("this screen has only one order; open a list to sort it"),
         }
+    }
+
+    /// The selected videos, or else the marked one.
+    fn meant_videos(&self) -> Vec<v1::Video> {
+        match self.listing.marked_video() {
+            Some(marked) if self.selected.is_empty() => vec![marked.clone()],
+            _ => self.selected.clone(),
+        }
+    }
+
+    /// Returns the change, unless something has to be typed or confirmed first.
+    fn act(&mut self, action: Action) -> Option<Change> {
+        let meant = self.meant_videos();
+        let videos: Vec<_> = meant.iter().map(|video| video.id.clone()).collect();
+        let editing = |field, text: &str| Mode::Editing {
+            field,
+            videos: videos.clone(),
+            text: text.to_owned(),
+        };
+
+        match (action, &meant[..]) {
+            (Action::Share, []) if let Some(Row::Folder(folder)) = self.listing.marked() => {
+                let grant = v1::FolderLinkGrant { folder: folder.path.clone(), download: false };
+                return Some(Change::Share(Grant::FolderLink(grant)));
+            }
+            (_, []) => self.tell("move to a video first"),
+            (Action::Share, [only]) => {
+                let grant = v1::LinkGrant { video: only.id.clone(), download: false };
+                return Some(Change::Share(Grant::Link(grant)));
+            }
+            (Action::Rename, [only]) => self.mode = editing(Field::Title, &only.title),
+            (Action::Share | Action::Rename, _) => {
+                self.tell("this works on one video, and several are selected")
+            }
+            (Action::Move, [first, ..]) => {
+                self.mode = editing(Field::Folder, first.folder().as_str())
+            }
+            (Action::Tag, _) => self.mode = editing(Field::Tag, ""),
+            (Action::Trash, _) => return Some(Change::Each(videos, Edit::Trash)),
+            (Action::Mark, _) => return self.mark(&meant),
+        }
+        None
+    }
+
+    /// A shell has its own use for this key, so it asks first while one types.
+    fn mark(&mut self, videos: &[v1::Video]) -> Option<Change> {
+        let is_watched = !videos.iter().all(|video| video.watched);
+        let ids = videos.iter().map(|video| video.id.clone()).collect();
+        let change = Change::Each(ids, Edit::Mark { is_watched });
+        if self.mode != Mode::Searching {
+            return Some(change);
+        }
+
+        let not = if is_watched { "" } else { "not " };
+        let question = format!("this marks {} as {not}watched", name_of(videos));
+        self.mode = Mode::Confirming { question, change };
         None
     }
 
     fn edit(&mut self, key: KeyEvent) -> Option<Change> {
-        let Mode::Editing { field, video, text } = &mut self.mode else { return None };
+        let Mode::Editing { field, videos, text } = &mut self.mode else { return None };
         if !matches!(key.code, KeyCode::Enter | KeyCode::Esc) {
             type_into(text, key);
             return None;
         }
 
-        let video = video.clone();
+        let videos = std::mem::take(videos);
         let text = text.trim().to_owned();
         let is_meant = key.code == KeyCode::Enter && !text.is_empty();
         let change = match field {
-            Field::Title => Change::Rename { video, title: text },
-            Field::Tag => Change::Tag { video, tag: text },
+            Field::Title => Change::Each(videos, Edit::Rename(text)),
+            Field::Tag => Change::Each(videos, Edit::Tag(text)),
+            Field::Folder => Change::Move { videos, folder: text, may_widen: false },
         };
         self.mode = Mode::Browsing;
-        is_meant.then_some(change)
-    }
-}
-
-/// Whether a key acts on a row, and so has to wait for the rows of the keys before it.
-pub(super) fn needs_rows(key: KeyEvent) -> bool {
-    !is_typing(key)
-        && !matches!(key.code, KeyCode::Esc | KeyCode::Left)
-        && with_control(key) != Some('c')
-}
-
-fn with_control(key: KeyEvent) -> Option<char> {
-    key.code.as_char().filter(|_| key.modifiers.contains(KeyModifiers::CONTROL))
-}
-
-fn is_typing(key: KeyEvent) -> bool {
-    matches!(
-        (key.code, with_control(key)),
-        (KeyCode::Backspace | KeyCode::Char(_), None | Some('u'))
-    )
-}
-
-fn type_into(text: &mut String, key: KeyEvent) {
-    match (key.code, with_control(key)) {
-        (_, Some('u')) => text.clear(),
-        (KeyCode::Backspace, _) => _ = text.pop(),
-        (KeyCode::Char(letter), None) if text.chars().count() < TITLE_CHARS_MAX => {
-            text.push(letter)
+        if !is_meant {
+            self.tell("nothing was changed");
         }
-        _ => {}
+        is_meant.then_some(change)
     }
 }

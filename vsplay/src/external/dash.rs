@@ -1,4 +1,4 @@
-//! Serves the selected tracks as DASH on the loopback address, under a path that nobody can guess.
+//! Serves the tracks as DASH on the loopback address, under a path that nobody can guess.
 //! HLS is not used because ffmpeg 5.1 reads garbage after a seek in HLS with MP4 segments.
 //!
 //! Chunks come from the player's buffer. Programs also probe outside of it; such chunks are fetched
@@ -42,13 +42,19 @@ const SEEK_WAIT: Duration = Duration::from_millis(50);
 const BUFFER_WAIT_MAX: Duration = Duration::from_secs(20);
 const BUFFER_POLL: Duration = Duration::from_millis(10);
 
+/// What the player is fetching.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Window {
+    pub(super) tracks: Vec<usize>,
+    pub(super) times: Range<Duration>,
+}
+
 /// The HTTP server that the external player reads from. Dropping it stops the server.
 #[derive(Debug)]
 pub(super) struct DashServer {
-    pub(super) url: String,
-    pub(super) subtitles_url: Option<String>,
-    /// The range of the video that the player is fetching.
-    pub(super) window: watch::Sender<Range<Duration>>,
+    /// What all its URLs begin with.
+    base: String,
+    pub(super) window: watch::Sender<Window>,
     _task: AbortOnDropHandle<io::Result<()>>,
 }
 
@@ -56,7 +62,7 @@ pub(super) struct DashServer {
 struct Source {
     timelines: Vec<TrackTimeline>,
     buffered: Arc<Mutex<ChunkStore>>,
-    window: watch::Receiver<Range<Duration>>,
+    window: watch::Receiver<Window>,
     reader: Arc<VideoReader>,
     chunks: ChunkClient,
 }
@@ -80,7 +86,7 @@ impl DashServer {
         let base = format!("http://{}{secret}", listener.local_addr().map_err(failed)?);
 
         let window = watch::Sender::default();
-        let manifest = manifest(&timelines);
+        let manifest = manifest(&timelines, None);
         let source = Source {
             timelines,
             buffered: engine.buffered.clone(),
@@ -93,23 +99,30 @@ impl DashServer {
         let app = Router::new().nest(&secret, routes).with_state(Arc::new(source));
 
         Ok(Self {
-            url: format!("{base}/video.mpd"),
-            subtitles_url: engine
-                .player
-                .selected_of(TrackKind::Subtitle)
-                .map(|track| format!("{base}/{track}/0.vtt")),
+            base,
             window,
             _task: AbortOnDropHandle::new(tokio::spawn(axum::serve(listener, app).into_future())),
         })
     }
+
+    /// The stream with all video and audio tracks.
+    pub(super) fn url(&self) -> String {
+        format!("{}/video.mpd", self.base)
+    }
+
+    /// The stream of one track alone, or the file of a subtitle track.
+    pub(super) fn track_url(&self, track: usize, kind: TrackKind) -> String {
+        let file = if kind == TrackKind::Subtitle { "0.vtt" } else { "track.mpd" };
+        format!("{}/{track}/{file}", self.base)
+    }
 }
 
-/// The MPD of the video and audio tracks. Subtitles are passed to the program as a URL of their
-/// own.
-fn manifest(timelines: &[TrackTimeline]) -> String {
+/// The MPD of all video and audio tracks, or of one track. That one is served in the folder of its track.
+fn manifest(timelines: &[TrackTimeline], only: Option<usize>) -> String {
     let media = timelines
         .iter()
         .enumerate()
+        .filter(|(index, _)| only.is_none_or(|only| only == *index))
         .filter(|(_, timeline)| timeline.track().kind != TrackKind::Subtitle);
 
     // The duration is rounded up, because ffmpeg would cut off a fraction of a second.
@@ -119,7 +132,9 @@ fn manifest(timelines: &[TrackTimeline]) -> String {
         .max()
         .unwrap_or(0);
 
-    let sets: String = media.map(|(index, timeline)| adaptation_set(index, timeline)).collect();
+    let folder = |index| if only.is_some() { String::new() } else { format!("{index}/") };
+    let sets: String =
+        media.map(|(index, timeline)| adaptation_set(index, &folder(index), timeline)).collect();
     format!(
         "<MPD xmlns='urn:mpeg:dash:schema:mpd:2011' \
          profiles='urn:mpeg:dash:profile:isoff-live:2011' type='static' minBufferTime='PT2S' \
@@ -127,7 +142,7 @@ fn manifest(timelines: &[TrackTimeline]) -> String {
     )
 }
 
-fn adaptation_set(index: usize, timeline: &TrackTimeline) -> String {
+fn adaptation_set(index: usize, folder: &str, timeline: &TrackTimeline) -> String {
     let track = timeline.track();
     let kind = track.kind.as_str();
     let bps = track.bytes * 8 / (track.duration_us / 1_000_000).max(1);
@@ -139,19 +154,20 @@ fn adaptation_set(index: usize, timeline: &TrackTimeline) -> String {
     format!(
         "<AdaptationSet mimeType='{kind}/mp4'><Representation id='{index}' \
          bandwidth='{bps}'><SegmentTemplate timescale='1000000' startNumber='0' \
-         initialization='{index}/init.mp4' \
-         media='{index}/$Number$.m4s'><SegmentTimeline>{times}</SegmentTimeline></\
+         initialization='{folder}init.mp4' \
+         media='{folder}$Number$.m4s'><SegmentTimeline>{times}</SegmentTimeline></\
          SegmentTemplate></Representation></AdaptationSet>"
     )
 }
 
-/// Serves the init segment of a track, or one of its segments by number.
+/// Serves the MPD of a track, its init segment, or one of its segments by number.
 async fn file(
     State(source): State<Arc<Source>>,
     Path((track, name)): Path<(usize, String)>,
 ) -> Result<Response, StatusCode> {
     let timeline = source.timelines.get(track).ok_or(StatusCode::NOT_FOUND)?;
     let no = match name.split('.').next().unwrap_or_default() {
+        "track" => return Ok(manifest(&source.timelines, Some(track)).into_response()),
         "init" => return Ok(timeline.track().init.clone().into_response()),
         no => no.parse().map_err(|_| StatusCode::NOT_FOUND)?,
     };
@@ -178,8 +194,9 @@ impl Source {
             }
 
             let window = self.window.borrow().clone();
-            let is_coming = timeline.start_time(at.cursor()) < Some(window.end)
-                && timeline.segment_end(at.segment) > window.start;
+            let is_coming = window.tracks.contains(&at.track)
+                && timeline.start_time(at.cursor()) < Some(window.times.end)
+                && timeline.segment_end(at.segment) > window.times.start;
             let wait_max = if is_coming { BUFFER_WAIT_MAX } else { SEEK_WAIT };
             if began.elapsed() > wait_max {
                 return self

@@ -2,5 +2,6 @@
 //! clock.
 
 mod dash;
+mod edit_list;
 mod mpv;
 pub(crate) mod player;

@@ -81,6 +81,8 @@ pub(crate) struct Engine {
     pub(crate) conversation: Option<Conversation>,
     /// The user has chosen no subtitles, so the forced ones of the audio are shown.
     pub(crate) subtitles_follow_audio: bool,
+    /// It has begun at a match of a search, or elsewhere than where the video was left.
+    pub(crate) may_be_lookup: bool,
     /// Messages that the user has not seen yet.
     pub(crate) notices: VecDeque<String>,
     /// The limit of `--mem`. The core's limit is higher while chunks can be spilled to disk.
@@ -175,6 +177,7 @@ impl Engine {
             buffered: Arc::new(Mutex::new(buffered)),
             presenter: (options.player == PlayerKind::Builtin).then(Presenter::default),
             subtitles_follow_audio: options.tracks.subs.is_none() && options.tracks.shows_forced,
+            may_be_lookup: false,
             notices: VecDeque::new(),
             memory_bytes_max,
             transfers: HashMap::new(),

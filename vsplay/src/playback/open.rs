@@ -54,12 +54,23 @@ impl Library {
         Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.browse)).await?.value)
     }
 
+    pub(crate) async fn describe(&self, video: &str) -> Result<v1::VideoDetail, Failure> {
+        let consistency = self.consistency().into();
+        let request =
+            v1::GetVideoRequest { video: video.to_owned(), consistency, ..Default::default() };
+        Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await?.value)
+    }
+
     /// The ranked matches for the words of a request of the list [`v1::Shelf::Search`].
     pub(crate) async fn search(
         &self,
         request: v1::BrowseRequest,
     ) -> Result<v1::BrowseResponse, Failure> {
+        // Any other order would have to read the record of every match.
+        let sort = if request.order() == v1::Order::Added { "-created_at" } else { "" };
         let ranked = v1::FindRequest {
+            sort: sort.to_owned(),
+            fuzzy: true,
             text: request.name.clone(),
             offset: request.offset,
             limit: request.limit,
@@ -154,11 +165,9 @@ impl Library {
             .then(|| end.saturating_sub(LIVE_DELAY));
         // Subtitles may go on after the end of their video.
         let moment = moment.filter(|moment| *moment < end).or(present);
-        let resumed = if options.resumes && moment.is_none() {
-            positions::load(manifest.id, &manifest.video).filter(|position| *position < end)
-        } else {
-            None
-        };
+        let left_at = options.saves_position.then(|| positions::load(manifest.id, &manifest.video));
+        let left_at = left_at.flatten().filter(|position| *position < end);
+        let resumed = left_at.filter(|_| options.resumes && moment.is_none());
         options.settings.start = moment.or(resumed).unwrap_or(options.settings.start);
 
         if let Some(links) = &options.netem {
@@ -174,6 +183,7 @@ impl Library {
             began,
         )
         .await?;
+        engine.may_be_lookup = resumed.is_none() && moment.or(left_at).is_some();
         if let Some(position) = resumed {
             engine.notify(&format!(
                 "resumed at {}; --no-resume starts over",

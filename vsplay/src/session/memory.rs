@@ -6,7 +6,7 @@ use tokio_util::task::AbortOnDropHandle;
 use vs_client::rpc;
 use vs_core::{
     id::VideoId,
-    library::watching::{Languages, SUBTITLES_OFF},
+    library::watching::{Languages, SUBTITLES_OFF, lookup_ms_max},
     manifest::{Track, TrackKind},
 };
 use vs_wire::v1;
@@ -45,19 +45,25 @@ impl Memory {
         }
     }
 
-    /// Begins to store the position, and any new choice of languages.
+    /// Begins to store the position, and any new choice of languages. Somebody who only looks
+    /// something up keeps their old position.
     pub(super) fn save(&mut self, engine: &mut Engine) {
         let video = engine.manifest.id;
         let position = engine.player.position();
 
+        let duration_us = engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
+        let is_lookup =
+            engine.may_be_lookup && engine.report().played_ms < lookup_ms_max(duration_us / 1_000);
+
         // While this player is paused, the viewer may watch on elsewhere.
-        let has_moved = self.saved.replace((video, position)) != Some((video, position));
+        let has_moved =
+            !is_lookup && self.saved.replace((video, position)) != Some((video, position));
         if !has_moved && self.unsent == Languages::default() {
             return;
         }
-
-        let duration_us = engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
-        if let Err(error) = positions::save(video, position, Duration::from_micros(duration_us)) {
+        if has_moved
+            && let Err(error) = positions::save(video, position, Duration::from_micros(duration_us))
+        {
             engine.add_log_line(&format!("cannot save the position: {error}"));
         }
 
@@ -68,7 +74,9 @@ impl Memory {
         let cluster = engine.cluster.clone();
         let languages = std::mem::take(&mut self.unsent);
         self.sending = Some(AbortOnDropHandle::new(tokio::spawn(async move {
-            positions::send(cluster.clone(), video, position, None).await;
+            if !is_lookup {
+                positions::send(cluster.clone(), video, position, None).await;
+            }
             if languages != Languages::default() {
                 let request = v1::Languages::from(languages);
                 let sent = cluster.query(LANGUAGES_TIMEOUT, request, rpc!(library.set_languages));

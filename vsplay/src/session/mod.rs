@@ -294,7 +294,11 @@ impl Session {
     /// Sets the clock by the audio or the external player, then shows the frame for that position.
     async fn present(&mut self, engine: &mut Engine, monitor: &Monitor) -> Result<(), Failure> {
         match &mut self.external {
-            Some(external) => external.lead(engine).await?,
+            Some(external) => {
+                for choice in external.lead(engine).await? {
+                    self.react(engine, Reaction::Control(choice));
+                }
+            }
             None => engine.play_audio(),
         }
 
@@ -345,15 +349,18 @@ impl Session {
     }
 
     fn control(&mut self, engine: &mut Engine, control: &Control) -> Result<(), Failure> {
-        let changes_track = matches!(
-            control,
-            Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. }
-        );
-        if changes_track && self.options.tracks.is_fixed {
-            return Err(Failure::new(
-                ErrorCode::NotSupported,
-                "tracks cannot change with --output, --no-clock, mpv or ffplay",
-            ));
+        let kind = match control {
+            Control::Quality { .. } => Some(TrackKind::Video),
+            Control::Audio { .. } => Some(TrackKind::Audio),
+            Control::Subs { .. } => Some(TrackKind::Subtitle),
+            _ => None,
+        };
+        if kind.is_some_and(|kind| self.options.tracks.fixed.contains(&kind)) {
+            let what = match self.options.tracks.fixed {
+                [TrackKind::Video] => "the quality cannot change with mpv",
+                _ => "tracks cannot change with --output, --no-clock or ffplay",
+            };
+            return Err(Failure::new(ErrorCode::NotSupported, what));
         }
 
         let event = control.event(engine)?;

@@ -26,9 +26,10 @@ use super::{
     arrange::{has_room_for_all_panes, layout_panes, split_video},
     chapters::{ChapterStep, Chapters},
     chat::{ChatScene, edit_draft},
+    gallery::Still,
     keys::{self, Command},
     painter::{Content, Painter},
-    picture::{CELL_PIXELS, PictureArea, mode_name},
+    picture::{CELL_PIXELS, PictureArea, StillMode, mode_name},
     scene::{Scene, VideoContent, View},
 };
 use crate::{
@@ -184,8 +185,17 @@ impl Dashboard {
     }
 
     /// Shows a screen that somebody else has drawn, while nothing plays.
-    pub(crate) fn show_page(&self, cells: Buffer) {
-        self.painter.show(Some(Content::Page(cells)), None, true);
+    pub(crate) fn show_page(&self, cells: Buffer, stills: Vec<Still>) {
+        self.painter.show(Some(Content::Page(cells, stills)), None, true);
+    }
+
+    /// How such a screen can have pictures. `None` if they would be without colours, or are off.
+    pub(crate) fn still_mode(&mut self) -> Option<StillMode> {
+        self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
+
+        let mode = self.mode();
+        let has_pictures = self.palette() != Palette::None && mode < VideoMode::Ascii;
+        has_pictures.then(|| StillMode { mode, cell_pixels: cell_pixels().unwrap_or(CELL_PIXELS) })
     }
 
     /// Between videos, keys can only end the program.

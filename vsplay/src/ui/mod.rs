@@ -6,10 +6,11 @@ mod chapters;
 mod chat;
 pub(crate) mod dashboard;
 pub(crate) mod draw;
+pub(crate) mod gallery;
 pub(crate) mod keys;
 pub(crate) mod painter;
 pub(crate) mod panes;
-mod picture;
+pub(crate) mod picture;
 pub(crate) mod scene;
 #[cfg(test)]
 mod tests;

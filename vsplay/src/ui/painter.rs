@@ -18,7 +18,8 @@ use vsplay_core::picture::{Frame, cells::Canvas, images, move_to};
 
 use super::{
     draw::draw,
-    picture::{PictureArea, glyphs},
+    gallery::{Gallery, Still},
+    picture::{PictureArea, VIDEO_IMAGE_ID, glyphs},
     scene::Scene,
 };
 use crate::{options::VideoMode, terminal::line::Line};
@@ -31,7 +32,7 @@ const CLEAR: &[u8] = b"\x1b[2J";
 #[derive(Debug)]
 pub(super) enum Content {
     Playback(Box<Scene>),
-    Page(Buffer),
+    Page(Buffer, Vec<Still>),
 }
 
 /// What the dashboard and the painter's thread exchange.
@@ -102,7 +103,8 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
 
     loop {
         let is_idle = |mail: &mut Mailbox| {
-            mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && !screen.is_behind
+            let is_complete = !screen.is_behind && !screen.gallery.has_waiting();
+            mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && is_complete
         };
         let mail = {
             let mut mailbox =
@@ -116,7 +118,7 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
 
         out.clear();
         if mail.is_closed {
-            screen.delete_image(&mut out);
+            screen.delete_images(&mut out);
             return if out.is_empty() { Ok(()) } else { line.write(&out) };
         }
 
@@ -126,8 +128,8 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
         }
         match mail.scene {
             Some(Content::Playback(scene)) => screen.draw_text(&scene, &mut out)?,
-            Some(Content::Page(cells)) => screen.draw_page(cells, &mut out)?,
-            None => {}
+            Some(Content::Page(cells, stills)) => screen.draw_page(cells, stills, &mut out)?,
+            None => screen.gallery.draw_next(&mut out),
         }
 
         // If the dashboard is about to change from images to characters, no further image is sent.
@@ -154,6 +156,7 @@ struct Screen {
     text: Buffer,
     area: Option<PictureArea>,
     canvas: Option<Canvas>,
+    gallery: Gallery,
     frame: Option<Frame>,
     /// Not all of the frame is shown.
     is_behind: bool,
@@ -165,6 +168,7 @@ impl Screen {
     fn draw_text(&mut self, scene: &Scene, out: &mut Vec<u8>) -> io::Result<()> {
         let area = scene.picture();
         self.clear_if_changed(scene.screen, area, out);
+        self.gallery.replace(Vec::new(), &mut self.text, out);
 
         if self.area != area {
             self.area = area;
@@ -180,8 +184,14 @@ impl Screen {
         self.replace_text(text, out)
     }
 
-    fn draw_page(&mut self, cells: Buffer, out: &mut Vec<u8>) -> io::Result<()> {
+    fn draw_page(
+        &mut self,
+        cells: Buffer,
+        stills: Vec<Still>,
+        out: &mut Vec<u8>,
+    ) -> io::Result<()> {
         self.clear_if_changed(cells.area, None, out);
+        self.gallery.replace(stills, &mut self.text, out);
         self.frame = None;
         self.replace_text(cells, out)
     }
@@ -190,7 +200,7 @@ impl Screen {
     fn clear_if_changed(&mut self, screen: Rect, area: Option<PictureArea>, out: &mut Vec<u8>) {
         let has_picture_moved = self.area.is_some() && self.area != area;
         if self.text.area != screen || has_picture_moved {
-            self.delete_image(out);
+            self.delete_images(out);
             out.extend_from_slice(CLEAR);
             self.text = Buffer::empty(screen);
             self.area = None;
@@ -221,15 +231,18 @@ impl Screen {
         }
         move_to(out, origin(area));
         match area.mode {
-            VideoMode::Kitty => images::kitty(frame, area.cells.width, area.cells.height, out),
+            VideoMode::Kitty => {
+                images::kitty(VIDEO_IMAGE_ID, frame, area.cells.width, area.cells.height, out)
+            }
             _ => images::sixel(frame, out),
         }
         true
     }
 
-    fn delete_image(&self, out: &mut Vec<u8>) {
+    fn delete_images(&mut self, out: &mut Vec<u8>) {
+        self.gallery.replace(Vec::new(), &mut self.text, out);
         if self.area.is_some_and(|area| area.mode == VideoMode::Kitty) {
-            out.extend_from_slice(images::KITTY_DELETE);
+            images::delete_kitty(VIDEO_IMAGE_ID, out);
         }
     }
 }

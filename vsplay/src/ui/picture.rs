@@ -11,6 +11,8 @@ use crate::options::VideoMode;
 
 /// The assumed size of a cell, for terminals that do not report it.
 pub(super) const CELL_PIXELS: (u16, u16) = (8, 16);
+/// What kitty knows the frames of a video by.
+pub(super) const VIDEO_IMAGE_ID: u32 = 1;
 /// A terminal could not take larger images 24 times a second. kitty scales the image up; sixels
 /// stay this small.
 const IMAGE_PIXELS_MAX: f64 = 854.0 * 480.0;
@@ -21,6 +23,23 @@ pub(crate) struct PictureArea {
     pub(crate) mode: VideoMode,
     pub(crate) cells: Rect,
     pub(crate) pixels: (usize, usize),
+}
+
+/// How a terminal draws still pictures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct StillMode {
+    pub(super) mode: VideoMode,
+    /// The width and the height of a cell.
+    pub(crate) cell_pixels: (u16, u16),
+}
+
+impl StillMode {
+    /// The largest area with this shape in the middle of `room`, which must not be empty.
+    pub(crate) fn fit(self, (width, height): (usize, usize), room: Rect) -> PictureArea {
+        let side = |pixels: usize| u32::try_from(pixels).unwrap_or(u32::MAX);
+        let shape = Picture { width: side(width), height: side(height), hdr: None };
+        PictureArea::fit(self.mode, shape, room, self.cell_pixels)
+    }
 }
 
 /// The characters that a mode draws with. None for modes that use images.

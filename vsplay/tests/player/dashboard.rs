@@ -208,7 +208,13 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
 
     open_at(&[VIDEO_ID], "00:00:2").quit();
     open_at(&["--no-resume", VIDEO_ID], "00:00:0").quit();
-    assert!(!saved.exists(), "a position at the start is forgotten");
+    assert!(saved.exists(), "a look at the start loses no position");
+
+    let mut terminal = open_at(&[VIDEO_ID], "00:00:2");
+    terminal.press("0");
+    terminal.wait_for("00:00:00 / ");
+    terminal.quit();
+    assert!(!saved.exists(), "a return to the start forgets the position");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use vs_core::manifest::TrackKind;
+use vs_wire::v1;
 
 use crate::{
     clips,
@@ -78,7 +79,7 @@ fn mpv_is_followed_and_steered() {
     std::thread::sleep(Duration::from_millis(400));
     player.wait_for(|status| number(status, "position_ms").abs_diff(paused_ms) < 200);
 
-    player.json("POST /api/control", r#"{"action":"audio","track":"off"}"#, 400);
+    player.json("POST /api/control", r#"{"action":"quality","track":"v0"}"#, 400);
     player.control(json!({ "action": "speed", "speed": 2 }));
     player.act("resume");
     player.wait_for(|status| status["speed"] == 2.0 && status["state"] == "playing");
@@ -91,6 +92,55 @@ fn mpv_is_followed_and_steered() {
     // A seek past the end is not taken for quitting.
     player.seek(60_000);
     player.wait_for(|status| status["video"] == VIDEO_ID);
+    player.quit();
+}
+
+/// Writes down mpv's tracks, with a star for those that play, and its chapters. Once the subtitles are
+/// on, it chooses the second audio track as a viewer would.
+const MENU_WITNESS: &str = r#"
+mp.add_periodic_timer(0.05, function()
+    local file = io.open("witness", "w")
+    for _, track in ipairs(mp.get_property_native("track-list")) do
+        file:write(track.selected and "*" or "", track.lang or "", " ", track.title or track.type, "|")
+    end
+    for _, chapter in ipairs(mp.get_property_native("chapter-list")) do
+        file:write(string.format("%d %s|", chapter.time, chapter.title))
+    end
+    file:close()
+    if mp.get_property("sid") == "1" then mp.set_property("aid", "2") end
+end)"#;
+
+#[test]
+fn mpv_has_all_tracks_and_chapters_and_a_choice_goes_both_ways() {
+    if !has_tools(&["ffmpeg", "mpv"]) {
+        return;
+    }
+    let mut tracks = clips::flash_and_beep();
+    tracks.extend([TrackData { name: "a1-deu", ..tracks[1].clone() }, clips::subtitles()]);
+    let fake = FakeCluster::described(tracks, |manifest| {
+        let chapter =
+            |(start_ms, title): (u64, &str)| v1::Chapter { start_ms, title: title.to_owned() };
+        manifest.chapters = [(0, "A=B; #1"), (26_000, "Storm")].map(chapter).into();
+    });
+    fake.machine.install("mpv");
+    std::fs::write(fake.machine.path("witness.lua"), MENU_WITNESS).expect("writable");
+    let settings = fake.machine.read("mpv.conf") + "script=witness.lua\n";
+    std::fs::write(fake.machine.path("mpv.conf"), settings).expect("writable");
+
+    let player =
+        Served::start(&mut fake.command(&["--player", "mpv", "--speed", "0.25", VIDEO_ID]));
+    let await_menu = |tracks: &str| {
+        wait_until(|| {
+            let seen = fake.machine.read("witness");
+            let is_meant = seen == format!("* video|{tracks}|0 A=B; #1|26 Storm|");
+            if is_meant { Ok(()) } else { Err(format!("mpv has {seen}")) }
+        });
+    };
+    await_menu("*en English|de German|en English");
+
+    player.control(json!({ "action": "subs", "track": "eng" }));
+    await_menu("en English|*de German|*en English");
+    player.wait_for(|status| status["audio"]["chosen"] == "a1-deu");
     player.quit();
 }
 

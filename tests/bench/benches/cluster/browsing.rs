@@ -24,10 +24,14 @@ const KEY_MS_MAX: f64 = 50.0;
 /// The screen is complete once nothing was drawn for this long.
 const QUIET: Duration = Duration::from_millis(400);
 const END: &str = "\x1b[F";
-const LEFT: &str = "\x1b[D";
-/// Opens a series and all clips, jumps to the end of those, and searches.
-const KEYS: [&str; 16] =
-    ["\r", LEFT, END, "\r", END, LEFT, "s", "h", "o", "w", " ", "1", "2", " ", "1", "0"];
+const RIGHT: &str = "\x1b[C";
+const DOWN: &str = "\x1b[B";
+const BACK: &str = "\x7f";
+/// Opens a series and all clips, jumps to the end of those, and searches by words and by letters.
+const KEYS: [&str; 22] = [
+    RIGHT, "\r", DOWN, BACK, END, "\r", END, BACK, "s", "h", "o", "w", " ", "1", "2", " ", "1",
+    "0", "\x15", "v", "d", "7",
+];
 
 const VIEWERS: usize = 10_000;
 /// How often a player reports its position.

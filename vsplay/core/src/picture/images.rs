@@ -4,8 +4,6 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 
 use super::frame::{Frame, push_number};
 
-/// Removes the image and frees its memory.
-pub const KITTY_DELETE: &[u8] = b"\x1b_Ga=d,d=I,i=1,q=2\x1b\\";
 /// kitty's protocol takes at most this much base64 in one escape sequence.
 const KITTY_PAYLOAD_BYTES: usize = 4096;
 const END: &[u8] = b"\x1b\\";
@@ -15,12 +13,17 @@ const LEVELS: [usize; 3] = [6, 7, 6];
 const COLORS: usize = LEVELS[0] * LEVELS[1] * LEVELS[2];
 const BAYER: [[usize; 4]; 4] = [[0, 8, 2, 10], [12, 4, 14, 6], [3, 11, 1, 9], [15, 7, 13, 5]];
 
-/// Appends the frame as a kitty image that replaces the last one. The terminal scales it to these
-/// cells.
-pub fn kitty(frame: &Frame, columns: u16, rows: u16, out: &mut Vec<u8>) {
+/// Appends the command that removes a kitty image and frees its memory.
+pub fn delete_kitty(id: u32, out: &mut Vec<u8>) {
+    out.extend(format!("\x1b_Ga=d,d=I,i={id},q=2\x1b\\").bytes());
+}
+
+/// Appends the frame as a kitty image that replaces the last one with this id. The terminal scales it
+/// to these cells.
+pub fn kitty(id: u32, frame: &Frame, columns: u16, rows: u16, out: &mut Vec<u8>) {
     let text = STANDARD.encode(frame.pixels.as_flattened());
     let mut keys = format!(
-        "a=T,f=24,i=1,p=1,C=1,s={},v={},c={columns},r={rows},",
+        "a=T,f=24,i={id},p=1,C=1,s={},v={},c={columns},r={rows},",
         frame.width,
         frame.height()
     );

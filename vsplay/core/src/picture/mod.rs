@@ -3,5 +3,6 @@
 pub mod cells;
 mod frame;
 pub mod images;
+mod poster;
 
 pub use frame::{Frame, Palette, Rgb, move_to};

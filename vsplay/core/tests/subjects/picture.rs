@@ -168,7 +168,7 @@ fn kitty_pieces_decode_to_the_frame() {
         let image = frame(width, height, noise);
         let mut out = Vec::new();
         let mut bytes = Vec::new();
-        kitty(&image, 20, 7, &mut out);
+        kitty(1, &image, 20, 7, &mut out);
 
         for piece in str::from_utf8(&out).expect("text").split_terminator("\x1b\\") {
             let (keys, data) = piece

@@ -1,0 +1,104 @@
+//! What the screen says of a row, in a list and below a tile.
+
+use vs_core::{
+    library::{
+        folder::FolderPath,
+        naming::{VideoKind, episode_label},
+        watching::is_begun,
+    },
+    text::{counted, sanitize},
+    unit::format_length,
+};
+use vs_json::values::timestamp;
+use vs_wire::v1::{self, Shelf, VideoStatus};
+
+use super::row::{Place, Row, shelf_title};
+
+/// The texts of a row, without control characters.
+#[derive(Debug)]
+pub(super) struct RowText {
+    /// Whether it is begun or watched.
+    pub(super) mark: char,
+    pub(super) name: String,
+    pub(super) note: String,
+}
+
+impl RowText {
+    pub(super) fn of_line(row: &Row, place: &Place) -> Self {
+        let (name, note) = match row {
+            Row::Heading(shelf, total) => (
+                shelf_title(*shelf).to_owned(),
+                total.map_or("›".to_owned(), |total| format!("{total} ›")),
+            ),
+            Row::Folder(folder) => (
+                format!("{}/", FolderPath::of_tag(&folder.path).name()),
+                counted(folder.videos, "video"),
+            ),
+            Row::Series(series) => (series.name.clone(), counted(series.episodes, "episode")),
+            Row::Video(video) => (title_in(video, place), note_in(video, place)),
+        };
+        Self { mark: mark_of(row), name: sanitize(&name), note }
+    }
+
+    /// A tile is narrow, so a year or the number of an episode goes into the note.
+    pub(super) fn of_tile(row: &Row, place: &Place) -> Self {
+        let line = Self::of_line(row, place);
+        let Some(video) = row.video() else { return line };
+
+        let (name, note) = match (video.video_kind(), video.year) {
+            (VideoKind::Film, Some(year)) if line.mark != BEGUN => {
+                (video.film_name_and_cut().0, format!("{year} · {}", line.note))
+            }
+            (VideoKind::Film, _) => (video.film_name_and_cut().0, line.note),
+            _ if video.series.is_empty() => return line,
+            _ => (video.series.as_str(), video.title_in_series().to_owned()),
+        };
+        Self { mark: line.mark, name: sanitize(name), note: sanitize(&note) }
+    }
+}
+
+const BEGUN: char = '◐';
+
+fn mark_of(row: &Row) -> char {
+    match row {
+        Row::Video(video) if is_begun(video.position_ms, video.duration_ms) => BEGUN,
+        Row::Video(video) if video.watched => '✓',
+        Row::Series(series) if series.watched == series.episodes => '✓',
+        _ => ' ',
+    }
+}
+
+fn title_in(video: &v1::Video, place: &Place) -> String {
+    match (place, video.season.zip(video.episode)) {
+        // A title that somebody has set may not say which episode it is.
+        (Place::Shelf(Shelf::Series, _), Some((season, episode)))
+            if video.title_in_series() == video.title =>
+        {
+            format!("{} {}", episode_label(season, episode), video.title)
+        }
+        (Place::Shelf(Shelf::Series, _), _) => video.title_in_series().to_owned(),
+        _ => video.title.clone(),
+    }
+}
+
+fn note_in(video: &v1::Video, place: &Place) -> String {
+    let note = match place {
+        _ if video.status() != VideoStatus::Ready || video.damaged => {
+            video.status_name().to_owned()
+        }
+        Place::Shelf(Shelf::Clips, _) => day(video.recorded_local_ms()).unwrap_or_default(),
+        _ if let Some(moment) = &video.best_moment => {
+            format!("at {}", format_length(moment.start_ms))
+        }
+        _ if is_begun(video.position_ms, video.duration_ms) => {
+            format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
+        }
+        _ => format_length(video.duration_ms),
+    };
+    if video.private { format!("private {note}") } else { note }
+}
+
+/// Such as `2024-07-14`.
+pub(super) fn day(wall_ms: u64) -> Option<String> {
+    Some(timestamp(wall_ms)?.to_string().split_once('T')?.0.to_owned())
+}
