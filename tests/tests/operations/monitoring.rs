@@ -332,10 +332,13 @@ fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();
     store(&node, 1, "Evening");
-    let panes = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
+    let panes = ["Nodes", "Consensus", "Jobs", "Videos", "Events", "Watching"];
+    let position = br#"{"position_ms": 0}"#;
+    http::ask(node.addr(), "PUT", "/videos/Evening/position", &[], position).expect("it answers");
     let frame = vsctl(&tools, "top --once").ok();
+    frame.says(&["somebody is watching “Evening” at 0:00"]);
     assert!(program::is_safe_text(
-        &frame.says(&panes).says(&[node.addr(), "LEADER", "Evening", "video ready"]).out()
+        &frame.says(&panes).says(&[node.addr(), "LEADER", "“Evening” is ready"]).out()
     ));
     vsctl(&tools, "top").fails(2, "VS-E0201").says(&["--once"]);
 
