@@ -76,9 +76,13 @@ fn a_video_is_found_played_and_changed_without_an_id() {
         json!([7000, "Bunny Tales/Season 1"])
     );
 
-    // No key tells the list of this.
-    must(tools, "video edit S01E01 --title Tales-S01E0-Pilot");
+    // No key tells the list of somebody else's change, and an undo leaves that alone.
+    screen.press(&["C-u", "tales s01e01", "C-r", " mine", "Enter"]);
+    screen.shows(&["renamed"]);
+    must(tools, "video edit S01E01 --title Tales-S01E01-Pilot");
     screen.shows(&["Pilot"]);
+    screen.press(&["C-z"]);
+    screen.shows(&["not undone for Tales-S01E01-Pilot"]);
 
     screen.press(&["C-q"]);
     screen.shows(&["exit 0"]);

@@ -4,7 +4,7 @@ use vs_client::rpc;
 use vs_core::{error::Failure, library::folder::FolderPath, text::counted, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
 
-use super::undo::Undo;
+use super::undo::{Detail, DetailChange, Undo};
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 const LINK_DAYS: u64 = 7;
@@ -51,7 +51,10 @@ impl Change {
                     // Its row may be older than what an undo has to bring back.
                     let video = library.describe(id).await?.video.unwrap_or_default();
                     let outcome = edit.apply(library, id).await;
-                    undo.extend(may_be_done(&outcome).then(|| edit.undo_for(&video)));
+                    if may_be_done(&outcome) {
+                        let edited = outcome.as_ref().ok().and_then(Option::as_ref);
+                        undo.push(edit.undo_for(&video, edited));
+                    }
                     outcome?;
                     videos.push(video);
                 }
@@ -72,7 +75,7 @@ impl Change {
                 let outcome =
                     library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await;
                 if may_be_done(&outcome) {
-                    undo.extend(Undo::moves_back(&before));
+                    undo.extend(Undo::moves_back(&before, FolderPath::of_tag(folder)));
                 }
                 outcome?;
                 Ok(format!("moved {} to {}", name_of(&before), FolderPath::of_tag(folder)))
@@ -83,7 +86,8 @@ impl Change {
 }
 
 impl Edit {
-    async fn apply(&self, library: &Library, id: &str) -> Result<(), Failure> {
+    /// Returns the video if its title or its tags were edited.
+    async fn apply(&self, library: &Library, id: &str) -> Result<Option<v1::Video>, Failure> {
         let cluster = &library.cluster;
         let video = id.to_owned();
         let mut edit = v1::EditVideoRequest { video: video.clone(), ..Default::default() };
@@ -100,32 +104,36 @@ impl Edit {
                     watched: Some(*is_watched),
                     ..Default::default()
                 };
-                return cluster
-                    .query(ANSWER_TIMEOUT, request, rpc!(library.set_position))
-                    .await
-                    .map(drop);
+                cluster.query(ANSWER_TIMEOUT, request, rpc!(library.set_position)).await?;
+                return Ok(None);
             }
             Self::Trash => {
                 let request = v1::VideoRef { video, dry_run: false };
-                return cluster
-                    .query(ANSWER_TIMEOUT, request, rpc!(meta.trash_video))
-                    .await
-                    .map(drop);
+                cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.trash_video)).await?;
+                return Ok(None);
             }
         }
-        cluster.query(ANSWER_TIMEOUT, edit, rpc!(meta.edit_video)).await.map(drop)
+        Ok(Some(cluster.query(ANSWER_TIMEOUT, edit, rpc!(meta.edit_video)).await?.value))
     }
 
-    fn undo_for(&self, before: &v1::Video) -> Undo {
-        match self {
-            Self::Rename(_) => Undo::rename_back(before),
-            Self::Tag(text) => Undo::tag_back(
-                before,
-                &vs_wire::parse_tag(text.strip_prefix('-').unwrap_or(text)).key,
-            ),
-            Self::Mark { .. } => Undo::mark_back(before),
-            Self::Trash => Undo::Restore(before.id.clone()),
-        }
+    /// `edited` is missing if the answer was lost, and what was asked for then stands in for it.
+    fn undo_for(&self, before: &v1::Video, edited: Option<&v1::Video>) -> Undo {
+        let (detail, asked) = match self {
+            Self::Rename(title) => (Detail::Title, Some(title.clone())),
+            Self::Tag(text) => {
+                let removed = text.strip_prefix('-');
+                let tag = vs_wire::parse_tag(removed.unwrap_or(text));
+                (Detail::Tag(tag.key), removed.is_none().then_some(tag.value))
+            }
+            Self::Mark { .. } => return Undo::mark_back(before),
+            Self::Trash => return Undo::Restore(before.id.clone()),
+        };
+        Undo::Edit(DetailChange {
+            video: before.id.clone(),
+            before: detail.of(before),
+            after: edited.map_or(asked, |edited| detail.of(edited)),
+            detail,
+        })
     }
 
     fn outcome(&self, videos: &str) -> String {

@@ -91,7 +91,9 @@ pub(super) fn draw(
 
 fn why_empty(place: &Place) -> &'static str {
     match place {
-        Place::Home => "The library is empty. Fill it with: vsctl upload -r FOLDER",
+        Place::Home => {
+            "There is no video for you yet. An uploader adds some: vsctl upload -r FOLDER"
+        }
         Place::Shelf(Shelf::Search, _) => "No video has all these words.",
         Place::Shelf(..) => "There is nothing here.",
         Place::Related { .. } => "It has no other editions and no extras.",

@@ -29,6 +29,7 @@ use futures::{
     future::{BoxFuture, OptionFuture},
 };
 use tokio::time::sleep_until;
+use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::counted,
@@ -144,7 +145,7 @@ impl Browser {
             tokio::select! {
                 biased;
                 input = terminal.next_input() => {
-                    if let Some(choice) = self.handle(input).await {
+                    if let Some(choice) = self.handle(input, terminal).await {
                         return choice;
                     }
                 }
@@ -161,10 +162,10 @@ impl Browser {
     /// Shows a failure until the next key.
     pub(crate) fn report(&mut self, failure: &Failure) {
         let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
-        self.state.message = Some(format!("{failure}{hint}"));
+        self.state.message = Some(complete_hint(&format!("{failure}{hint}")));
     }
 
-    async fn handle(&mut self, input: Input) -> Option<Choice> {
+    async fn handle(&mut self, input: Input, terminal: &mut Dashboard) -> Option<Choice> {
         let key = match input {
             Input::Key(key) => key,
             Input::Resized => return None,
@@ -179,8 +180,16 @@ impl Browser {
             return None;
         }
 
+        // A node that is down takes seconds to fail, and no key is read meanwhile.
+        let request = self.state.press(key)?;
+        if matches!(request, Request::Change(_) | Request::Undo) {
+            self.state.message = Some("waiting for the library…".to_owned());
+            self.show(terminal);
+            self.state.message = None;
+        }
+
         let mut choice = None;
-        match self.state.press(key)? {
+        match request {
             Request::Exit(exit) => choice = Some(Choice::Exit(exit)),
             Request::Play { video, moment } => choice = Some(Choice::Play { video, moment }),
             Request::Change(change) => Box::pin(self.make(change)).await,

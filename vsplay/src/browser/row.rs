@@ -129,8 +129,8 @@ pub(super) fn order_title(order: Order) -> Option<&'static str> {
         Order::Usual => return None,
         Order::Name => "by name",
         Order::Added => "last added first",
-        Order::Newest => "newest first",
-        Order::Oldest => "oldest first",
+        Order::Newest => "by date, newest first",
+        Order::Oldest => "by date, oldest first",
         Order::Longest => "longest first",
         Order::Rating => "best rated first",
     })

@@ -3,9 +3,13 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use vs_client::rpc;
-use vs_core::error::Failure;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::folder::FolderPath,
+};
 use vs_wire::v1;
 
+use super::change::name_of;
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 /// Earlier changes can no longer be undone.
@@ -14,8 +18,8 @@ const CHANGES_MAX: usize = 1_000;
 /// One request that takes back the change of one video or link.
 #[derive(Clone, Debug)]
 pub(super) enum Undo {
-    Edit(Box<v1::EditVideoRequest>),
-    Move(v1::MoveVideosRequest),
+    Edit(DetailChange),
+    Move(FolderChange),
     Position(v1::SetPositionRequest),
     /// With the id of the video.
     Restore(String),
@@ -23,38 +27,101 @@ pub(super) enum Undo {
     Revoke(String),
 }
 
-// Those who see a video after an undo have seen it before, so a change of its folder is not confirmed.
-impl Undo {
-    pub(super) fn rename_back(before: &v1::Video) -> Self {
-        let title = Some(before.title.clone());
-        Self::Edit(Box::new(v1::EditVideoRequest {
-            video: before.id.clone(),
-            title,
-            ..Default::default()
-        }))
-    }
+/// What an edit can change of a video.
+#[derive(Clone, Debug)]
+pub(super) enum Detail {
+    Title,
+    /// With its key.
+    Tag(String),
+}
 
-    pub(super) fn tag_back(before: &v1::Video, key: &str) -> Self {
-        let mut edit = v1::EditVideoRequest {
-            video: before.id.clone(),
-            may_widen: true,
-            ..Default::default()
-        };
-        match before.tags.iter().find(|tag| tag.key == key) {
-            Some(tag) => edit.set_tags.push(tag.clone()),
-            None => edit.unset_tags.push(key.to_owned()),
+impl Detail {
+    pub(super) fn of(&self, video: &v1::Video) -> Option<String> {
+        match self {
+            Self::Title => Some(video.title.clone()),
+            Self::Tag(key) => {
+                video.tags.iter().find(|tag| tag.key == *key).map(|tag| tag.value.clone())
+            }
         }
-        Self::Edit(Box::new(edit))
     }
+}
 
+/// One detail of a video, before and after an edit. `None` is a tag that the video does not have.
+#[derive(Clone, Debug)]
+pub(super) struct DetailChange {
+    pub(super) video: String,
+    pub(super) detail: Detail,
+    pub(super) before: Option<String>,
+    pub(super) after: Option<String>,
+}
+
+impl DetailChange {
+    async fn take_back(self, library: &Library) -> Result<(), Failure> {
+        let video = library.describe(&self.video).await?.video.unwrap_or_default();
+        let now = self.detail.of(&video);
+        if now != self.after && now != self.before {
+            return Err(changed_since(&[video]));
+        }
+
+        // Those who see a video after an undo have seen it before, so nothing is confirmed.
+        let mut edit =
+            v1::EditVideoRequest { video: self.video, may_widen: true, ..Default::default() };
+        match (self.detail, self.before) {
+            (Detail::Title, title) => edit.title = title,
+            (Detail::Tag(key), Some(value)) => edit.set_tags.push(v1::Tag { key, value }),
+            (Detail::Tag(key), None) => edit.unset_tags.push(key),
+        }
+        library.cluster.query(ANSWER_TIMEOUT, edit, rpc!(meta.edit_video)).await.map(drop)
+    }
+}
+
+/// Videos that were moved from one folder to another.
+#[derive(Clone, Debug)]
+pub(super) struct FolderChange {
+    videos: Vec<String>,
+    from: FolderPath,
+    to: FolderPath,
+}
+
+impl FolderChange {
+    async fn take_back(self, library: &Library) -> Result<(), Failure> {
+        // The library keeps the case of a folder that exists, however it was typed.
+        let known = [&self.from, &self.to].map(|folder| folder.as_str().to_lowercase());
+        let mut videos = Vec::new();
+        let mut moved_on = Vec::new();
+        for id in self.videos {
+            let video = library.describe(&id).await?.video.unwrap_or_default();
+            if known.contains(&video.folder().as_str().to_lowercase()) {
+                videos.push(id);
+            } else {
+                moved_on.push(video);
+            }
+        }
+
+        if !videos.is_empty() {
+            let folder = self.from.as_str().to_owned();
+            let request = v1::MoveVideosRequest { videos, folder, may_widen: true, dry_run: false };
+            library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await?;
+        }
+        if moved_on.is_empty() { Ok(()) } else { Err(changed_since(&moved_on)) }
+    }
+}
+
+/// An undo never takes back what somebody has done later.
+fn changed_since(videos: &[v1::Video]) -> Failure {
+    let what = format!("not undone for {}, which somebody has changed since", name_of(videos));
+    Failure::new(ErrorCode::Conflict, what)
+}
+
+impl Undo {
     /// One step for each folder that the videos have come from.
-    pub(super) fn moves_back(before: &[v1::Video]) -> impl Iterator<Item = Self> {
+    pub(super) fn moves_back(before: &[v1::Video], to: FolderPath) -> impl Iterator<Item = Self> {
         let mut by_folder = BTreeMap::<_, Vec<_>>::new();
         for video in before {
             by_folder.entry(video.folder().as_str().to_owned()).or_default().push(video.id.clone());
         }
-        by_folder.into_iter().map(|(folder, videos)| {
-            Self::Move(v1::MoveVideosRequest { videos, folder, may_widen: true, dry_run: false })
+        by_folder.into_iter().map(move |(from, videos)| {
+            Self::Move(FolderChange { videos, from: FolderPath::of_tag(&from), to: to.clone() })
         })
     }
 
@@ -70,12 +137,8 @@ impl Undo {
     async fn apply(self, library: &Library) -> Result<(), Failure> {
         let cluster = &library.cluster;
         match self {
-            Self::Edit(edit) => {
-                cluster.query(ANSWER_TIMEOUT, *edit, rpc!(meta.edit_video)).await.map(drop)
-            }
-            Self::Move(request) => {
-                cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await.map(drop)
-            }
+            Self::Edit(change) => change.take_back(library).await,
+            Self::Move(change) => change.take_back(library).await,
             Self::Position(mut request) => {
                 // A mark leaves no position, so one that is there now was watched since, and stays.
                 let now = library.describe(&request.video).await?.video.unwrap_or_default();

@@ -43,7 +43,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("m", "next way to draw the picture"),
     (">", "next video"),
     ("tab", "next pane full screen, then all panes"),
-    ("1 - 6", "while one pane is shown: video, buffer, nodes,"),
+    ("1 - 6", "after tab, go to a pane: video, buffer, nodes,"),
     ("", "downloads, consensus, log"),
     ("n c l", "nodes, consensus or log full screen"),
     ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),

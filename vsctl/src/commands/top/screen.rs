@@ -28,6 +28,8 @@ pub(super) const PANES: [Pane; 6] =
 pub(super) const VIDEO_PANE: usize = Pane::Videos as usize;
 /// A pane with its title and two lines.
 const PANE_LINES_MIN: u16 = 3;
+/// A longer word is no number, but a title without spaces.
+const WORD_COLUMNS_MAX: usize = 40;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Screen {
@@ -161,10 +163,19 @@ fn cut_between_words(text: &str, columns: usize) -> String {
 
     let mut kept = text;
     while kept.width() + 2 > columns || kept.ends_with(|last: char| last.is_ascii_digit()) {
-        let Some((before, _)) = kept.rsplit_once(' ') else { return "…".to_owned() };
+        let Some((before, last)) = kept.rsplit_once(' ') else { return "…".to_owned() };
+        if before.width() < columns && last.width() > WORD_COLUMNS_MAX {
+            return cut_anywhere(text, columns);
+        }
         kept = before;
     }
     format!("{kept} …")
+}
+
+fn cut_anywhere(text: &str, columns: usize) -> String {
+    let starts = text.char_indices().map(|(at, _)| &text[..at]);
+    let longest = starts.take_while(|start| start.width() < columns).last();
+    format!("{}…", longest.unwrap_or_default())
 }
 
 fn painted(text: &str, color: bool) -> Line<'static> {
@@ -186,5 +197,8 @@ mod tests {
         let line = "100,000 videos · 12.5 GiB on disk";
         let cuts = [33, 30, 24, 5].map(|columns| cut_between_words(line, columns));
         assert_eq!(cuts, [line, "100,000 videos · 12.5 GiB on …", "100,000 videos · …", "…"]);
+
+        let event = format!("2s ago “{}” is ready", "名".repeat(40));
+        assert_eq!(cut_between_words(&event, 15), "2s ago “名名名…");
     }
 }
