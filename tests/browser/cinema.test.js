@@ -136,6 +136,11 @@ async function watchWithSubtitles(tv) {
   await Promise.all([tv.waitForResponse(/position$/), tv.keyboard.press('Enter')]);
   await pressCode(tv, 461);
   await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
+
+  await tv.waitForLoadState();
+  await goTo(tv, 'Right', 'Mark as watched');
+  await open(tv);
+  await tv.getByText('forgets where you have stopped').waitFor();
 }
 
 /**
@@ -158,6 +163,9 @@ async function goOnWithSeries(tv, node) {
   await tv.evaluate(() => (document.querySelector('video').currentTime = document.querySelector('video').duration - 0.5));
   await tv.getByRole('heading', { name: 'Episode 2' }).waitFor();
   await awaitPlaying(tv);
+
+  await pressCode(tv, 461);
+  await until('the focus on the next episode', async () => await focusedName(tv).catch(() => '') === 'Play Episode 2');
 }
 
 /**

@@ -66,7 +66,7 @@ pub(super) async fn run(
     let account = sanitize(&approval.account);
 
     if !app.dry_run {
-        app.confirm(&format!("{device} has asked {asked}. Log it in as {account}?")).await?;
+        app.confirm(&format!("{device} asked {asked}. Log it in as {account}?")).await?;
         let request = v1::ApproveLoginRequest { dry_run: false, ..request };
         approval = app.call_node("ApproveLogin", client.access().approve_login(request)).await?;
     }

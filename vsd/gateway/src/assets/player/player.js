@@ -71,6 +71,7 @@ function show(player) {
   controller.classList.toggle('upright', info.isUpright);
   controller.classList.toggle('audio', info.storyboard === null);
   video.poster = info.poster;
+  need('#now-playing', HTMLElement).textContent = info.title;
   showTrouble('');
   video.addEventListener('error', () => video.error && showRefusal(info), { signal });
 

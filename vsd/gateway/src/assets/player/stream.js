@@ -19,6 +19,7 @@ import {
  * What the server says of a video.
  *
  * @typedef {object} VideoInfo
+ * @property {string} title
  * @property {string} base What the URLs of its files begin with.
  * @property {string} poster
  * @property {string[]} gateways The origins of other gateways.

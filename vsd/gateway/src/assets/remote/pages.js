@@ -100,7 +100,9 @@ export function keepPlace() {
 
   /** @param {string} href */
   const linksTo = (href) =>
-    stopsIn(document.body).filter(({ element }) => element.getAttribute('href') === href);
+    stopsIn(document.body).filter(
+      ({ element }) => element.closest('.cards') && element.getAttribute('href') === href,
+    );
 
   document.addEventListener('click', ({ target }) => {
     const link = target instanceof Element ? target.closest('a') : null;
@@ -121,8 +123,11 @@ export function keepPlace() {
       location.reload();
       return;
     }
+
+    // After any link but a card, the main button has the focus: it knows what comes next.
+    if (place.nth < 0) return;
     const links = linksTo(place.href);
     const link = links.at(place.nth) ?? links.at(0);
-    if (link?.element.closest('.cards')) focusAndShow(link.element);
+    if (link) focusAndShow(link.element);
   });
 }

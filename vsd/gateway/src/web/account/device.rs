@@ -150,16 +150,17 @@ pub(crate) async fn approval_page(
         }
     };
 
+    let code = Code::parse(&form.code)?;
     let ago = span(Duration::from_millis(wall_ms().saturating_sub(asking.asked_at_ms)));
     let content = html! {
         .panel {
             p { strong { (asking.device) } }
-            p.muted { "It has asked " (ago) " ago, from the address " (asking.address) "." }
+            p.muted { "It asked " (ago) " ago, from the address " (asking.address) "." }
         }
         form.fields method="post" action="/code" {
             input type="hidden" name="code" value=(form.code);
             p {
-                "Go on only if you can see the code " b { (form.code.to_uppercase()) } " on your own screen. "
+                "Go on only if you can see the code " b { (code) } " on your own screen. "
                 "Whoever uses that device can then do all that the account can."
             }
             (account_field(&gateway, &call, &asking.account).await?)
@@ -187,6 +188,7 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
                 }
             }
         }
+        p.muted { "For a TV that the whole household uses, choose an account that may do less." }
     })
 }
 
@@ -200,7 +202,7 @@ pub(crate) async fn approve(
         Ok(approval) => {
             let content = html! {
                 p { (approval.device) " is now logged in as " b { (approval.account) } "." }
-                p.muted { "To end that, choose Menu and then Log out there." }
+                p.muted { "To end that, choose Menu and then Log out on that device." }
                 a.button href="/" { "Back to the library" }
             };
             Frame::titled("The device is logged in").narrow(&call, content)

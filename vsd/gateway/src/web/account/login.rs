@@ -101,11 +101,17 @@ pub(super) fn show_failure(gateway: &Gateway, call: &Call, failure: Failure) -> 
 fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Response {
     let provider = gateway.access.logins.provider.as_ref();
     let is_open = registration_in(&gateway.node.meta.local().view()) == Ok(Registration::Open);
+    // Back leads here after a log-in, which must not look like its end.
+    let holder = call.caller.holder().filter(|_| call.caller.viewer().is_some());
 
     let content = html! {
         form.fields.login method="post" action="/login" {
             h1 { "Log in" }
             (note)
+            @if let Some(holder) = holder {
+                p { "You are logged in as " b { (holder.account.name) } " already." }
+                a.button.primary href=(on_this_site(&form.next)) autofocus { "Go to the library" }
+            }
             button form="by-code" { "On a TV? Log in by a code" }
             @if let Some(provider) = provider {
                 // The cookie has to be set for the host that the provider sends the browser back to.
@@ -117,7 +123,7 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
             label {
                 "Name"
                 input name="name" value=(form.name) autocomplete="username" autocapitalize="none"
-                    required autofocus[provider.is_none()];
+                    required autofocus[provider.is_none() && holder.is_none()];
             }
             label {
                 "Password"

@@ -116,7 +116,8 @@ impl<'a> Cuts<'a> {
 
         // Marking an edition also ends the position in another that is begun.
         let marked = self.parts.iter().chain(begun.filter(|cut| cut.edition != film.edition));
-        let fields: Vec<_> = marked.map(|cut| ("video", cut.id.as_str())).collect();
+        let mut fields: Vec<_> = marked.map(|cut| ("video", cut.id.as_str())).collect();
+        fields.extend(begun.map(|_| ("begun", "true")));
         html! {
             (play_button(&urls::play(call, &next.id, ClipList::default()), &dotted([&label, cut])))
             @if begun.is_some() || next.id != first.id { (start_over_button(call, &first.id)) }

@@ -57,6 +57,9 @@ pub(crate) struct Selection {
     video: Vec<String>,
     /// For a mark: the name of a series, whose episodes are meant. A page asks whether they are.
     series: Option<String>,
+    /// For a mark: it ends a position, so a page asks first.
+    #[serde(default)]
+    begun: bool,
     /// The folder, or tags with commas between them. A page asks for it if it is left out.
     value: Option<String>,
     #[serde(default)]
@@ -150,6 +153,16 @@ async fn ask_about_series(
 }
 
 async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
+    if selection.begun {
+        let question = Question {
+            title: "Change the mark?",
+            consequence: "the library then forgets where you have stopped",
+            yes: "Change it",
+            back: &selection.back,
+        };
+        return Ok(question.ask(call, &Selection { begun: false, ..selection.clone() }));
+    }
+
     let watched = Some(selection.action == Action::Watched);
     for video in selection.video {
         let request = v1::SetPositionRequest { video, watched, ..Default::default() };

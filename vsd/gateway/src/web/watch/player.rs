@@ -30,6 +30,7 @@ pub(super) struct Player<'a> {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct VideoInfo<'a> {
+    title: &'a str,
     base: String,
     poster: String,
     gateways: &'a [String],
@@ -79,6 +80,7 @@ impl Player<'_> {
             self.presentation.video(Audience::Browsers).pop().map(|stream| &stream.track);
         let shape = smallest.map(|track| track.picture());
         VideoInfo {
+            title: &self.video.title,
             poster: urls::picture(call, &self.video.id, PictureRole::Still),
             gateways: self.gateways,
             storyboard: smallest
@@ -100,6 +102,7 @@ impl Player<'_> {
 /// full screen too.
 pub(super) fn controls() -> Markup {
     html! {
+        p #now-playing slot="top-chrome" dir="auto" aria-hidden="true" {}
         p #trouble.note slot="top-chrome" role="alert" noautohide hidden {}
         media-loading-indicator slot="centered-chrome" noautohide {}
         .centre slot="centered-chrome" {
