@@ -11,6 +11,7 @@ use vs_core::words::searchable_words;
 use super::{
     listings::Listings,
     pager::{Entry, Pager, ShelfPage},
+    searchable::Wanted,
 };
 use crate::search::query::Query;
 
@@ -29,9 +30,12 @@ impl Listings<'_> {
             pattern.score(Utf32Str::new(title, letters), matcher)
         };
 
+        // As in fzf, the shorter of two titles with the same score comes first.
+        let wanted = Wanted::new(words.split(' ').map(str::to_owned).collect());
         let mut found = Vec::new();
-        for video in self.videos() {
-            found.extend(score(video.title_words()).map(|score| (Reverse(score), video)));
+        for video in self.videos_where(|video| video.names.may_have_letters_of(&wanted)) {
+            let title = video.title_words();
+            found.extend(score(title).map(|score| ((Reverse(score), title.len()), video)));
         }
 
         let mut pager = Pager::new(0..count);
@@ -41,7 +45,7 @@ impl Listings<'_> {
         }
         pager.add(
             found,
-            |(a_score, a), (b_score, b)| a_score.cmp(b_score).then_with(|| a.cmp_by_name(b)),
+            |(a_rank, a), (b_rank, b)| a_rank.cmp(b_rank).then_with(|| a.cmp_by_name(b)),
             |(_, video)| Entry::Video(video.id),
         );
         pager.page

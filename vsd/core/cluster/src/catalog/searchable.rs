@@ -6,6 +6,7 @@ use memchr::memmem::Finder;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Searchable {
     text: Box<str>,
+    letters: Letters,
     trigrams: Trigrams,
 }
 
@@ -13,13 +14,14 @@ pub(super) struct Searchable {
 #[derive(Debug)]
 pub(super) struct Wanted {
     words: Vec<Finder<'static>>,
+    letters: Letters,
     trigrams: Trigrams,
 }
 
 impl Searchable {
     pub(super) fn new(text: String) -> Self {
         // A copy takes no more than it needs, whereas shrinking may leave the allocation as it is.
-        Self { trigrams: Trigrams::of([&text]), text: text.as_str().into() }
+        Self { letters: Letters::of([&text]), trigrams: Trigrams::of([&text]), text: text.as_str().into() }
     }
 
     pub(super) fn as_str(&self) -> &str {
@@ -32,13 +34,19 @@ impl Searchable {
 
     /// Rules most texts out without reading them.
     pub(super) fn may_have(&self, wanted: &Wanted) -> bool {
-        self.trigrams.may_contain(&wanted.trigrams)
+        self.may_have_letters_of(wanted) && self.trigrams.may_contain(&wanted.trigrams)
+    }
+
+    /// The same for a search in which the letters need not follow each other.
+    pub(super) fn may_have_letters_of(&self, wanted: &Wanted) -> bool {
+        self.letters.0 & wanted.letters.0 == wanted.letters.0
     }
 }
 
 impl Wanted {
     pub(super) fn new(words: Vec<String>) -> Self {
         Self {
+            letters: Letters::of(&words),
             trigrams: Trigrams::of(&words),
             words: words.into_iter().map(|word| Finder::new(&word).into_owned()).collect(),
         }
@@ -50,6 +58,22 @@ impl Wanted {
 
     pub(super) fn are_all_in(&self, text: &str) -> bool {
         self.words.iter().all(|word| word.find(text.as_bytes()).is_some())
+    }
+}
+
+/// Which bytes a text has. The letters and digits of ASCII have a bit each, and all else shares the rest.
+#[derive(Debug, PartialEq, Eq)]
+struct Letters(u64);
+
+impl Letters {
+    fn of<'a>(texts: impl IntoIterator<Item = &'a String>) -> Self {
+        let bit = |byte: u8| match byte {
+            b'0'..=b'9' => byte - b'0',
+            b'a'..=b'z' => byte - b'a' + 10,
+            _ => byte % 28 + 36,
+        };
+        let bytes = texts.into_iter().flat_map(|text| text.bytes());
+        Self(bytes.fold(0, |bits, byte| bits | 1 << bit(byte)))
     }
 }
 
