@@ -1,10 +1,13 @@
 //! What the keys of the library change in the cluster, and how each change is undone.
 
 use vs_client::rpc;
-use vs_core::{error::Failure, library::folder::FolderPath, text::counted, token::Secret};
+use vs_core::{error::Failure, library::folder::FolderPath, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
 
-use super::undo::{Detail, DetailChange, Undo};
+use super::{
+    row_text::name_of,
+    undo::{Detail, DetailChange, Undo},
+};
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 const LINK_DAYS: u64 = 7;
@@ -150,13 +153,6 @@ impl Edit {
 /// A change whose answer was lost may have been made, so it can be undone too.
 fn may_be_done<T>(outcome: &Result<T, Failure>) -> bool {
     outcome.as_ref().err().is_none_or(|failure| failure.code.is_retryable())
-}
-
-pub(super) fn name_of(videos: &[v1::Video]) -> String {
-    match videos {
-        [only] => only.title.clone(),
-        _ => counted(videos.len(), "video"),
-    }
 }
 
 async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<String, Failure> {

@@ -102,3 +102,11 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
 pub(super) fn day(wall_ms: u64) -> Option<String> {
     Some(timestamp(wall_ms)?.to_string().split_once('T')?.0.to_owned())
 }
+
+/// What a message calls these videos.
+pub(super) fn name_of(videos: &[v1::Video]) -> String {
+    match videos {
+        [only] => only.title.clone(),
+        _ => counted(videos.len(), "video"),
+    }
+}

@@ -11,9 +11,10 @@ use vs_wire::v1::{self, Order, Shelf, create_token_request::Grant};
 
 use super::{
     arrangement::{Direction, Viewport},
-    change::{Change, Edit, name_of},
+    change::{Change, Edit},
     listing::Listing,
     row::{Place, Row},
+    row_text::name_of,
     typing::{is_typing, type_into, with_control},
 };
 

@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::change::name_of;
+use super::row_text::name_of;
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 /// Earlier changes can no longer be undone.

@@ -21,7 +21,11 @@ pub(super) struct Wanted {
 impl Searchable {
     pub(super) fn new(text: String) -> Self {
         // A copy takes no more than it needs, whereas shrinking may leave the allocation as it is.
-        Self { letters: Letters::of([&text]), trigrams: Trigrams::of([&text]), text: text.as_str().into() }
+        Self {
+            letters: Letters::of([&text]),
+            trigrams: Trigrams::of([&text]),
+            text: text.as_str().into(),
+        }
     }
 
     pub(super) fn as_str(&self) -> &str {
