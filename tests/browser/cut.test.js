@@ -1,14 +1,12 @@
 // A clip that was cut between two keyframes has an opening of another encoder. Each player shows exactly its frames.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FULL_ONLY, Node, PATIENCE_MS, folder, remux, run, until, words } from './nodes.js';
+import { COUNTER, framesAt, inFirefox, numberOf } from './counter.js';
+import { FULL_ONLY, Node, folder, remux, run, words } from './nodes.js';
 import { PLAYERS, scenario, watch } from './players.js';
-import { startProxy } from './proxy.js';
 
-// Each frame shows its number in ten bits. The cut is at frame 33, and the next keyframe is frame 50.
-const COUNTER = "color=s=10x2:r=25:d=14,format=gray,geq='255*mod(floor(N/2^X),2)',scale=320:96:flags=neighbor,setsar=1";
+// The cut is at frame 33, and the next keyframe is frame 50.
 const FIRST_FRAME = 33;
 const FRAMES = 350;
 const ENCODERS = {
@@ -23,61 +21,6 @@ const STOPS_S = [0.02, 0.66, 0.7, 9.02, 0.3];
 const EXPECTED = STOPS_S.map((time) => FIRST_FRAME + Math.floor(time * 25));
 
 /**
- * Runs in the page. Plays through the join, and then seeks to each time.
- *
- * @param {number[]} stops
- * @returns {Promise<number[]>} the frame at each time
- */
-async function framesAt(stops) {
-  const video = Object.assign(document.querySelector('video'), { muted: true });
-  const canvas = new OffscreenCanvas(10, 1).getContext('2d');
-  const waitFor = async (check) => {
-    while (!check() && !video.error) await new Promise((resolve) => setTimeout(resolve, 20));
-  };
-
-  await waitFor(() => video.readyState >= video.HAVE_FUTURE_DATA);
-  await video.play();
-  await waitFor(() => video.currentTime > 1.5);
-  video.pause();
-
-  const frames = [];
-  for (const time of stops) {
-    const shown = new Promise((resolve) => video.requestVideoFrameCallback(resolve));
-    video.currentTime = time;
-    await shown;
-    await waitFor(() => !video.seeking);
-
-    canvas.drawImage(video, 0, 0, 10, 1);
-    const reds = canvas.getImageData(0, 0, 10, 1).data.filter((_, at) => at % 4 === 0);
-    frames.push(reds.reduce((sum, red, at) => sum + ((red > 128) << at), 0));
-  }
-  return frames;
-}
-
-/**
- * Firefox is not steered: a proxy adds a script, which reports back.
- *
- * @param {import('node:test').TestContext} t
- * @param {Node} node
- * @param {string} id
- * @returns {Promise<number[]>}
- */
-async function framesInFirefox(t, node, id) {
-  let report;
-  const script = `(${framesAt})([${STOPS_S}]).then((frames) => fetch('/report?' + frames))`;
-  const proxy = await startProxy(t, node.url, ({ url }) => {
-    if (url.startsWith('/report?')) report = url.split('?')[1];
-    return url.endsWith('/app.js') ? { status: 200, type: 'text/javascript', body: script } : undefined;
-  });
-
-  const args = ['--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-')), `${proxy}/watch/${id}?t=0`];
-  const browser = spawn('firefox-esr', args, { env: { PATH: process.env.PATH, HOME: folder }, detached: true, stdio: 'ignore' });
-  t.after(() => process.kill(-browser.pid));
-  await until('a report of Firefox', () => report, 2 * PATIENCE_MS);
-  return report.split(',').map(Number);
-}
-
-/**
  * @param {string} url
  * @returns {Promise<number[]>} all frames that mpv shows
  */
@@ -87,8 +30,7 @@ async function framesInMpv(url) {
     --of=rawvideo --ovc=rawvideo --o=${pixels} ${url}`));
 
   const greys = readFileSync(pixels);
-  const numberAt = (start) => greys.subarray(start, start + 10).reduce((sum, grey, at) => sum + ((grey > 128) << at), 0);
-  return Array.from({ length: greys.length / 10 }, (_, nth) => numberAt(10 * nth));
+  return Array.from({ length: greys.length / 10 }, (_, nth) => numberOf(greys.subarray(10 * nth, 10 * nth + 10)));
 }
 
 scenario('a clip that was cut without encoding', FULL_ONLY, async (t) => {
@@ -109,6 +51,8 @@ scenario('a clip that was cut without encoding', FULL_ONLY, async (t) => {
         assert.deepEqual(await watch(player, node, id, (page) => page.evaluate(framesAt, STOPS_S)), EXPECTED);
       });
     }
-    await t.test(`${name} in Firefox`, async (t) => assert.deepEqual(await framesInFirefox(t, node, id), EXPECTED));
+    await t.test(`${name} in Firefox`, async (t) => {
+      assert.deepEqual(await inFirefox(t, node.url, `/watch/${id}?t=0`, `(${framesAt})([${STOPS_S}])`), EXPECTED);
+    });
   }
 });

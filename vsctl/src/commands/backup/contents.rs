@@ -240,6 +240,11 @@ impl Record {
         self.files.iter().find(|file| file.track == ORIGINAL_TRACK)
     }
 
+    /// Whether it was recorded from a live stream. Every upload has the name of a file.
+    pub(super) fn is_recording(&self) -> bool {
+        self.original().is_none() && self.file_name.is_empty()
+    }
+
     /// Whether `name` is the id of its video, a prefix of that which is long enough, or its title.
     pub(super) fn is_named(&self, name: &str) -> bool {
         let is_id_prefix = name.len() >= ID_PREFIX_MIN && self.id.to_string().starts_with(name);

@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::{file_names::portable_name, naming::VideoKind},
     limit::{KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_wire::v1;
@@ -91,7 +92,12 @@ impl Restorer<'_> {
             && !record.owner.is_empty()
             && self.has_account(&record.owner, record);
 
-        let plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
+        let mut plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
+
+        if record.is_recording() {
+            self.keep_joined_file(record, &mut plain);
+        }
+
         Ok(VideoOptions {
             redundancy: if self.tiers.contains(&record.tier) {
                 Redundancy::Tier(record.tier.clone())
@@ -109,6 +115,20 @@ impl Restorer<'_> {
             },
             ..plain
         })
+    }
+
+    /// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
+    /// tracks become its original.
+    fn keep_joined_file(&self, record: &Record, options: &mut VideoOptions) {
+        options.keep_original = true;
+        options.restored.file_name = Some(portable_name(&record.title) + ".mp4");
+
+        // That name must not make an episode or a film of it.
+        let facts = &mut options.facts;
+        let is_episode = facts.series.is_some() || facts.season.or(facts.episode).is_some();
+        if self.version >= KINDS_VERSION && !is_episode {
+            facts.kind.get_or_insert(VideoKind::Clip);
+        }
     }
 
     /// The library knows better than the backup what the video has now. So a repair sends only those

@@ -21,7 +21,7 @@ use vs_core::{
 };
 use vsd_core_media::{
     encode::renditions::plan::Plan,
-    live::joined::JoinedFile,
+    live::joined::{FragmentExcerpt, JoinedFile},
     playlists::{presentation::Presentation, retime::Retimer},
 };
 
@@ -146,9 +146,24 @@ impl Media {
 
         let excerpt = recording.excerpt(&self.video.lists, &range);
         let header = Some(excerpt.header).filter(|header| !header.is_empty());
-        let runs: Vec<_> =
-            excerpt.runs.into_iter().map(|(track, run)| self.read(track, run)).collect();
-        stream::iter(header.map(Ok)).chain(stream::iter(runs).flatten()).boxed()
+        let media = self.clone();
+        let fragments =
+            stream::iter(excerpt.fragments).then(move |fragment| media.clone().join(fragment));
+        stream::iter(header.map(Ok)).chain(fragments).boxed()
+    }
+
+    async fn join(self: Arc<Self>, fragment: FragmentExcerpt) -> Result<Bytes, Failure> {
+        let mut stored = Vec::with_capacity(fragment.source_bytes());
+        for (name, range) in &fragment.sources {
+            let Some(track) = self.tracks.iter().find(|track| track.name == *name) else {
+                continue;
+            };
+            let mut chunks = self.read(track, range.clone());
+            while let Some(chunk) = chunks.try_next().await? {
+                stored.extend_from_slice(&chunk);
+            }
+        }
+        fragment.make_of(&stored)
     }
 
     /// Whole fragments, with the times that go with the patched init segment.

@@ -6,5 +6,6 @@ pub mod flv;
 mod frame;
 pub(crate) mod init_edit;
 pub mod mp4;
+pub(crate) mod seekable;
 
 pub use frame::{Frame, FrameKind, Input, unsupported};

@@ -9,15 +9,18 @@ use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
 
 use super::frame::{Frame, FrameKind};
 
-const VIDEO_TRACK: u32 = 1;
+pub(super) const VIDEO_TRACK: u32 = 1;
 const AUDIO_TRACK: u32 = 2;
-const VIDEO_TIMESCALE: u32 = 90_000;
+pub(crate) const VIDEO_TIMESCALE: u32 = 90_000;
 
 /// 1.0 with 16 bits on each side of the point.
 const ONE: u32 = 1 << 16;
 const FULL_VOLUME: u32 = 1 << 24;
 const IDENTITY_MATRIX: [u32; 9] = [ONE, 0, 0, 0, ONE, 0, 0, 0, 1 << 30];
 const VERSION_1: u32 = 1 << 24;
+/// The first field of every `trun`: it has the offset of its data, and all four columns.
+pub(super) const RUN_FORMAT: u32 = VERSION_1 | 0xf01;
+pub(super) const BOX_HEADER_BYTES: usize = 8;
 
 /// The nearest tick to a time.
 pub fn to_ticks(time_us: u64, timescale: u32) -> u64 {
@@ -52,22 +55,6 @@ pub fn joined_init(inits: &[&[u8]]) -> Option<Bytes> {
         traks.extend((movie(&trak, id..=id) == init).then_some(trak)?);
     }
     Some(movie(&traks, (VIDEO_TRACK..).take(inits.len())))
-}
-
-/// A `sidx`, without which players read a whole file before they start. Each span begins with a
-/// keyframe, and has its bytes and its end in microseconds.
-#[must_use]
-pub fn seek_index(spans: &[(u64, u64)]) -> Vec<u8> {
-    const STARTS_WITH_KEY: u32 = 0x9000_0000;
-
-    let mut fields = vec![0, VIDEO_TRACK, VIDEO_TIMESCALE, 0, 0, word(spans.len())];
-    let mut start = 0;
-    for &(bytes, end_us) in spans {
-        let end = to_ticks(end_us, VIDEO_TIMESCALE);
-        fields.extend([word(bytes), word(end.saturating_sub(start)), STARTS_WITH_KEY]);
-        start = end;
-    }
-    table(b"sidx", &fields)
 }
 
 fn movie(traks: &[u8], ids: impl Iterator<Item = u32>) -> Bytes {
@@ -266,10 +253,8 @@ fn write_fragment(
     last_box: &[u8],
 ) -> Vec<u8> {
     const BASE_IS_MOOF: u32 = 0x2_0000;
-    const HAS_OFFSET_AND_ALL_COLUMNS: u32 = 0xf01;
     const INDEPENDENT: u32 = 0x0200_0000;
     const DEPENDENT: u32 = 0x0101_0000;
-    const HEADER_BYTES: usize = 8;
 
     let mut rows = Vec::new();
     for frame in frames {
@@ -284,18 +269,17 @@ fn write_fragment(
     let tfhd = table(b"tfhd", &[BASE_IS_MOOF, track]);
     let tfdt = boxed(b"tfdt", &[&words(&[VERSION_1]), &start.to_be_bytes()]);
     let moof = |data_at: usize| {
-        let head =
-            words(&[VERSION_1 | HAS_OFFSET_AND_ALL_COLUMNS, word(frames.len()), word(data_at)]);
+        let head = words(&[RUN_FORMAT, word(frames.len()), word(data_at)]);
         let traf = boxed(b"traf", &[&tfhd, &tfdt, &boxed(b"trun", &[&head, &rows])]);
         boxed(b"moof", &[&mfhd, &traf, last_box])
     };
 
     let samples: Vec<_> = frames.iter().map(|frame| frame.data).collect();
-    [moof(moof(0).len() + HEADER_BYTES), boxed(b"mdat", &samples)].concat()
+    [moof(moof(0).len() + BOX_HEADER_BYTES), boxed(b"mdat", &samples)].concat()
 }
 
 pub(super) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
-    let length = 8 + parts.iter().map(|part| part.len()).sum::<usize>();
+    let length = BOX_HEADER_BYTES + parts.iter().map(|part| part.len()).sum::<usize>();
     let mut whole = Vec::with_capacity(length);
     whole.put_u32(word(length));
     whole.put_slice(kind);
@@ -304,15 +288,15 @@ pub(super) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
 }
 
 /// A box of 32-bit fields, of which the first has its version and its flags.
-fn table(kind: &[u8; 4], fields: &[u32]) -> Vec<u8> {
+pub(super) fn table(kind: &[u8; 4], fields: &[u32]) -> Vec<u8> {
     boxed(kind, &[&words(fields)])
 }
 
-fn words(fields: &[u32]) -> Vec<u8> {
+pub(super) fn words(fields: &[u32]) -> Vec<u8> {
     fields.iter().flat_map(|field| field.to_be_bytes()).collect()
 }
 
 /// The limits of a stream keep lengths and durations far below 32 bits.
-fn word(number: impl TryInto<u32>) -> u32 {
+pub(super) fn word(number: impl TryInto<u32>) -> u32 {
     number.try_into().unwrap_or(u32::MAX)
 }
