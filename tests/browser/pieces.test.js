@@ -46,3 +46,14 @@ scenario('a browser that claims HEVC gets it, and the rendition once that fails'
   assert.deepEqual(tracks.slice(0, 2).sort(), ['a0', 'v0']);
   assert.equal(await page.locator('.note:visible').count(), 0);
 }));
+
+scenario('a browser that claims AC-3 leaves it once it fails, also if another language is in its group', FULL_ONLY, () => visit({}, async (page) => {
+  const node = await Node.create();
+  const tracks = '-map 0:v -map 0:a -map 0:a -c:v copy -c:a:0 ac3 -c:a:1 aac -ar 32000 -metadata:s:a:0 language=eng -metadata:s:a:1 language=deu';
+  const id = await node.upload(await remux('two.mkv', `-i ${await clock('short.mp4', 8)} ${tracks}`));
+  await page.addInitScript(() => { MediaSource.isTypeSupported = () => true; });
+
+  await page.goto(`${node.url}/watch/${id}`);
+  await page.waitForFunction(() => document.querySelector('video').readyState > 2);
+  assert.equal(await page.locator('.note:visible').count(), 0);
+}));

@@ -1,6 +1,8 @@
 //! HLS playlists (RFC 8216). Their URLs are relative. The only text from a file is in the labels
 //! of tracks, which fit into a quoted string.
 
+use std::collections::BTreeSet;
+
 use vs_core::{
     manifest::{Track, TrackKind},
     media::{
@@ -19,6 +21,8 @@ use super::{
 const HEAD: &str = "#EXTM3U\n#EXT-X-VERSION:7\n";
 const SUBTITLE_GROUP: &str = "subtitles";
 const INDEPENDENT: &str = "#EXT-X-INDEPENDENT-SEGMENTS\n";
+/// The page takes each audio track from the group of its own codec, and skips those with this.
+const STAND_IN: &str = ",X-STAND-IN=YES";
 const FOR_HARD_OF_HEARING: &str = ",CHARACTERISTICS=\"\
     public.accessibility.transcribes-spoken-dialog,public.accessibility.describes-music-and-sound\"";
 const DESCRIBES_VIDEO: &str = ",CHARACTERISTICS=\"public.accessibility.describes-video\"";
@@ -27,7 +31,14 @@ const DESCRIBES_VIDEO: &str = ",CHARACTERISTICS=\"public.accessibility.describes
 /// group, and plays the others.
 struct AudioGroup<'a> {
     id: String,
-    streams: Vec<&'a Stream>,
+    codec: &'a str,
+    members: Vec<Member<'a>>,
+}
+
+#[derive(Clone, Copy)]
+struct Member<'a> {
+    stream: &'a Stream,
+    label: &'a str,
 }
 
 /// `master.m3u8`: the qualities, audio tracks and subtitles that this audience is offered.
@@ -47,13 +58,14 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
         text += INDEPENDENT;
     }
 
-    let groups = audio_groups(&audio);
     let audio_labels = presentation.audio_labels(&audio);
+    let members = audio.iter().zip(&audio_labels).map(|(stream, label)| Member { stream, label });
+    let groups = audio_groups(&Vec::from_iter(members), audience);
     for group in &groups {
-        let is_member =
-            |(stream, _): &(&&Stream, &String)| stream.codec.name == group.streams[0].codec.name;
-        for (at, (stream, label)) in audio.iter().zip(&audio_labels).filter(is_member).enumerate() {
-            text += &media_line(presentation, "AUDIO", &group.id, &stream.track, label, at == 0);
+        for (at, Member { stream, label }) in group.members.iter().enumerate() {
+            let line = media_line(presentation, "AUDIO", &group.id, &stream.track, label, at == 0);
+            let mark = if stream.codec.name == group.codec { "" } else { STAND_IN };
+            text.extend([&line, mark, "\n"]);
         }
     }
 
@@ -69,6 +81,7 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
             &label,
             Some(at) == default_at,
         );
+        text += "\n";
     }
 
     if groups.is_empty() {
@@ -87,19 +100,24 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
 }
 
 /// Groups audio tracks by codec. The group of the default track comes first.
-fn audio_groups<'a>(audio: &[&'a Stream]) -> Vec<AudioGroup<'a>> {
+///
+/// A device stays in one group, so among all tracks each group needs every language (RFC 8216,
+/// 4.3.4.1.1). AAC, which every device decodes, stands in for one that the group's codec lacks.
+fn audio_groups<'a>(all: &[Member<'a>], audience: Audience) -> Vec<AudioGroup<'a>> {
     let mut groups: Vec<AudioGroup<'_>> = Vec::new();
-    for &stream in audio {
-        match groups.iter().position(|group| group.streams[0].codec.name == stream.codec.name) {
-            Some(at) => groups[at].streams.push(stream),
-            None if groups.is_empty() => {
-                groups.push(AudioGroup { id: "audio".to_owned(), streams: vec![stream] })
-            }
-            None => groups.push(AudioGroup {
-                id: format!("audio-{}", stream.codec.name),
-                streams: vec![stream],
-            }),
+    for codec in all.iter().map(|member| member.stream.codec.name.as_str()) {
+        if groups.iter().any(|group| group.codec == codec) {
+            continue;
         }
+
+        let member_for = |same_track: &[Member<'a>]| {
+            let own = same_track.iter().find(|member| member.stream.codec.name == codec);
+            let aac = same_track.iter().find(|member| member.stream.track.codec == "aac");
+            own.or(aac.filter(|_| audience == Audience::All)).copied()
+        };
+        let members = all.chunk_by(|a, b| a.label == b.label).filter_map(member_for).collect();
+        let id = if groups.is_empty() { "audio".to_owned() } else { format!("audio-{codec}") };
+        groups.push(AudioGroup { id, codec, members });
     }
     groups
 }
@@ -112,9 +130,9 @@ fn variant_lines(
     audio: Option<&AudioGroup<'_>>,
 ) -> String {
     let target_s = presentation.target_duration_s();
-    let audio_streams = audio.map_or(&[][..], |group| &group.streams);
+    let members = audio.map_or(&[][..], |group| &group.members);
     let with_audio = |bps: &dyn Fn(&Stream) -> u64| {
-        bps(variant) + audio_streams.iter().copied().map(bps).max().unwrap_or(0)
+        bps(variant) + members.iter().map(|member| bps(member.stream)).max().unwrap_or(0)
     };
     let peak = with_audio(&|stream| peak_bps(&stream.pieces, target_s));
     let mean = with_audio(&|stream| mean_bps(&stream.pieces));
@@ -122,7 +140,9 @@ fn variant_lines(
     let mut codecs = variant.codec.name.clone();
     let mut groups = String::new();
     if let Some(group) = audio {
-        codecs += &format!(",{}", group.streams[0].codec.name);
+        let names = members.iter().map(|member| member.stream.codec.name.as_str());
+        let of_stand_ins: BTreeSet<_> = names.filter(|name| *name != group.codec).collect();
+        codecs.extend([group.codec].into_iter().chain(of_stand_ins).flat_map(|name| [",", name]));
         groups += &format!(",AUDIO=\"{}\"", group.id);
     }
     if !presentation.subtitles.is_empty() {
@@ -152,7 +172,7 @@ fn attributes_to_choose_by(variant: &Stream) -> String {
     text
 }
 
-/// The `EXT-X-MEDIA` line of a track.
+/// The `EXT-X-MEDIA` line of a track, without its line break.
 fn media_line(
     presentation: &Presentation,
     kind: &str,
@@ -180,7 +200,7 @@ fn media_line(
 
     format!(
         "#EXT-X-MEDIA:TYPE={kind},GROUP-ID=\"{group}\",NAME=\"{label}\",LANGUAGE=\"{}\",\
-         DEFAULT={default},AUTOSELECT={autoselect}{attributes},URI=\"{}/index.m3u8\"\n",
+         DEFAULT={default},AUTOSELECT={autoselect}{attributes},URI=\"{}/index.m3u8\"",
         language_of(track),
         presentation.path_of(track),
     )

@@ -14,6 +14,7 @@ use vs_core::{
     },
     subtitles::webvtt,
 };
+use vsd_core_state::stream_format::AudioFormat;
 
 use super::{
     dash, hls,
@@ -21,7 +22,10 @@ use super::{
     presentation::{Audience, Presentation, Stream},
     retime::Retimer,
 };
-use crate::encode::{ladder::missing_renditions, renditions::plan::Plan};
+use crate::{
+    encode::{ladder::missing_renditions, renditions::plan::Plan},
+    frames::mp4,
+};
 
 const SECOND: u64 = 1_000_000;
 
@@ -293,4 +297,34 @@ fn browsers_get_renditions_alone_where_idr_pictures_are_over_20_s_apart() {
             [true, missing.is_empty()]
         );
     }
+}
+
+#[test]
+fn each_audio_group_of_all_tracks_has_every_language() {
+    let audio = |name: &str, codec: &str, language: &str| {
+        let format = AudioFormat::parse_aac(&[0x11, 0x90]);
+        let init =
+            if codec == "aac" { mp4::init(None, format.as_ref()).to_vec() } else { Vec::new() };
+        let track = Track::new(name, TrackKind::Audio, codec);
+        short(Track { language: Some(language.to_owned()), init, ..track })
+    };
+    let film = presentation(vec![
+        short(video("v0")),
+        audio("a0", "ac3", "eng"),
+        audio("a0-aac", "aac", "eng"),
+        audio("a1", "aac", "deu"),
+    ]);
+
+    let text = hls::master_playlist(&film, Audience::All);
+    let members = |group: &str| {
+        let lines = text.lines().filter(|line| line.contains(&format!("GROUP-ID=\"{group}\"")));
+        Vec::from_iter(lines.filter_map(|line| line.split("tracks/").nth(1)?.split('/').next()))
+    };
+    assert_eq!(
+        [members("audio"), members("audio-mp4a.40.2")],
+        [["a0", "a1"], ["a0-aac", "a1"]],
+        "{text}"
+    );
+    assert!(text.contains(",ac-3,mp4a.40.2\""), "{text}");
+    assert_eq!(text.matches(",X-STAND-IN=YES\n").count(), 1);
 }

@@ -19,7 +19,7 @@ export const trackOf = (level) => level.uri.split('/').at(-3);
 export const isHevc = (level) => level.videoCodec?.startsWith('hvc1') ?? false;
 
 /** @param {Level} level */
-export const hasAc3 = (level) => ['ac-3', 'ec-3'].includes(level.audioCodec ?? '');
+export const hasAc3 = (level) => /\b[ae]c-3\b/.test(level.audioCodec ?? '');
 
 /** @param {Level} level */
 export const isUnfinished = (level) => 'X-MADE-UNTIL' in level.attrs;

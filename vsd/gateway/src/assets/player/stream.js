@@ -195,8 +195,9 @@ export class Stream {
    */
   #applyChoices(hls, audioTracks) {
     const usable = this.#usable(hls.levels);
-    const decoded = audioTracks.filter(({ groupId }) =>
-      usable.some((it) => it.hasAudioGroup(groupId)),
+    const decoded = audioTracks.filter(
+      ({ groupId, attrs }) =>
+        !attrs['X-STAND-IN'] && usable.some((it) => it.hasAudioGroup(groupId)),
     );
     this.audioTracks = decoded.filter(
       (track) => track === decoded.find(({ name }) => name === track.name),
