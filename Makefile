@@ -15,7 +15,7 @@
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
-#   make encoders               streams in HEVC and AV1 and by WHIP, from a recent ffmpeg, which it installs
+#   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd; needs root
@@ -165,8 +165,8 @@ speech: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
 
 encoders: test-build
-	@.dev/servers.sh install ffmpeg
-	@$(CARGO) $(BLACK_BOX) --ignored live::encoders::
+	@.dev/need.sh encoders && .dev/servers.sh install ffmpeg
+	@unshare --map-root-user --net bash -c 'ip link set lo up && $(CARGO) $(BLACK_BOX) --ignored live::encoders::'
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
-# With `lint`, `tests` or `browsers`, also what those need. Tests whose optional tool cannot be installed are skipped.
+# With `lint`, `tests`, `browsers` or `encoders`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
 is_at_least() {
@@ -49,6 +49,13 @@ if [ "${1:-}" = browsers ]; then
   command -v firefox-esr >/dev/null || packages+=(firefox-esr)
   command -v WebKitWebDriver >/dev/null || packages+=(webkit2gtk-driver gstreamer1.0-libav gstreamer1.0-plugins-bad)
   command -v xvfb-run >/dev/null && command -v xauth >/dev/null || packages+=(xvfb xauth)
+fi
+if [ "${1:-}" = encoders ]; then
+  command -v obs >/dev/null || packages+=(obs-studio obs-plugins libgl1-mesa-dri)
+  gst-inspect-1.0 --exists rtmp2sink 2>/dev/null && gst-inspect-1.0 --exists flvmux ||
+    packages+=(gstreamer1.0-tools gstreamer1.0-plugins-good gstreamer1.0-plugins-bad)
+  command -v xvfb-run >/dev/null && command -v xauth >/dev/null || packages+=(xvfb xauth)
+  command -v ip >/dev/null || packages+=(iproute2)
 fi
 
 # Fails if this user may not install packages, or if installing fails.

@@ -23,6 +23,7 @@ nspawn=(systemd-nspawn --quiet --register=no --keep-unit --directory "$root")
 
 echo "== the packages install what they need"
 "${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /srv/*.deb' | tail -1
+"${nspawn[@]}" --pipe sh -ec 'DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends curl' >/dev/null
 
 echo "== make install, and cargo install"
 make --no-print-directory install PREFIX="$root/opt/make" >/dev/null
@@ -62,12 +63,24 @@ grep -q '^CapBnd:\s*0*$' "/proc/$pid/status"
 grep -q '^NoNewPrivs:\s*1' "/proc/$pid/status"
 [[ $(nsenter --mount --target "$pid" touch /var/written 2>&1 || true) = *Read-only* ]]
 
+echo "== a stream is sent and watched, and WebRTC has an address"
+vsctl live create Lesson -o json >stream.json
+field() { grep -o "\"$1\": *\"[^\"]*" stream.json | cut -d '"' -f 4; }
+ffmpeg -nostdin -v error -stream_loop 4 -i film.mp4 -c:v libx264 -g 25 -c:a aac -f flv "$(field rtmp_url)"
+link=$(vsctl share Lesson -o json | grep -o 'https://[^"]*/s/[^"/]*' | head -1)
+ffmpeg -nostdin -v error -xerror -t 2 -i "$link/source.m3u8" -f null -
+printf '%s\r\n' v=0 'o=- 1 1 IN IP4 0.0.0.0' s=- 't=0 0' 'a=group:BUNDLE 0' 'm=video 9 UDP/TLS/RTP/SAVPF 102' \
+  'c=IN IP4 0.0.0.0' a=ice-ufrag:test a=ice-pwd:testtesttesttesttesttest "a=fingerprint:sha-256 00$(printf ':00%.0s' {1..31})" \
+  a=setup:actpass a=mid:0 a=recvonly a=rtcp-mux 'a=rtpmap:102 H264/90000' 'a=fmtp:102 packetization-mode=1;profile-level-id=42e01f' |
+  curl --silent --show-error --insecure --data-binary @- "$link/whep" | grep '^a=candidate'
+vsctl live end Lesson
+
 echo "== a killed node comes back; every build plays"
 kill -9 "$pid"
 sleep 3
 for bin in /usr/bin /opt/make/bin /opt/cargo/bin; do
-  "$bin/vsctl" download @last - --timeout 30s | cmp - film.mp4
-  "$bin/vsplay" @last --headless --no-clock
+  "$bin/vsctl" download film - --timeout 30s | cmp - film.mp4
+  "$bin/vsplay" film --headless --no-clock
 done
 /opt/make/bin/vsd healthcheck --config /etc/vsd.toml
 

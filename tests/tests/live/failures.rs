@@ -16,6 +16,7 @@ fn viewers_miss_nothing_when_the_leader_dies_and_one_slice_when_the_receiver_doe
     let leader = cluster.await_leader();
     let [receiver, gateway] = cluster.others(leader)[..] else { panic!("there are three nodes") };
     let stream = Stream::create(cluster.tools(gateway), "Wedding");
+    assert_eq!(stream.servers_at_first, 3);
     let hls = stream.hls(cluster.node(gateway).addr(), "source");
     let first = keep_sending(&stream.rtmp_url_at(cluster.tools(receiver)));
 

@@ -31,6 +31,8 @@ fn two_takes_of_different_formats_become_one_video_under_the_same_id() {
     let stream = Stream::create(tools, "Wedding");
     assert_eq!(stream.rtmp_url, format!("rtmp://{host}:{port}/live/{}", stream.key));
     assert_eq!(titles(tools, &["--filter", "status=scheduled"]), ["Wedding"]);
+    let counted = &vsctl(tools, "status -o json").json()["videos"];
+    assert_eq!([&counted["scheduled"], &counted["processing"]], [1, 0], "{counted}");
 
     send(&stream.rtmp_url, ACROSS_24_BITS).ok();
     stream.until("the pause", |row| row["reconnecting"] == true);
@@ -109,4 +111,30 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
         let answer = http::ask(node.addr(), "GET", "/dav/Wedding.mp4", &[("range", &range)], &[]);
         assert!(answer.expect("it answers").body == served[first..=last], "{range}");
     }
+}
+
+#[test]
+fn a_restored_recording_is_one_file_too() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let stream = Stream::create(tools, "Maths-S01E02");
+    let id = &stream.id;
+    send(&stream.rtmp_url, AS_IT_IS).ok();
+    stream.await_recorded_ms(12_000);
+    must(tools, &format!("live end {id}"));
+    must(tools, "backup create b");
+    must(tools, &format!("rm {id}"));
+    must(tools, &format!("purge {id} --yes"));
+
+    vsctl(tools, "backup restore b").ok().says(&["1 restored"]);
+    assert_eq!(tools.show(id)["kind"], "clip");
+    let file = tools.home().join("served.mp4");
+    let served = http::get(node.addr(), &format!("/videos/{id}/stream")).expect("it answers");
+    std::fs::write(&file, served.body).expect("the file is written");
+    assert_eq!(decoded(&file, "video"), CLIP_FRAMES);
+
+    for line in ["backup create b", "backup verify b"] {
+        must(tools, line);
+    }
+    vsctl(tools, "backup restore b").ok().says(&["1 present"]);
 }

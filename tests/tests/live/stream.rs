@@ -23,8 +23,10 @@ pub(crate) const AS_IT_IS: &str = "-c copy";
 
 pub(crate) struct Stream {
     pub(crate) id: String,
-    pub(super) key: String,
+    pub(crate) key: String,
     pub(crate) rtmp_url: String,
+    /// How many nodes the first answer has named for RTMP.
+    pub(super) servers_at_first: usize,
     tools: Tools,
 }
 
@@ -40,7 +42,8 @@ impl Stream {
         let row = vsctl(tools, &format!("{line} -o json")).ok().json();
         let [id, key, rtmp_url] =
             ["video_id", "key", "rtmp_url"].map(|name| text(&row[name]).to_owned());
-        Self { id, key, rtmp_url, tools: tools.clone() }
+        let servers_at_first = row["rtmp_servers"].as_array().map_or(0, Vec::len);
+        Self { id, key, rtmp_url, servers_at_first, tools: tools.clone() }
     }
 
     /// Where the node of these tools takes it.
@@ -56,7 +59,7 @@ impl Stream {
 
     /// Waits until `vsctl live show` prints such a row, and returns that.
     #[track_caller]
-    pub(super) fn until(&self, what: &str, holds: impl Fn(&Value) -> bool) -> Value {
+    pub(crate) fn until(&self, what: &str, holds: impl Fn(&Value) -> bool) -> Value {
         wait_for(what, || self.shown_by(&self.tools).filter(&holds))
     }
 

@@ -27,6 +27,13 @@ fn parts_come_as_they_are_made_beside_a_viewer_who_reads_nothing() {
     assert!(hls.playlist().contains("CAN-BLOCK-RELOAD=YES"));
     assert!(master().text().contains("RESOLUTION=640x360"));
 
+    let path = format!("/videos/{}/master.m3u8", stream.id);
+    let for_apple =
+        http::ask(node.addr(), "GET", &path, &[("user-agent", "AppleCoreMedia/1")], &[]);
+    let for_apple = for_apple.expect("it answers").text();
+    let (_, playlist) = for_apple.trim_end().rsplit_once('/').expect("it names a playlist");
+    assert!(!hls.get(playlist).text().contains("PART"), "{for_apple}");
+
     // That is far more than the buffers of a connection hold.
     let request = format!("GET {}/0.m4s HTTP/1.1\r\nhost: {}\r\n\r\n", hls.folder, node.addr());
     let mut slow = TcpStream::connect(node.addr()).expect("it listens");

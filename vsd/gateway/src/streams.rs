@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::{
     extract::State,
+    http::HeaderMap,
     http::header,
     response::{IntoResponse, Response},
 };
@@ -45,8 +46,9 @@ pub(crate) async fn hls_for_browsers(
     call: Call,
     InPath(name): InPath,
     Params(watching): Params<Watching>,
+    headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::Browsers, watching).await
+    master_playlist(&gateway, &call, &name, Audience::Browsers, watching.for_player(&headers)).await
 }
 
 /// `source.m3u8`: the tracks of the uploaded file, for players that decode any codec. The audience
@@ -56,8 +58,9 @@ pub(crate) async fn hls_of_source(
     call: Call,
     InPath(name): InPath,
     Params(watching): Params<Watching>,
+    headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::Source, watching).await
+    master_playlist(&gateway, &call, &name, Audience::Source, watching.for_player(&headers)).await
 }
 
 /// `all.m3u8`: both, so that each device takes the best that it decodes.
@@ -66,8 +69,9 @@ pub(crate) async fn hls_of_all(
     call: Call,
     InPath(name): InPath,
     Params(watching): Params<Watching>,
+    headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::All, watching).await
+    master_playlist(&gateway, &call, &name, Audience::All, watching.for_player(&headers)).await
 }
 
 /// Answers with the master playlist of a video or a live stream. A stream has the address that its

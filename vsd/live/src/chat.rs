@@ -21,7 +21,7 @@ use vsd_library::library::find::{asset_of, find_own_video, find_playable};
 
 use crate::{
     hub::failure_of,
-    service::{LiveService, MESSAGE_BURST, MESSAGE_PERIOD},
+    service::{LiveService, MESSAGE_BURST, MESSAGE_BURST_OF_ADDRESS, MESSAGE_PERIOD, Writer},
 };
 
 const NAME_CHARS_MAX: usize = 40;
@@ -106,7 +106,7 @@ impl LiveService {
             posted_ms: wall_ms(),
         };
         check_length("message", &message.text, MESSAGE_CHARS_MAX)?;
-        self.count_message(call)?;
+        self.count_message(call, &message.author)?;
 
         let command =
             Command::Chat { video: video.id, command: ChatCommand::Post(message.clone()) };
@@ -124,20 +124,24 @@ impl LiveService {
         Ok(to_wire(last_number, message))
     }
 
-    fn count_message(&self, call: &Call) -> Result<(), Failure> {
-        let sender = match call.caller.account().filter(|_| !call.caller.is_guest()) {
-            Some(account) => account.to_string(),
-            None => call.from.map(|ip| address_group(ip).to_string()).unwrap_or_default(),
-        };
+    /// Guests choose their names, so their address has a limit too.
+    fn count_message(&self, call: &Call, author: &str) -> Result<(), Failure> {
+        let now = self.began.elapsed();
+        let account = call.caller.account().filter(|_| !call.caller.is_guest());
+        let address = call.from.map(address_group);
 
-        lock(&self.message_rate).try_take(&sender, self.began.elapsed()).map_err(|_| {
-            Failure::new(ErrorCode::Limited, "you are writing too fast")
-                .because(format!(
-                    "the limit is {MESSAGE_BURST} messages in {} s",
-                    MESSAGE_PERIOD.as_secs()
-                ))
-                .hint("wait a moment")
-        })
+        let sender =
+            account.map_or_else(|| Writer::Guest(address, author.to_owned()), Writer::Account);
+        if lock(&self.message_rate).try_take(&sender, now).is_err() {
+            return Err(too_fast("you are writing too fast", MESSAGE_BURST));
+        }
+        if account.is_none() && lock(&self.message_rate_of_address).try_take(&address, now).is_err()
+        {
+            lock(&self.message_rate).give_back(&sender);
+            let what = "the guests at your address are writing too fast";
+            return Err(too_fast(what, MESSAGE_BURST_OF_ADDRESS));
+        }
+        Ok(())
     }
 
     #[boxed]
@@ -195,6 +199,12 @@ impl LiveService {
         let state = meta.change(call, Command::Chat { video: video.id, command }, dry_run).await?;
         self.describe_chat(&state.view(), &call.caller, &video)
     }
+}
+
+fn too_fast(what: &str, limit: u64) -> Failure {
+    Failure::new(ErrorCode::Limited, what)
+        .because(format!("the limit is {limit} messages in {} s", MESSAGE_PERIOD.as_secs()))
+        .hint("wait a moment")
 }
 
 /// The name that a message is shown with. No account has a blank in its name, so a guest cannot

@@ -111,6 +111,15 @@ impl LiveService {
         lock(&self.ports).rtmp_server(&self.hub, &host).into_iter().chain(others).collect()
     }
 
+    /// Whether each other node that takes streams has told where.
+    pub(crate) fn knows_ports_of_others(&self) -> bool {
+        let cluster = self.hub.meta.watch_cluster_state().borrow().clone();
+        let others = cluster.nodes.iter().filter(|node| node.id != self.hub.meta.node().0);
+        others
+            .filter(|node| node.status().is_up() && node.has_role(Role::Live))
+            .all(|node| node.report.as_ref().is_some_and(|report| !report.rtmp_server.is_empty()))
+    }
+
     fn rtmp_warning(&self, server: Option<&String>) -> Option<&'static str> {
         let Some(server) = server else { return Some("no node has its port for RTMP open") };
         let url: Uri = server.parse().ok()?;

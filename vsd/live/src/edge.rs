@@ -19,7 +19,7 @@ use vs_core::{
 use vsd_base::{boxed, system::rfc3339};
 use vsd_core_media::live::{
     packager::Packager,
-    playlist::{self, MediaPlaylist},
+    playlist::{self, MediaPlaylist, PlaylistForm},
     recorded::RecordingReader,
     window::{Place, SegmentSource, Window},
 };
@@ -48,6 +48,7 @@ struct EdgeState {
     /// The whole playlist. Each playlist is written once for all viewers.
     whole: OnceLock<Bytes>,
     delta: OnceLock<Bytes>,
+    without_parts: OnceLock<Bytes>,
 }
 
 impl Edge {
@@ -130,6 +131,7 @@ impl Edge {
             change(&mut state.window);
             state.whole.take();
             state.delta.take();
+            state.without_parts.take();
         });
     }
 
@@ -159,14 +161,22 @@ impl Edge {
     /// The playlist, once it has the part that is `awaited`. While the publisher is away, it comes
     /// without that part, because an error would make players give up.
     #[boxed]
-    pub async fn playlist(&self, awaited: Option<Place>, is_delta: bool) -> Result<Bytes, Failure> {
+    pub async fn playlist(
+        &self,
+        awaited: Option<Place>,
+        form: PlaylistForm,
+    ) -> Result<Bytes, Failure> {
         self.wait_until_playable().await?;
         self.wait(HOLD_TIMEOUT, |window| awaited.is_none_or(|place| window.has_reached(place)))
             .await;
 
         let state = self.state.borrow();
-        let written = if is_delta { &state.delta } else { &state.whole };
-        let playlist = MediaPlaylist { window: &state.window, is_delta, date: rfc3339 };
+        let written = match form {
+            PlaylistForm::Whole => &state.whole,
+            PlaylistForm::Delta => &state.delta,
+            PlaylistForm::WithoutParts => &state.without_parts,
+        };
+        let playlist = MediaPlaylist { window: &state.window, form, date: rfc3339 };
         Ok(written.get_or_init(|| playlist.to_string().into()).clone())
     }
 

@@ -3,7 +3,7 @@
 use tokio::sync::mpsc;
 use vs_core::error::Failure;
 use vsd_core_media::{
-    frames::{Frame, FrameKind, Input, unsupported},
+    frames::{Frame, FrameKind, Input},
     live::{
         item::{Item, Unit},
         packager::Packager,
@@ -15,54 +15,7 @@ use vsd_core_media::{
 use vsd_core_state::stream_format::{AudioFormat, Format, VideoFormat};
 use vsd_library::ffmpeg::runner::FfmpegRunner;
 
-use crate::{convert::Converter, feed::FeedWriter};
-
-/// A publisher that has announced no audio within this many pictures has none.
-const PICTURES_BEFORE_AUDIO_MAX: usize = 15;
-/// How many frames of audio may come before the first picture, which is about ten seconds.
-const AUDIO_BEFORE_VIDEO_MAX: usize = 500;
-
-/// What a publisher has sent until its format was known.
-pub(crate) struct Beginning {
-    pub(crate) format: Format,
-    pictures: Vec<Frame>,
-}
-
-impl Beginning {
-    /// Receives until the format is known. It returns `None` if the publisher leaves before its
-    /// first keyframe.
-    pub(crate) async fn receive(
-        inputs: &mut mpsc::Receiver<Input>,
-    ) -> Result<Option<Self>, Failure> {
-        let mut video = None;
-        let mut audio = None;
-        let mut pictures = Vec::new();
-        let mut audio_frames = 0;
-
-        while (pictures.is_empty()
-            || (audio.is_none() && pictures.len() < PICTURES_BEFORE_AUDIO_MAX))
-            && let Some(input) = inputs.recv().await
-        {
-            match input {
-                Input::Video(format) => video = Some(format),
-                Input::Audio(format) => audio = Some(format),
-                Input::Frame(frame) if frame.is_audio() => audio_frames += 1,
-                Input::Frame(frame) => {
-                    let can_be_decoded =
-                        video.is_some() && (frame.kind == FrameKind::Key || !pictures.is_empty());
-                    pictures.extend(can_be_decoded.then_some(frame));
-                }
-            }
-            if video.is_none() && audio_frames > AUDIO_BEFORE_VIDEO_MAX {
-                return Err(unsupported("the stream has no video")
-                    .hint("send a still picture with the audio"));
-            }
-        }
-
-        let video = video.filter(|_| !pictures.is_empty());
-        Ok(video.map(|video| Self { format: Format { video, audio }, pictures }))
-    }
-}
+use crate::{beginning::Beginning, convert::Converter, feed::FeedWriter};
 
 pub(crate) struct Intake<'a> {
     ffmpeg: &'a FfmpegRunner,
@@ -172,6 +125,9 @@ impl<'a> Intake<'a> {
                 None => None,
             };
             self.audio = Some(sent);
+
+            // A converter that is dropped takes the last frames with it.
+            self.sequencer.expect_audio_gap();
         }
         Ok(())
     }

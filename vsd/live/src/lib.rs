@@ -8,6 +8,7 @@
 //! - No viewer slows a publisher down. One that falls too far behind loses its place.
 //! - A stream key is in no log, error or record. Only its hash is stored.
 
+mod beginning;
 mod chat;
 mod convert;
 mod describe;

@@ -36,7 +36,7 @@ use crate::{
     service::LiveService,
 };
 
-/// How long the creation of a stream waits for a port of RTMP. Another node tells of its port with
+/// How long the creation of a stream waits for the ports of RTMP. Another node tells of its port with
 /// its next heartbeat.
 const PORT_WAIT: Duration = Duration::from_secs(4);
 
@@ -67,8 +67,7 @@ impl LiveService {
         }
 
         let began = Instant::now();
-        while !self.has_role() && self.rtmp_servers(call).is_empty() && began.elapsed() < PORT_WAIT
-        {
+        while !self.knows_ports_of_others() && began.elapsed() < PORT_WAIT {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         self.get(call, &video.to_string()).await

@@ -133,20 +133,19 @@ pub(crate) async fn webrtc_addresses(hub: &Hub) -> Vec<IpAddr> {
     let mut ips = Vec::new();
     let public = hub.config.live.public_address.as_str();
     if !public.is_empty() {
-        match timeout(LOOKUP_TIMEOUT, lookup_host((public, 0))).await {
-            Ok(Ok(found)) => ips.extend(found.map(|addr| addr.ip())),
-            _ => tracing::warn!(public, "cannot look up live.public_address"),
-        }
+        ips.extend(look_up(public).await);
     }
 
     let listening = hub.config.node.listen.ip();
     if listening.is_unspecified() {
-        let interfaces =
-            getifaddrs().into_iter().flatten().filter_map(|interface| interface.address);
-        ips.extend(interfaces.filter_map(|addr| {
-            let v4 = addr.as_sockaddr_in().map(|v4| IpAddr::from(v4.ip()));
-            v4.or(addr.as_sockaddr_in6().map(|v6| v6.ip().into()))
-        }));
+        match interface_addresses() {
+            Ok(found) => ips.extend(found),
+            // A sandbox may forbid the question, as a systemd unit without AF_NETLINK does.
+            Err(error) => {
+                tracing::debug!(%error, "cannot list the addresses of this machine");
+                ips.extend(look_up(&hub.config.node.advertised_host()).await);
+            }
+        }
     } else {
         ips.push(listening);
     }
@@ -156,4 +155,22 @@ pub(crate) async fn webrtc_addresses(hub: &Hub) -> Vec<IpAddr> {
     ips.sort_by_key(IpAddr::is_loopback);
     ips.truncate(CANDIDATES_MAX);
     ips
+}
+
+fn interface_addresses() -> nix::Result<Vec<IpAddr>> {
+    let addresses = getifaddrs()?.filter_map(|interface| interface.address);
+    let ips = addresses.filter_map(|addr| {
+        let v4 = addr.as_sockaddr_in().map(|v4| IpAddr::from(v4.ip()));
+        v4.or(addr.as_sockaddr_in6().map(|v6| v6.ip().into()))
+    });
+    Ok(ips.collect())
+}
+
+async fn look_up(host: &str) -> Vec<IpAddr> {
+    let lookup = lookup_host((host.trim_matches(['[', ']']), 0));
+    let Ok(Ok(found)) = timeout(LOOKUP_TIMEOUT, lookup).await else {
+        tracing::warn!(host, "cannot look up an address for WebRTC");
+        return Vec::new();
+    };
+    found.map(|addr| addr.ip()).collect()
 }

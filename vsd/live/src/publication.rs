@@ -30,9 +30,10 @@ use vsd_core_state::{
 use vsd_library::library::find::find_own_video;
 
 use crate::{
+    beginning::Beginning,
     feed::{Feed, FeedWriter},
     hub::{Hub, POLL_INTERVAL, Reception, Release, failure_of, in_one_line},
-    intake::{Beginning, Intake},
+    intake::Intake,
 };
 
 const QUEUED_INPUTS_MAX: usize = 16;
@@ -188,13 +189,17 @@ impl Receiver {
         feed: FeedWriter,
     ) -> Result<(), Failure> {
         let Some(beginning) = Beginning::receive(inputs).await? else { return Ok(()) };
-        let recorded = self.recorder.recorded_format().unwrap_or(&beginning.format);
-        check_video_fits(recorded, &beginning.format.video)?;
+        let audio = match self.recorder.recorded_format() {
+            Some(recorded) => {
+                check_video_fits(recorded, &beginning.format.video)?;
+                recorded.audio.clone()
+            }
+            None => beginning.audio_to_record(),
+        };
 
-        let format =
-            Format { video: beginning.format.video.clone(), audio: recorded.audio.clone() };
+        let format = Format { video: beginning.format.video.clone(), audio };
         let start = self.recorder.start();
-        let take = self.recorder.take(format.clone(), wall_ms());
+        let take = self.recorder.take(format.clone(), wall_ms() - beginning.waited_ms());
         feed.open(Opening {
             take: take.clone(),
             sequence: take.first_sequence,

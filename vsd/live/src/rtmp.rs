@@ -28,8 +28,9 @@ const STRANGERS_OF_ADDRESS_MAX: usize = 16;
 const CONNECTIONS_PER_MINUTE: u64 = 60;
 pub(crate) const KEY_TIMEOUT: Duration = Duration::from_secs(10);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a refused client has to read why. Closing sooner would reset its connection.
-const LINGER: Duration = Duration::from_secs(1);
+/// How long a client has to close its connection first. Otherwise a refused one would not read why, and
+/// GStreamer would take the end of its stream for an error.
+const LINGER: Duration = Duration::from_secs(5);
 const LAST_FRAMES_WAIT: Duration = Duration::from_millis(500);
 const READ_BYTES: usize = 16 << 10;
 
@@ -91,9 +92,15 @@ async fn serve_connection(
 
     drop(stranger_slots);
     connection.session.accept();
-    if let Err(failure) = connection.pass_media(&publication).await {
-        publication.fail(failure.clone());
-        connection.refuse(&failure).await;
+    match connection.pass_media(&publication).await {
+        Ok(()) => {
+            drop(publication);
+            connection.linger().await;
+        }
+        Err(failure) => {
+            publication.fail(failure.clone());
+            connection.refuse(&failure).await;
+        }
     }
 }
 
@@ -186,8 +193,11 @@ impl Connection {
     async fn refuse(mut self, failure: &Failure) {
         self.session.refuse(&in_one_line(failure));
         if self.send_output().await.is_ok() {
-            let _ =
-                timeout(LINGER, tokio::io::copy(&mut self.socket, &mut tokio::io::sink())).await;
+            self.linger().await;
         }
+    }
+
+    async fn linger(mut self) {
+        let _ = timeout(LINGER, tokio::io::copy(&mut self.socket, &mut tokio::io::sink())).await;
     }
 }

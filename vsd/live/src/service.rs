@@ -12,7 +12,7 @@ use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::{Ballot, VideoId},
+    id::{AccountId, Ballot, VideoId},
     sync::lock,
     token::Secret,
 };
@@ -50,8 +50,10 @@ use crate::{
     },
 };
 
-/// How many messages an account, or an address without one, may post in that time.
+/// How many messages an account or a guest may post in that time, and how many all guests of one
+/// address, such as those of a school.
 pub(crate) const MESSAGE_BURST: u64 = 10;
+pub(crate) const MESSAGE_BURST_OF_ADDRESS: u64 = 100;
 pub(crate) const MESSAGE_PERIOD: Duration = Duration::from_secs(20);
 /// Viewers over WebRTC: of a node, and of one address. Publishers do not count.
 const VIEWERS_MAX: usize = 4_000;
@@ -62,11 +64,20 @@ pub struct LiveService {
     pub(crate) hub: Arc<Hub>,
     pub(crate) web_address: WebAddress,
     pub(crate) ports: Mutex<Ports>,
-    pub(crate) message_rate: Mutex<RateLimit<String>>,
+    pub(crate) message_rate: Mutex<RateLimit<Writer>>,
+    pub(crate) message_rate_of_address: Mutex<RateLimit<Option<IpAddr>>>,
     pub began: Instant,
     edges: Mutex<BTreeMap<(VideoId, Quality), Arc<Edge>>>,
     viewers: AtOnce<()>,
     viewers_of_address: AtOnce<Option<IpAddr>>,
+}
+
+/// Whose messages count together.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Writer {
+    Account(AccountId),
+    /// With an address and the name that they have chosen.
+    Guest(Option<IpAddr>, String),
 }
 
 /// The answer to an offer of WebRTC, and the id of its connection.
@@ -105,6 +116,8 @@ impl LiveService {
             web_address: WebAddress::new(config),
             ports: Mutex::default(),
             message_rate: RateLimit::new(MESSAGE_BURST, MESSAGE_PERIOD).into(),
+            message_rate_of_address: RateLimit::new(MESSAGE_BURST_OF_ADDRESS, MESSAGE_PERIOD)
+                .into(),
             began: Instant::now(),
             edges: Mutex::default(),
             viewers: AtOnce::new(VIEWERS_MAX),

@@ -85,10 +85,7 @@ pub(crate) async fn make_for_webrtc(
     feed: &FeedWriter,
 ) -> Result<(), Failure> {
     let Opening { take: Take { format, .. }, now_us, .. } = source.opening.clone();
-    let mut audio = match format.audio.as_ref().filter(|audio| **audio != AudioFormat::Opus) {
-        Some(aac) => Some(Converter::audio(ffmpeg, aac, &AudioFormat::Opus).await?),
-        None => None,
-    };
+    let mut audio = Audio { ffmpeg, format: format.audio.as_ref(), converter: None };
     let mut pictures = Pictures {
         ffmpeg,
         format: &format.video,
@@ -103,12 +100,10 @@ pub(crate) async fn make_for_webrtc(
         let ready = tokio::select! {
             biased;
             converted = Converter::next_of(&mut pictures.converter) => Some(converted?),
-            converted = Converter::next_of(&mut audio) => Some(converted?),
+            converted = Converter::next_of(&mut audio.converter) => Some(converted?),
             item = source.next() => match item {
                 Some(Item::Frame(frame)) if !frame.is_audio() => pictures.take(frame).await?,
-                Some(Item::Frame(frame)) if frame.time_us >= now_us => {
-                    convert_or_pass(audio.as_mut(), frame).await
-                }
+                Some(Item::Frame(frame)) if frame.time_us >= now_us => audio.take(frame).await?,
                 Some(_) => None,
                 None => return Ok(()),
             },
@@ -116,6 +111,27 @@ pub(crate) async fn make_for_webrtc(
         if let Some(frame) = ready {
             push_for_webrtc(feed, frame);
         }
+    }
+}
+
+/// Lets Opus pass, and has AAC encoded from its first sound on. So a stream whose audio is only the
+/// silence that the sequencer adds needs no ffmpeg.
+struct Audio<'a> {
+    ffmpeg: &'a FfmpegRunner,
+    format: Option<&'a AudioFormat>,
+    converter: Option<Converter>,
+}
+
+impl Audio<'_> {
+    async fn take(&mut self, frame: Frame) -> Result<Option<Frame>, Failure> {
+        let aac = self.format.filter(|format| **format != AudioFormat::Opus);
+        if let Some(aac) = aac.filter(|_| self.converter.is_none()) {
+            if frame.data == aac.silent_frame() {
+                return Ok(None);
+            }
+            self.converter = Some(Converter::audio(self.ffmpeg, aac, &AudioFormat::Opus).await?);
+        }
+        Ok(convert_or_pass(self.converter.as_mut(), frame).await)
     }
 }
 

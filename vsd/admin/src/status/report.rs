@@ -15,7 +15,7 @@ use vsd_core_state::{
         table::{JobKind, JobState, Placed, Scope, SettingName, videos::folder_in},
     },
 };
-use vsd_library::library::describe::video_status;
+use vsd_library::library::describe::{stream_state, video_status};
 
 use super::{
     problems::{self, Problem},
@@ -154,16 +154,25 @@ impl AdminService {
         let mut issues = RedundancyIssues::default();
         let mut counts = BTreeMap::new();
 
+        // The asset of a stream is processing until that ends.
+        let streams = view.open_streams()?;
+        let stream_states: BTreeMap<_, _> =
+            streams.iter().map(|stream| (stream.asset, stream_state(stream))).collect();
+
         let visibility = Visibility::new(view, caller)?;
         for (id, asset, usage) in catalog.assets_seen(&visibility) {
             let status = video_status(&asset.status);
             let is_ready = status == VideoStatus::Ready;
-            for (status, count) in [
-                ((status, is_ready && asset.is_damaged), usage.listed),
-                ((VideoStatus::Trashed, false), usage.trashed),
-            ] {
+            let name = match stream_states.get(&id) {
+                Some(state) => state.name(),
+                None if is_ready && asset.is_damaged => v1::Video::DAMAGED,
+                None => status.name(),
+            };
+            for (name, count) in
+                [(name, usage.listed), (VideoStatus::Trashed.name(), usage.trashed)]
+            {
                 if count > 0 {
-                    *counts.entry(status).or_default() += u64::from(count);
+                    *counts.entry(name).or_default() += u64::from(count);
                 }
             }
 
@@ -193,8 +202,7 @@ impl AdminService {
             }
         }
 
-        for ((status, is_damaged), count) in counts {
-            let name = if is_damaged { v1::Video::DAMAGED } else { status.name() };
+        for (name, count) in counts {
             answer.videos_by_status.insert(name.to_owned(), count);
         }
 

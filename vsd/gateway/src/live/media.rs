@@ -18,7 +18,7 @@ use vsd_base::{
     },
 };
 use vsd_core_media::live::{
-    playlist::LiveFile,
+    playlist::{LiveFile, PlaylistForm},
     recorded::RecordedSegment,
     window::{Place, SegmentSource},
 };
@@ -38,9 +38,20 @@ pub(crate) struct Watching {
     quality: String,
     /// A random number of 32 bits. All requests with the same one count as one viewer of a stream.
     viewer: String,
+    /// Whether a stream is sent in parts, for low latency. By default it is, except to Apple's player.
+    parts: Option<bool>,
 }
 
 impl Watching {
+    /// The same with what suits the player that sends these headers.
+    pub(crate) fn for_player(self, headers: &HeaderMap) -> Self {
+        // Safari on a Mac plays under its own name, and is known only by the other header.
+        let agent = header_text(headers, header::USER_AGENT).unwrap_or_default();
+        let is_of_apple =
+            agent.starts_with("AppleCoreMedia") || headers.contains_key("x-playback-session-id");
+        Self { parts: self.parts.or(Some(!is_of_apple)), ..self }
+    }
+
     fn quality(&self) -> Result<Quality, Problem> {
         match self.quality.as_str() {
             "" | "source" => Ok(Quality::Source),
@@ -58,6 +69,8 @@ impl Watching {
 pub(super) struct Reload {
     /// As for master.m3u8.
     viewer: Option<u32>,
+    /// `false` gives ordinary HLS.
+    parts: Option<bool>,
     /// Wait for this segment.
     #[serde(rename = "_HLS_msn")]
     sequence: Option<u64>,
@@ -70,6 +83,14 @@ pub(super) struct Reload {
 }
 
 impl Reload {
+    fn form(&self) -> PlaylistForm {
+        match (self.parts, &self.skip) {
+            (Some(false), _) => PlaylistForm::WithoutParts,
+            (_, Some(_)) => PlaylistForm::Delta,
+            (_, None) => PlaylistForm::Whole,
+        }
+    }
+
     fn awaited(&self) -> Result<Option<Place>, Problem> {
         match (self.sequence, self.part) {
             (Some(sequence), Some(part)) => Ok(Some(Place { sequence, part })),
@@ -87,8 +108,11 @@ pub(crate) async fn multivariant(
 ) -> Reply {
     let quality = watching.quality()?;
     let edge = gateway.node.live.edge(&call.caller, name, quality, None).await?;
-    let media_url =
+    let mut media_url =
         format!("live/{}/{}?viewer={}", quality.name(), LiveFile::Playlist, watching.viewer());
+    if watching.parts == Some(false) {
+        media_url += "&parts=false";
+    }
     Ok(typed(HLS, edge.multivariant(&media_url).await?))
 }
 
@@ -102,9 +126,7 @@ pub(super) async fn file(
     let edge = gateway.node.live.edge(&call.caller, &name, quality, reload.viewer).await?;
 
     Ok(match file {
-        LiveFile::Playlist => {
-            typed(HLS, edge.playlist(reload.awaited()?, reload.skip.is_some()).await?)
-        }
+        LiveFile::Playlist => typed(HLS, edge.playlist(reload.awaited()?, reload.form()).await?),
         LiveFile::Init(ballot) => typed(MP4, edge.init(ballot).await?),
         LiveFile::Part(place) => typed(MP4, edge.part(place).await?),
         LiveFile::Segment(sequence) => match edge.segment(sequence).await? {

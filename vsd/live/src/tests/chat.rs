@@ -5,7 +5,7 @@ use vs_wire::v1::{self, ChatMode, StreamAction, moderate_chat_request::Action};
 use vsd_base::call::Call;
 
 use super::studio::{Studio, TAKE_MS, assert_refused};
-use crate::service::MESSAGE_BURST;
+use crate::service::{MESSAGE_BURST, MESSAGE_BURST_OF_ADDRESS};
 
 impl Studio {
     fn message(&self, name: &str, text: &str) -> v1::PostMessageRequest {
@@ -71,6 +71,26 @@ async fn whoever_writes_too_fast_is_stopped_alone() {
     assert_refused(refused, ErrorCode::Limited, "too fast");
     assert!(posted >= MESSAGE_BURST);
     studio.post(&studio.ana, "", "Calm down").await.expect("she has her own limit");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_class_writes_from_one_address_up_to_the_limit_of_that() {
+    let studio = Studio::new().await;
+    let guest = studio.guest();
+
+    // Messages that are only tried count too, and are much quicker than the limit refills.
+    let mut posted = 0;
+    let refused = loop {
+        let message = studio.message(&format!("Pupil {posted}"), "Here");
+        let tried = v1::PostMessageRequest { dry_run: true, ..message };
+        let answer = studio.live.post_message(&guest, tried).await;
+        if answer.is_err() || posted == 20 * MESSAGE_BURST_OF_ADDRESS {
+            break answer;
+        }
+        posted += 1;
+    };
+    assert_refused(refused, ErrorCode::Limited, "the guests at your address");
+    assert!(posted >= MESSAGE_BURST_OF_ADDRESS);
 }
 
 #[tokio::test(flavor = "multi_thread")]

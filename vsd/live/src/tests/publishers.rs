@@ -10,10 +10,14 @@ use tokio::{
 use tokio_util::task::AbortOnDropHandle;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::{StreamAction, StreamState};
-use vsd_core_state::meta::{AccountChanges, table::AccountRole};
+use vsd_core_media::frames::{Frame, FrameKind, Input};
+use vsd_core_state::{
+    meta::{AccountChanges, table::AccountRole},
+    stream_format::AudioFormat,
+};
 use vsd_library::library::change::Change;
 
-use super::studio::{Studio, TAKE_MS, TIMEOUT, WEDDING, assert_refused, take};
+use super::studio::{Studio, TAKE_MS, TIMEOUT, WEDDING, assert_refused, pictures, take};
 use crate::{publication::Publication, rtmp};
 
 /// Waits until the service ends the connection, and returns what the publisher is told.
@@ -59,6 +63,44 @@ async fn a_second_take_goes_on_where_the_first_has_ended() {
 
     let shown = studio.shown().await;
     assert_eq!((shown.takes, shown.duration_ms), (2, 2 * TAKE_MS));
+}
+
+/// Sends these as the first take, and returns the audio of the recording.
+async fn audio_recorded_of(inputs: Vec<Input>) -> Option<AudioFormat> {
+    let studio = Studio::new().await;
+    let publication = studio.connect(WEDDING).await.expect("it is admitted");
+    for input in inputs {
+        publication.push(input).await.expect("it is taken");
+    }
+    drop(publication);
+    studio.wait_until("the pause", |stream| stream.publisher.is_none()).await;
+
+    let stream = studio.live.hub.stream(studio.video).expect("it is there");
+    assert_eq!(stream.trouble, None);
+    stream.takes[0].format.audio.clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn audio_that_comes_late_is_recorded() {
+    let after_pictures = |count: usize, audio: &AudioFormat| {
+        let mut inputs = pictures();
+        inputs.insert(1 + count, Input::Audio(audio.clone()));
+        audio_recorded_of(inputs)
+    };
+
+    // Within two seconds it sets the format, and later it finds a track of silence.
+    assert_eq!(after_pictures(19, &AudioFormat::Opus).await, Some(AudioFormat::Opus));
+    let stereo = AudioFormat::parse_aac(&[0x11, 0x90]).expect("it is valid");
+    assert_eq!(after_pictures(35, &stereo).await, Some(stereo));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_publisher_that_has_lost_its_first_keyframe_is_waited_for() {
+    let audio = Frame::audio(0, AudioFormat::Opus.silent_frame());
+    let picture = Frame { kind: FrameKind::Delta, ..audio.clone() };
+    let twelve_seconds = [picture, audio].into_iter().cycle().take(1_200).map(Input::Frame);
+
+    assert!(audio_recorded_of(twelve_seconds.chain(take()).collect()).await.is_some());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -22,7 +22,7 @@ use vsd_core_state::{
         AccessCommand, AccountChanges, Command,
         table::{AccountRole, Grant, TlsStage, TokenRecord, streams::StreamRecord},
     },
-    stream_format::{VideoCodec, VideoFormat},
+    stream_format::{AudioFormat, VideoCodec, VideoFormat},
 };
 use vsd_library::testing::TempLibrary;
 use vsd_meta::testing::propose_accepted;
@@ -184,8 +184,13 @@ pub(super) fn creation(title: &str) -> v1::CreateStreamRequest {
     }
 }
 
-/// A format and its pictures, without audio. Nothing on their way decodes them.
+/// Pictures from a publisher that announces audio, and sends none.
 pub(super) fn take() -> Vec<Input> {
+    [vec![Input::Audio(AudioFormat::Opus)], pictures()].concat()
+}
+
+/// A format and its pictures. Nothing on their way decodes them.
+pub(super) fn pictures() -> Vec<Input> {
     let config = Bytes::from_static(&[1, 66, 0, 30, 0xff, 0xe0, 0]);
     let format = VideoFormat { codec: VideoCodec::H264, config, width: 64, height: 48 };
 

@@ -99,6 +99,11 @@ impl Peer {
             Candidate::host(*addr, Protocol::Udp)
                 .is_ok_and(|it| rtc.add_local_candidate(it).is_some())
         });
+        if candidates.is_empty() {
+            let failure =
+                Failure::new(ErrorCode::NotSupported, "this node knows no address for WebRTC");
+            return Err(failure.hint("set live.public_address"));
+        }
 
         let answer = rtc
             .sdp_api()
@@ -106,7 +111,10 @@ impl Peer {
             .map_err(|error| invalid(error.to_string()))?
             .to_sdp_string();
         if !answer.contains(" H264/90000") {
-            return Err(Failure::new(ErrorCode::MediaRejected, "the offer has no video in H.264"));
+            let failure = Failure::new(ErrorCode::MediaRejected, "the offer has no video in H.264");
+            return Err(
+                failure.hint("choose that codec; Firefox needs its OpenH264 plug-in for it")
+            );
         }
 
         let id = Uuid::new_v4();

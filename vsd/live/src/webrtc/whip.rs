@@ -55,6 +55,7 @@ struct Tracks {
     began: Instant,
     audio: Option<TrackClock>,
     video: Option<TrackClock>,
+    has_had_keyframe: bool,
     needs_keyframe: bool,
     last_request: Instant,
 }
@@ -72,7 +73,14 @@ struct TrackClock {
 impl Tracks {
     fn new() -> Self {
         let began = Instant::now();
-        Self { began, audio: None, video: None, needs_keyframe: true, last_request: began }
+        Self {
+            began,
+            audio: None,
+            video: None,
+            has_had_keyframe: false,
+            needs_keyframe: true,
+            last_request: began,
+        }
     }
 
     fn inputs_of(&mut self, event: Event) -> Vec<Input> {
@@ -112,9 +120,12 @@ impl Tracks {
         let units = nal::split_at_start_codes(&media.data);
         let is_key = units.iter().any(|unit| nal::h264_type(unit) == nal::H264_IDR);
         self.needs_keyframe = !is_key && (self.needs_keyframe || !media.contiguous);
+        self.has_had_keyframe |= is_key;
 
+        // Pictures before the first keyframe are not recorded, but show that the publisher has video.
+        let is_passed_on = !self.needs_keyframe || !self.has_had_keyframe;
         let mut inputs = Vec::from_iter(VideoFormat::of_h264_units(&units).map(Input::Video));
-        if !self.needs_keyframe && !units.is_empty() {
+        if is_passed_on && !units.is_empty() {
             let kind = if is_key { FrameKind::Key } else { FrameKind::Delta };
             inputs.push(Input::Frame(Frame {
                 kind,

@@ -2,7 +2,7 @@
 
 use bytes::{Buf, Bytes, BytesMut};
 use vs_core::error::Failure;
-use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
+use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat, nal};
 
 use super::frame::{Frame, FrameKind, Input, unsupported};
 
@@ -10,7 +10,10 @@ pub const AUDIO_TAG: u8 = 8;
 pub const VIDEO_TAG: u8 = 9;
 
 const AAC: u8 = 10;
+const ENHANCED_AUDIO: u8 = 9;
 const H264: u8 = 7;
+/// No standard has this number, but cameras and phones have used it since before enhanced RTMP.
+const HEVC: u8 = 12;
 const IS_ENHANCED: u8 = 0x80;
 
 const KEYFRAME: u8 = 1;
@@ -33,19 +36,46 @@ pub fn parse_tag(kind: u8, time_us: u64, body: Bytes) -> Result<Option<Input>, F
 }
 
 fn parse_audio(time_us: u64, body: &Bytes) -> Result<Option<Input>, Failure> {
-    let [header, content, _, ..] = body[..] else { return Ok(None) };
-    if header >> 4 != AAC {
-        return Err(unsupported("the audio is not AAC").hint(CODECS_HINT));
-    }
+    let (codec, content, data) = match body[..] {
+        [header, content, _, ..] if header >> 4 == AAC => (&b"mp4a"[..], content, body.slice(2..)),
+        [header, _, _, _, _, ..] if header >> 4 == ENHANCED_AUDIO => {
+            (&body[1..5], header & 0xf, body.slice(5..))
+        }
+        [header, _, _, ..] if header >> 4 != ENHANCED_AUDIO => return Err(unknown_audio()),
+        _ => return Ok(None),
+    };
 
-    let data = body.slice(2..);
-    if content != CONFIG {
-        return Ok(Some(Input::Frame(Frame::audio(time_us, data))));
+    match (content, codec) {
+        (CONFIG, b"mp4a") if data.is_empty() => Ok(None),
+        (CONFIG, b"mp4a") => aac_format(&data).map(|format| Some(Input::Audio(format))),
+        (CONFIG, b"Opus") => opus_format(&data).map(|format| Some(Input::Audio(format))),
+        (FRAME, b"mp4a" | b"Opus") => {
+            Ok((!data.is_empty()).then(|| Input::Frame(Frame::audio(time_us, data))))
+        }
+        (CONFIG | FRAME, _) => Err(unknown_audio()),
+        // These are the order of the channels, which the format has too, and further tracks.
+        _ => Ok(None),
     }
-    let format = AudioFormat::parse_aac(&data).ok_or_else(|| {
+}
+
+fn unknown_audio() -> Failure {
+    unsupported("the audio is not AAC or Opus").hint(CODECS_HINT)
+}
+
+fn aac_format(config: &[u8]) -> Result<AudioFormat, Failure> {
+    AudioFormat::parse_aac(config).ok_or_else(|| {
         unsupported("the AAC has an unusual profile, rate or layout").hint("send stereo at 48 kHz")
-    })?;
-    Ok(Some(Input::Audio(format)))
+    })
+}
+
+/// `header` is that of RFC 7845, 5.1. A publisher of mono or stereo may leave it empty.
+fn opus_format(header: &[u8]) -> Result<AudioFormat, Failure> {
+    const CHANNELS_AT: usize = 9;
+
+    match header.get(CHANNELS_AT) {
+        None | Some(1 | 2) => Ok(AudioFormat::Opus),
+        _ => Err(unsupported("the Opus is not mono or stereo").hint("send stereo, or AAC")),
+    }
 }
 
 fn parse_video(time_us: u64, mut body: Bytes) -> Result<Option<Input>, Failure> {
@@ -61,10 +91,11 @@ fn parse_video(time_us: u64, mut body: Bytes) -> Result<Option<Input>, Failure> 
         return Ok(None);
     }
 
-    let codec = if is_enhanced {
-        codec_named(&body.split_to(4))
-    } else {
-        (header & 0xf == H264).then_some(VideoCodec::H264)
+    let codec = match header & 0xf {
+        _ if is_enhanced => codec_named(&body.split_to(4)),
+        H264 => Some(VideoCodec::H264),
+        HEVC => Some(VideoCodec::Hevc),
+        _ => None,
     };
     let codec = codec
         .ok_or_else(|| unsupported("the video is not H.264, HEVC or AV1").hint(CODECS_HINT))?;
@@ -80,12 +111,21 @@ fn parse_video(time_us: u64, mut body: Bytes) -> Result<Option<Input>, Failure> 
                 "the header of the video is damaged, or its picture is larger than 8K",
             )),
         },
-        FRAME | FRAME_WITHOUT_DELAY if !body.is_empty() => {
+        FRAME | FRAME_WITHOUT_DELAY => {
             let kind = if frame_type == KEYFRAME { FrameKind::Key } else { FrameKind::Delta };
-            Ok(Some(Input::Frame(Frame { kind, time_us, delay_us, data: body })))
+            let data = Some(without_empty_units(codec, body)).filter(|data| !data.is_empty());
+            Ok(data.map(|data| Input::Frame(Frame { kind, time_us, delay_us, data })))
         }
         _ => Ok(None),
     }
+}
+
+/// Some cameras send units without a byte, at which browsers stop playing.
+fn without_empty_units(codec: VideoCodec, frame: Bytes) -> Bytes {
+    if codec == VideoCodec::Av1 || !nal::split_at_lengths(&frame).any(<[u8]>::is_empty) {
+        return frame;
+    }
+    nal::join_with_lengths(nal::split_at_lengths(&frame).filter(|unit| !unit.is_empty()))
 }
 
 fn codec_named(fourcc: &[u8]) -> Option<VideoCodec> {
@@ -136,5 +176,51 @@ impl FileReader {
             inputs.extend(parse_tag(kind, u64::from(time_ms) * 1_000, body)?);
         }
         Ok(inputs)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parsed(kind: u8, parts: &[&[u8]]) -> Result<Option<Input>, Failure> {
+        parse_tag(kind, 0, parts.concat().into())
+    }
+
+    fn frame_data(kind: u8, parts: &[&[u8]]) -> Option<Vec<u8>> {
+        match parsed(kind, parts).expect("it is taken")? {
+            Input::Frame(frame) => Some(frame.data.to_vec()),
+            other => panic!("{other:?} is no frame"),
+        }
+    }
+
+    #[test]
+    fn enhanced_audio_gives_its_first_track() {
+        let channel_order: &[&[u8]] = &[b"\x94mp4a", &[1, 6, 0, 0, 0, 0x3f]];
+        let second_track: &[&[u8]] = &[b"\x95\x01mp4a", &[1, 7]];
+        for skipped in [channel_order, second_track] {
+            assert_eq!(parsed(AUDIO_TAG, skipped), Ok(None));
+        }
+
+        let surround = parsed(AUDIO_TAG, &[b"\x90mp4a", &[0x11, 0xb0]]);
+        assert!(matches!(surround, Ok(Some(Input::Audio(format))) if format.channels() == 6));
+        assert_eq!(frame_data(AUDIO_TAG, &[b"\x91mp4a", &[7]]), Some(vec![7]));
+
+        let opus = |channels| parsed(AUDIO_TAG, &[b"\x90OpusOpusHead", &[1, channels]]);
+        assert_eq!(opus(2), Ok(Some(Input::Audio(AudioFormat::Opus))));
+        assert!(opus(6).is_err());
+        assert_eq!(parsed(AUDIO_TAG, &[b"\x91ac-3", &[7]]), Err(unknown_audio()));
+    }
+
+    #[test]
+    fn empty_units_of_cameras_are_left_out() {
+        let empty = &[0, 0, 0, 0];
+        let unit = &[0, 0, 0, 1, 0x41];
+
+        for codec in [H264, HEVC] {
+            let header = &[0x20 | codec, FRAME, 0, 0, 0];
+            assert_eq!(frame_data(VIDEO_TAG, &[header, empty, unit, empty]), Some(unit.to_vec()));
+            assert_eq!(frame_data(VIDEO_TAG, &[header, empty]), None);
+        }
     }
 }

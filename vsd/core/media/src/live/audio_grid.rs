@@ -49,6 +49,11 @@ impl AudioGrid {
         self.is_in_step = true;
     }
 
+    /// Has the next frame placed exactly, also if that takes only a little silence.
+    pub(super) fn expect_gap(&mut self) {
+        self.is_in_step = false;
+    }
+
     /// Adds silence up to the nearest end of a frame.
     pub(super) fn fill_until(&mut self, time_us: u64, items: &mut Vec<Item>) {
         while self.end_us() + self.length_us(&self.silence) / 2 < time_us {

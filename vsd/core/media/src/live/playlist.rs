@@ -6,14 +6,17 @@ use vs_core::id::Ballot;
 
 use super::{
     packager::LivePart,
-    sequencer::PART_US_MAX,
+    sequencer::{PART_US_MAX, SEGMENT_US_MIN},
     tracks::empty_tracks,
     window::{LiveSegment, Place, Window},
 };
 use crate::playlists::codec::Codec;
 
 const HEAD: &str = "#EXTM3U\n#EXT-X-VERSION:9\n";
-const TARGET_S_MIN: u64 = 2;
+/// The least target durations for a keyframe every 2 s, and for the 250 frames that encoders leave by
+/// default. A change of scene makes some segments longer than the interval, and some shorter.
+const TARGET_S_MIN: u64 = 4;
+const TARGET_S_MIN_FOR_RARE_KEYFRAMES: u64 = 12;
 /// The standard allows to skip only what is this many target durations old.
 const SKIP_TARGETS: u64 = 6;
 /// A segment that ended longer ago than this is listed without its parts.
@@ -78,11 +81,22 @@ pub fn multivariant(window: &Window, media_url: &str) -> Option<String> {
     ))
 }
 
-/// The media playlist. A delta leaves out the older segments, which its player has.
+/// The forms that a media playlist has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PlaylistForm {
+    /// With parts, for low latency.
+    Whole,
+    /// The same without the older segments, which its player has.
+    Delta,
+    /// Ordinary HLS. Apple's player ends at a part that is too long or too short, which a publisher
+    /// makes whenever it drops frames.
+    WithoutParts,
+}
+
 #[derive(Debug)]
 pub struct MediaPlaylist<'a> {
     pub window: &'a Window,
-    pub is_delta: bool,
+    pub form: PlaylistForm,
     /// Writes a wall time as RFC 3339.
     pub date: fn(u64) -> String,
 }
@@ -93,8 +107,7 @@ impl fmt::Display for MediaPlaylist<'_> {
         let Some((&first, oldest)) = window.segments.first_key_value() else {
             return to.write_str(HEAD);
         };
-        let longest_us = window.segments.values().map(LiveSegment::duration_us).max().unwrap_or(0);
-        let target_s = ((longest_us + 500_000) / 1_000_000).max(TARGET_S_MIN);
+        let target_s = target_duration_s(window);
 
         self.write_head(to, target_s)?;
         writeln!(to, "#EXT-X-MEDIA-SEQUENCE:{first}")?;
@@ -114,15 +127,38 @@ impl fmt::Display for MediaPlaylist<'_> {
         if window.has_ended {
             return writeln!(to, "#EXT-X-ENDLIST");
         }
+        if !self.has_parts() {
+            return Ok(());
+        }
         let next = LiveFile::Part(window.next_place());
         writeln!(to, "#EXT-X-PRELOAD-HINT:TYPE=PART,URI=\"{next}\"")
     }
 }
 
+/// It must not change, so the first segment sets it, with room for longer ones. It rises only for a
+/// segment that is longer still.
+fn target_duration_s(window: &Window) -> u64 {
+    let rounded_s = |us: u64| (us + 500_000) / 1_000_000;
+    let mut durations_us = window.segments.values().map(LiveSegment::duration_us);
+
+    let first_us = durations_us.next().unwrap_or(0);
+    let needed_s = rounded_s(first_us + SEGMENT_US_MIN);
+    let planned_s = if needed_s <= TARGET_S_MIN {
+        TARGET_S_MIN
+    } else {
+        needed_s.max(TARGET_S_MIN_FOR_RARE_KEYFRAMES)
+    };
+    durations_us.map(rounded_s).fold(planned_s, u64::max)
+}
+
 impl MediaPlaylist<'_> {
+    fn has_parts(&self) -> bool {
+        self.form != PlaylistForm::WithoutParts && !self.window.has_ended
+    }
+
     /// The newest segment that a delta leaves out, with its number.
     fn last_skipped(&self, target_s: u64) -> Option<(&u64, &LiveSegment)> {
-        if !self.is_delta || self.window.has_ended {
+        if self.form != PlaylistForm::Delta || self.window.has_ended {
             return None;
         }
 
@@ -140,7 +176,9 @@ impl MediaPlaylist<'_> {
     ) -> fmt::Result {
         let mut next_sequence = first_listed;
 
-        for (&sequence, segment) in self.window.segments.range(first_listed..) {
+        let lists_last = self.has_parts() || self.window.has_ended;
+        let segments = self.window.segments.range(first_listed..);
+        for (&sequence, segment) in segments.filter(|(_, it)| it.is_complete || lists_last) {
             // Players count the segments, so a number that was left out needs its lines too.
             for lost in (next_sequence..sequence).map(LiveFile::Segment) {
                 writeln!(to, "#EXT-X-GAP\n#EXTINF:{},\n{lost}", Seconds(UNKNOWN_GAP_US))?;
@@ -172,7 +210,7 @@ impl MediaPlaylist<'_> {
 
     fn write_head(&self, to: &mut fmt::Formatter<'_>, target_s: u64) -> fmt::Result {
         writeln!(to, "{HEAD}#EXT-X-TARGETDURATION:{target_s}")?;
-        if self.window.has_ended {
+        if !self.has_parts() {
             return Ok(());
         }
 
@@ -196,7 +234,8 @@ impl MediaPlaylist<'_> {
         segment: &LiveSegment,
     ) -> fmt::Result {
         let has_ended = self.window.has_ended;
-        let is_recent = !has_ended && segment.time_us.end + PARTS_LISTED_US > self.window.end_us();
+        let is_recent =
+            self.has_parts() && segment.time_us.end + PARTS_LISTED_US > self.window.end_us();
         for (part, content) in segment.parts.iter().enumerate().filter(|_| is_recent) {
             let duration = Seconds(content.duration_us());
             let name = LiveFile::Part(Place { sequence, part });

@@ -13,10 +13,11 @@ use super::{
 };
 use crate::frames::{Frame, FrameKind, unsupported};
 
-/// 200 ms, with room for times that are rounded to milliseconds.
-pub(super) const PART_US_MAX: u64 = 204_000;
+/// Five frames at 24 a second, with room for times that are rounded to milliseconds. At all usual frame
+/// rates, a part then has the 85 % of this that HLS demands.
+pub(super) const PART_US_MAX: u64 = 212_000;
 /// A segment ends at the first keyframe after this, so that one every 2 s may be early.
-const SEGMENT_US_MIN: u64 = 1_500_000;
+pub(super) const SEGMENT_US_MIN: u64 = 1_500_000;
 /// Without such a keyframe, a slice ends with the first part after this (LIVE-1).
 const SLICE_US: u64 = 2_200_000;
 
@@ -100,6 +101,11 @@ impl Sequencer {
         self.segment.bytes += bytes;
         self.segment.frames += 1;
         Ok(items)
+    }
+
+    /// Tells that frames of the audio are missing. Otherwise a short gap is closed as if it were jitter.
+    pub fn expect_audio_gap(&mut self) {
+        self.audio.iter_mut().for_each(AudioGrid::expect_gap);
     }
 
     /// Ends the last segment.

@@ -8,9 +8,9 @@ use vsd_core_state::{meta::table::streams::Take, stream_format::AudioFormat, tes
 use super::{
     item::{Item, Opening, Unit},
     packager::{LivePart, Packager},
-    playlist::MediaPlaylist,
+    playlist::{MediaPlaylist, PlaylistForm},
     recorded::RecordedSegment,
-    sequencer::{Sequencer, TrackTimes},
+    sequencer::{PART_US_MAX, Sequencer, TrackTimes},
     window::{Place, SegmentSource, Window},
 };
 use crate::frames::{Frame, FrameKind};
@@ -99,6 +99,33 @@ fn no_slice_is_longer_than_three_seconds_however_rare_keyframes_are() {
     }
 }
 
+#[test]
+fn parts_have_at_least_85_percent_of_their_target_at_all_usual_frame_rates() {
+    for fps in [10, 15, 20, 24, 25, 30, 48, 50, 60] {
+        // RTMP has whole milliseconds.
+        let rounded =
+            steady(10, fps, 2).map(|it| Frame { time_us: it.time_us / 1_000 * 1_000, ..it });
+
+        for part in parts_of(rounded, 0).iter().filter(|part| part.ends != Unit::Segment) {
+            let allowed = PART_US_MAX * 85 / 100..=PART_US_MAX;
+            assert!(allowed.contains(&part.duration_us()), "{fps}: {:?}", part.time_us);
+        }
+    }
+}
+
+#[test]
+fn audio_keeps_its_time_after_a_gap_that_is_announced() {
+    let mut sequencer = Sequencer::new(Some(AudioFormat::Opus), TrackTimes::default());
+    let mut push = |kind, time_us| sequencer.push(frame(kind, time_us)).expect("it is taken");
+    push(FrameKind::Key, 0);
+    push(FrameKind::Audio, 0);
+
+    sequencer.expect_audio_gap();
+    let after_gap = frame(FrameKind::Audio, 80_000);
+    let items = sequencer.push(after_gap.clone()).expect("it is taken");
+    assert_eq!(items.last(), Some(&Item::Frame(after_gap)));
+}
+
 fn begin_take(window: &mut Window, ballot: u64, sequence: u64) {
     let take = Take { first_sequence: sequence, ..take(Ballot(ballot)) };
     window.begin_feed(&Opening { take, sequence, now_us: 0 });
@@ -114,8 +141,8 @@ fn record(window: &mut Window, sequence: u64) {
     });
 }
 
-fn playlist(window: &Window, is_delta: bool) -> String {
-    MediaPlaylist { window, is_delta, date: |ms| ms.to_string() }.to_string()
+fn playlist(window: &Window, form: PlaylistForm) -> String {
+    MediaPlaylist { window, form, date: |ms| ms.to_string() }.to_string()
 }
 
 #[test]
@@ -130,11 +157,11 @@ fn a_long_stream_reaches_back_to_its_start_with_seconds_in_memory() {
     let in_memory = (0..300).filter(|sequence| window.part(Place::start_of(*sequence)).is_some());
     assert_eq!(Vec::from_iter(in_memory), [296, 297, 298, 299]);
     assert!(matches!(window.segment(0), Some(SegmentSource::Recording(_))));
-    assert_eq!(playlist(&window, false).matches("#EXTINF").count(), 300);
+    assert_eq!(playlist(&window, PlaylistForm::Whole).matches("#EXTINF").count(), 300);
 
-    let delta = playlist(&window, true);
+    let delta = playlist(&window, PlaylistForm::Delta);
     assert!(
-        delta.contains("SKIPPED-SEGMENTS=293\n") && delta.matches("#EXTINF").count() == 7,
+        delta.contains("SKIPPED-SEGMENTS=287\n") && delta.matches("#EXTINF").count() == 13,
         "{delta}"
     );
 }
@@ -148,7 +175,7 @@ fn a_segment_that_died_with_its_node_is_a_gap_before_the_next_take() {
     parts_of(steady(2, 5, 2), 2 * SECOND_US).into_iter().for_each(|part| window.push(part));
     window.has_ended = true;
 
-    let text = playlist(&window, false);
+    let text = playlist(&window, PlaylistForm::Whole);
     let lines = text
         .lines()
         .skip_while(|line| *line != "0.m4s")
@@ -165,4 +192,28 @@ fn a_segment_that_died_with_its_node_is_a_gap_before_the_next_take() {
             "#EXT-X-ENDLIST"
         ]
     );
+}
+
+#[test]
+fn a_playlist_without_parts_only_grows_through_dropped_frames_and_changes_of_scene() {
+    const FPS: u64 = 30;
+    let keyframes = [0, 60, 104, 164, 224, 284, 344];
+    let dropped = 170..215;
+    let frames = (0..400).filter(|number| !dropped.contains(number)).map(|number| {
+        let kind = if keyframes.contains(&number) { FrameKind::Key } else { FrameKind::Delta };
+        frame(kind, number * SECOND_US / FPS)
+    });
+
+    let mut window = Window::new(true);
+    begin_take(&mut window, 1, 0);
+    let mut before = String::new();
+    for part in parts_of(frames, 0) {
+        window.push(part);
+        if window.is_playable() {
+            let text = playlist(&window, PlaylistForm::WithoutParts);
+            assert!(text.starts_with(&before) && !text.contains("PART"), "{before}{text}");
+            before = text;
+        }
+    }
+    assert!(before.contains("TARGETDURATION:4\n") && before.contains("#EXTINF:3.4"), "{before}");
 }

@@ -27,10 +27,15 @@ pub(super) const HANDSHAKE_BYTES: usize = 1_536;
 
 // The kinds of messages.
 const ACKNOWLEDGEMENT: u8 = 3;
+pub(super) const USER_CONTROL: u8 = 4;
 const WINDOW_SIZE: u8 = 5;
 const PEER_BANDWIDTH: u8 = 6;
 const AMF3_COMMAND: u8 = 17;
 pub(super) const COMMAND: u8 = 20;
+
+// The events of user control.
+const PING: [u8; 2] = [0, 6];
+const PONG: [u8; 2] = [0, 7];
 
 const CONTROL: Lane = Lane { chunk_stream: 2, message_stream: 0 };
 pub(super) const CONNECTION: Lane = Lane { chunk_stream: 3, message_stream: 0 };
@@ -135,7 +140,8 @@ impl Session {
             let refusal = status("error", "NetConnection.Connect.Rejected", reason);
             self.send(CONNECTION, &[Text("_error"), Number(transaction), Null, refusal]);
         } else if matches!(self.stage, Stage::Commands | Stage::Publishing) {
-            let refusal = status("error", "NetStream.Publish.Rejected", reason);
+            // It is the one code at which all of OBS, ffmpeg and the apps of phones show the reason.
+            let refusal = status("error", "NetStream.Publish.BadName", reason);
             self.send(STREAM, &[Text("onStatus"), Number(0.0), Null, refusal]);
         }
     }
@@ -174,6 +180,10 @@ impl Session {
             COMMAND => self.command(&body),
             // It is AMF0 too, behind one byte.
             AMF3_COMMAND => self.command(body.get(1..).unwrap_or_default()),
+            USER_CONTROL if let Some(time @ [_, _, _, _]) = body.strip_prefix(&PING) => {
+                chunks::write(&mut self.output, CONTROL, USER_CONTROL, &[&PONG, time].concat());
+                Ok(None)
+            }
             WINDOW_SIZE => {
                 self.window_bytes = u32_at(&body, 0);
                 Ok(None)

@@ -5,7 +5,9 @@ use bytes::{BufMut, BytesMut};
 use super::{
     amf::{self, Value},
     chunks::{self, OPEN_BYTES_MAX, Reader},
-    session::{COMMAND, CONNECTION, Event, HANDSHAKE_BYTES, STRANGER_BYTES_MAX, Session},
+    session::{
+        COMMAND, CONNECTION, Event, HANDSHAKE_BYTES, STRANGER_BYTES_MAX, Session, USER_CONTROL,
+    },
 };
 use crate::frames::{Input, flv::AUDIO_TAG};
 
@@ -67,6 +69,18 @@ fn the_clock_goes_on_where_its_32_bits_end() {
     });
 
     assert_eq!(after_us - before_us, 20_000);
+}
+
+#[test]
+fn a_ping_is_answered_with_its_time() {
+    let mut session = after_handshake();
+    session.take_output();
+
+    let mut ping = Vec::new();
+    chunks::write(&mut ping, CONNECTION, USER_CONTROL, &[0, 6, 1, 2, 3, 4]);
+    session.receive(&ping).expect("it is short");
+    assert!(matches!(session.next_event(), Ok(None)));
+    assert!(session.take_output().ends_with(&[0, 7, 1, 2, 3, 4]));
 }
 
 #[test]

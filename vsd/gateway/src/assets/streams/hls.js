@@ -17,7 +17,7 @@ const CATCH_UP_RATE = 1.2;
  */
 export function playOverHls(video, gateways, url, start, onFailure) {
   if (!Hls.isSupported()) {
-    video.src = start === undefined ? url : `${url}#t=${start}`;
+    video.src = `${url}&parts=false${start === undefined ? '' : `#t=${start}`}`;
     video.onerror = () => onFailure(false);
     return () => video.removeAttribute('src');
   }
