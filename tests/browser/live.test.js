@@ -59,6 +59,7 @@ scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its 
     await hearWebRtc(page);
 
     const markup = '<img src=x onerror=alert(1)>';
+    await page.getByLabel('Your name').fill('Oma');
     await page.locator('#chat [name=text]').fill(markup);
     await page.keyboard.press('Enter');
     await page.locator('#messages').getByText(markup).waitFor();
@@ -70,8 +71,33 @@ scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its 
     await live(node, 'end', 'Wedding');
     await Promise.all([page.waitForEvent('load'), page.locator('#recording').click()]);
     await page.locator('#messages').getByText(markup).waitFor();
+    assert.equal(await page.getByLabel('Your name').inputValue(), 'Oma');
   });
 });
+
+/**
+ * Tries the camera out. A microphone that is chosen while the audio is muted stays silent.
+ *
+ * @param {Page} page
+ */
+async function tryDevices(page) {
+  const microphone = () => page.locator('video').evaluate((video) => {
+    const [{ label, enabled }] = video.srcObject.getAudioTracks();
+    return { label, enabled };
+  });
+
+  await page.locator('#rehearse').click();
+  await page.waitForFunction(() => document.querySelector('meter').value > 0);
+  await page.locator('#mute').click();
+
+  const before = await microphone();
+  await page.getByLabel('Microphone').selectOption({ index: 2 });
+  await until('the other microphone', async () => (await microphone()).label !== before.label);
+  assert.equal((await microphone()).enabled, false);
+
+  await page.locator('#mute').click();
+  assert.equal((await microphone()).enabled, true);
+}
 
 scenario('a camera goes live from the page, which says so where browsers need HTTPS', { isWhole: true }, async () => {
   const node = await Node.create(undefined, `gateway.hosts=${OTHER_MACHINE}`);
@@ -80,9 +106,25 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.goto(`${node.url}/live`);
     await page.getByLabel('Title').fill('Lecture');
     await Promise.all([page.waitForEvent('load'), page.keyboard.press('Enter')]);
+    assert(await page.getByLabel('Stream key').isHidden());
+    await page.getByText('Show the stream key').click();
+    await page.getByLabel('Stream key').waitFor();
+    await tryDevices(page);
+    assert.equal((await live(node, 'show', 'Lecture')).state, 'scheduled');
+
     await page.locator('#camera').click();
+    await node.vsctl('chat', 'post', 'Lecture', 'We cannot hear you');
+    await page.locator('#messages').getByText('We cannot hear you').waitFor();
     await until('two slices', async () => (await live(node, 'show', 'Lecture')).duration_ms > 3000);
+    assert.equal((await live(node, 'show', 'Lecture')).viewers, 0);
+    await page.locator('#screen').click();
+    await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
     await page.locator('#stop').click();
+
+    await page.addInitScript(() => Object.assign(window.RTCRtpSender, { getCapabilities: () => ({ codecs: [{ mimeType: 'video/VP8' }] }) }));
+    await page.reload();
+    await page.getByText('cannot send H.264').waitFor();
+    assert(await page.locator('#camera').isHidden());
 
     await page.goto(page.url().replace('127.0.0.2', OTHER_MACHINE));
     await page.getByText('only over HTTPS').waitFor();

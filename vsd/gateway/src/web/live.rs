@@ -22,6 +22,7 @@ use vsd_core_state::meta::table::Scope;
 
 use super::parts::{
     assets::asset_url,
+    chat,
     forms::{Fields, Question},
     frame::Frame,
 };
@@ -167,13 +168,16 @@ fn studio_page(call: &Call, stream: &v1::Stream, key: Option<Secret>) -> Respons
             p #sending.note.sentence role="status" { "Sending from a browser needs JavaScript." }
             p.row {
                 button #camera.primary hidden { "Send the camera" }
+                button #rehearse hidden { "Try the camera" }
                 button #screen hidden { "Send the screen" }
                 button #stop hidden { "Stop sending" }
             }
+            (device_controls())
         }
-        form.fields method="post" action={ "/live/" (id) } {
+        (chat::markup(call, stream.state()))
+        form #controls.fields method="post" action={ "/live/" (id) } {
             .row {
-                a.button target="_blank" href={ "/watch/" (id) } { "Watch and chat" }
+                a.button target="_blank" href={ "/watch/" (id) } { "Watch" }
                 a.button target="_blank" href={ "/share?video=" (id) } { "Share" }
                 button name="action" value="end" { "End the stream" }
             }
@@ -188,6 +192,21 @@ fn studio_page(call: &Call, stream: &v1::Stream, key: Option<Secret>) -> Respons
     (NOT_STORED, page).into_response()
 }
 
+/// `assets/streams/source.js` fills them, and shows them while there is a picture.
+fn device_controls() -> Markup {
+    html! {
+        #devices.panel.fields hidden {
+            label #camera-choice { "Camera" select #videoinput {} }
+            label { "Microphone" select #audioinput {} }
+            .row {
+                meter #level max="1" high="0.95" optimum="0.5" aria-label="Level of the audio" {}
+                button #mute { "Mute" }
+            }
+            p #device-trouble.sentence role="alert" {}
+        }
+    }
+}
+
 fn encoder_settings(stream: &v1::Stream, key: Option<Secret>) -> Markup {
     html! {
         p.muted { "In Settings › Stream, choose the service “Custom”." }
@@ -195,9 +214,10 @@ fn encoder_settings(stream: &v1::Stream, key: Option<Secret>) -> Markup {
             label { "Server" input readonly form="none" value=(server); }
         }
         @if let Some(key) = key {
-            label {
-                "Stream key, which is shown only now"
-                input readonly form="none" value=(key.reveal());
+            // It is folded away, since this page may be on the screen that is being sent.
+            details #key {
+                summary { "Show the stream key, which is here only now" }
+                input readonly form="none" aria-label="Stream key" value=(key.reveal());
             }
         } @else {
             .row { button name="action" value="new_key" { "Make a new key" } }

@@ -31,10 +31,14 @@ export const VIEWER = crypto.getRandomValues(new Uint32Array(1))[0];
 
 /** So many messages are shown on each side of the position. */
 const SHOWN_MAX = 150;
+/** The key in the storage of the browser for the name that a guest has written under last. */
+const GUEST_NAME = 'guest-name';
 
 export class Chat {
   /** While it is set, all messages are due, and a new one gets the stream's present as its time. */
   isAtLiveEdge = false;
+  /** Whoever sends a stream is not one of its viewers. */
+  isViewer = true;
   /** @type {(stream: StreamStatus | null) => void} */
   onStream = () => {};
   /** @type {(error: unknown) => void} */
@@ -59,6 +63,7 @@ export class Chat {
   #panel = need('#chat', HTMLElement);
   #list = need('#messages', HTMLElement);
   #form = need('#chat form', HTMLFormElement);
+  #name = need('#chat [name=name]', HTMLInputElement);
   #mode = need('#rules select', HTMLSelectElement);
 
   /**
@@ -74,6 +79,7 @@ export class Chat {
     this.signal = signal;
 
     this.#list.replaceChildren();
+    if (!this.#name.hidden) this.#name.value ||= storage()?.getItem(GUEST_NAME) ?? '';
     this.#form.addEventListener('submit', (event) => this.#post(event), { signal });
     const setMode = () => this.#send('PATCH', { mode: this.#mode.value });
     this.#mode.addEventListener('change', setMode, { signal });
@@ -101,7 +107,8 @@ export class Chat {
 
   async #readPages() {
     for (let hasMore = true; hasMore; ) {
-      const answer = await this.gateways.fetch(`${this.url}?after=${this.#after}&viewer=${VIEWER}`);
+      const viewer = this.isViewer ? `&viewer=${VIEWER}` : '';
+      const answer = await this.gateways.fetch(`${this.url}?after=${this.#after}${viewer}`);
       /** @type {ChatPage} */
       const page = await answer.json();
       if (this.signal?.aborted) return;
@@ -185,6 +192,7 @@ export class Chat {
     field.value = '';
     const isPosted = await this.#send('POST', { ...fields, position_ms });
     if (!isPosted) field.value ||= String(fields.text);
+    else if (!this.#name.hidden) storage()?.setItem(GUEST_NAME, this.#name.value);
   }
 
   /**
@@ -217,6 +225,15 @@ const button = (textContent, onclick) =>
  */
 const isolated = (textContent, className) =>
   Object.assign(document.createElement('bdi'), { textContent, className });
+
+/** A browser that blocks the data of sites throws at the mere look. */
+function storage() {
+  try {
+    return localStorage;
+  } catch {
+    return undefined;
+  }
+}
 
 /** @param {number} ms */
 function clock(ms) {

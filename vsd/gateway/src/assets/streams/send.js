@@ -2,6 +2,8 @@
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { Gateways, Refusal, reasonOf } from '../player/gateways.js';
+import { Chat } from './chat.js';
+import { Source } from './source.js';
 import { negotiate } from './webrtc.js';
 
 /** @import { StreamStatus } from './chat.js' */
@@ -15,31 +17,54 @@ const QUICK_START = 'x-google-start-bitrate=1500;';
 const NEEDS_HTTPS =
   'Browsers allow camera and screen only over HTTPS, or on the machine that runs the library. ' +
   'Open this page by its https:// address, or send from OBS.';
+const NEEDS_H264 =
+  'This browser cannot send H.264. In Firefox, turn on the plug-in OpenH264 under about:addons. ' +
+  'Otherwise use another browser, or send from OBS.';
 
 const { id } = need('#studio', HTMLElement).dataset;
-const preview = need('video', HTMLVideoElement);
 const gateways = new Gateways([]);
+const source = new Source();
 
-/** @type {MediaStream | null} */
-let media = null;
+/** @type {MediaStream | null} What is being sent. A camera that is only tried out is not. */
+let onAir = null;
+/** @type {Record<string, RTCRtpSender>} Those of the connection, by the kind of their track. */
+let senders = {};
 /** What went wrong last, until it works again. */
 let problem = '';
 
-/** @param {() => Promise<MediaStream>} capture */
-async function start(capture) {
-  try {
-    const captured = await capture();
-    stop();
-    media = captured;
-    media.getVideoTracks()[0].addEventListener('ended', stop);
-  } catch (error) {
+/**
+ * Returns the new picture, if there is one.
+ *
+ * @param {'camera' | 'screen'} what
+ */
+async function capture(what) {
+  const media = await source.start(what).catch((error) => {
     problem = `The browser has given no picture: ${reasonOf(error)}.`;
-    return;
+    return null;
+  });
+  if (media) {
+    onAir = null;
+    problem = '';
+    showButtons();
   }
+  return media;
+}
 
-  showSource();
-  for (const own = media; own.active; await sleep(RETRY_MS)) {
-    await send(own).catch((error) => {
+/** @param {'camera' | 'screen'} what */
+async function goLive(what) {
+  // The key must not be in the picture.
+  if (what === 'screen') document.querySelector('#key')?.removeAttribute('open');
+
+  const triedOut = what === 'camera' && !source.isScreen ? source.media : null;
+  const media = triedOut ?? (await capture(what));
+  if (!media || media === onAir) return;
+
+  onAir = media;
+  showButtons();
+  for (; media.active; await sleep(RETRY_MS)) {
+    await send(media).catch((error) => {
+      if (media !== onAir) return;
+
       // A camera that was refused must not go on air later, when the other publisher leaves.
       if (error instanceof Refusal && (error.isFinal || error.status === CONFLICT)) stop();
       problem = `Not sending: ${reasonOf(error)}.`;
@@ -48,28 +73,34 @@ async function start(capture) {
 }
 
 function stop() {
-  for (const track of media?.getTracks() ?? []) track.stop();
-  media = null;
+  source.stop();
+  onAir = null;
   problem = '';
-  showSource();
+  showButtons();
 }
 
-function showSource() {
-  Object.assign(preview, { srcObject: media, hidden: !media });
-  need('#stop', HTMLElement).hidden = !media;
+function showButtons() {
+  need('#camera', HTMLElement).hidden = onAir !== null && !source.isScreen;
+  need('#rehearse', HTMLElement).hidden = source.media !== null;
+  need('#screen', HTMLElement).hidden = !('getDisplayMedia' in navigator.mediaDevices);
+  const textContent = onAir ? 'Stop sending' : 'Turn the camera off';
+  Object.assign(need('#stop', HTMLElement), { textContent, hidden: !source.media });
 }
 
 /**
  * Returns when the source is stopped, and throws when the connection is lost.
  *
- * @param {MediaStream} source
+ * @param {MediaStream} media
  */
-async function send(source) {
+async function send(media) {
   const peer = new RTCPeerConnection({ bundlePolicy: 'max-bundle' });
-  const [picture] = source.getVideoTracks();
+  const [picture] = media.getVideoTracks();
   const { sender } = peer.addTransceiver(picture, { direction: 'sendonly' });
-  // The stream gets an audio track in any case, since it cannot gain one later.
-  peer.addTransceiver(source.getAudioTracks()[0] ?? 'audio', { direction: 'sendonly' });
+  // A microphone may be chosen later, so the connection has audio in any case.
+  const audio = peer.addTransceiver(media.getAudioTracks()[0] ?? 'audio', {
+    direction: 'sendonly',
+  });
+  senders = { video: sender, audio: audio.sender };
 
   try {
     await negotiate(peer, gateways, `/videos/${id}/whip`, (answer) =>
@@ -78,12 +109,12 @@ async function send(source) {
     const degradationPreference = 'maintain-resolution';
     await sender.setParameters({ ...sender.getParameters(), degradationPreference });
 
-    for (let connectedAt = performance.now(); source.active; await sleep(POLL_MS / 4)) {
+    for (let connectedAt = performance.now(); media.active; await sleep(POLL_MS / 4)) {
       if (peer.connectionState === 'connected' && sender.transport?.state === 'connected') {
         connectedAt = performance.now();
         problem = '';
       } else if (performance.now() - connectedAt > CONNECT_MS) {
-        throw new Error('the UDP port of the library cannot be reached');
+        throw new Error(whyUnreachable());
       }
     }
   } finally {
@@ -91,20 +122,21 @@ async function send(source) {
   }
 }
 
-const microphone = () => navigator.mediaDevices.getUserMedia({ audio: true }).catch(() => null);
-
-async function camera() {
-  const video = { width: 1280, height: 720 };
-  const devices = navigator.mediaDevices;
-  return devices.getUserMedia({ video, audio: true }).catch(() => devices.getUserMedia({ video }));
+function whyUnreachable() {
+  const isLoopback = /^(localhost|127\.|\[::1\])/.test(location.hostname);
+  const remedy =
+    ', and Firefox never reaches it at a loopback address. Use another browser, or let the library ' +
+    'listen on an address of your network';
+  const isFirefox = navigator.userAgent.includes('Firefox/');
+  return `the UDP port of the library cannot be reached${isLoopback && isFirefox ? remedy : ''}`;
 }
 
-/** A lecture needs its speaker, unless the shared tab brings audio of its own. */
-async function screen() {
-  const shared = await navigator.mediaDevices.getDisplayMedia({ video: true, audio: true });
-  const voice = shared.getAudioTracks().length === 0 ? await microphone() : null;
-  for (const track of voice?.getAudioTracks() ?? []) shared.addTrack(track);
-  return shared;
+/** Says why this browser cannot send, before it is asked for a camera. It is empty if it can. */
+function whyUnable() {
+  if (!window.isSecureContext) return NEEDS_HTTPS;
+
+  const codecs = window.RTCRtpSender?.getCapabilities('video')?.codecs ?? [];
+  return codecs.some(({ mimeType }) => mimeType.toLowerCase() === 'video/h264') ? '' : NEEDS_H264;
 }
 
 /** @param {StreamStatus} stream */
@@ -112,9 +144,11 @@ function describe({ state, reconnecting, viewers, trouble }) {
   if (state === 'ended') return 'The stream has ended.';
   if (state === 'live' && !reconnecting) return `Live, with ${counted(viewers, 'viewer')}.`;
   if (trouble) return `Not sending: ${trouble}.`;
-  if (media) return 'Connecting…';
+  if (onAir) return 'Connecting…';
   if (reconnecting) return 'Nothing is being sent. The stream ends unless you go on soon.';
-  return 'Nothing is being sent yet.';
+  return source.media
+    ? 'Only you see this. Nothing is being sent yet.'
+    : 'Nothing is being sent yet.';
 }
 
 async function keepReporting() {
@@ -125,7 +159,8 @@ async function keepReporting() {
       .then((answer) => answer.json())
       .catch(() => null);
     if (stream?.state === 'ended') {
-      stop();
+      source.stop();
+      onAir = null;
       location.assign(`/watch/${id}`);
     }
 
@@ -138,15 +173,30 @@ async function keepReporting() {
 // Loading this page again must not post its form a second time.
 history.replaceState(null, '', `/live/${id}`);
 
-if (window.isSecureContext) {
-  Object.assign(need('#camera', HTMLElement), { hidden: false, onclick: () => start(camera) });
-  const hidden = !('getDisplayMedia' in navigator.mediaDevices);
-  Object.assign(need('#screen', HTMLElement), { hidden, onclick: () => start(screen) });
-} else {
-  problem = NEEDS_HTTPS;
-}
+problem = whyUnable();
 need('#sending', HTMLElement).textContent = problem;
-need('#stop', HTMLElement).addEventListener('click', stop);
-need('main form', HTMLElement).addEventListener('submit', stop);
-window.addEventListener('beforeunload', (event) => media && event.preventDefault());
+if (!problem) {
+  showButtons();
+  need('#camera', HTMLElement).addEventListener('click', () => goLive('camera'));
+  need('#screen', HTMLElement).addEventListener('click', () => goLive('screen'));
+  need('#rehearse', HTMLElement).addEventListener('click', () => capture('camera'));
+  need('#stop', HTMLElement).addEventListener('click', stop);
+  need('#controls', HTMLElement).addEventListener('submit', stop);
+}
+window.addEventListener('beforeunload', (event) => onAir && event.preventDefault());
+
+source.onEnded = stop;
+source.onError = (/** @type {unknown} */ error) => {
+  need('#device-trouble', HTMLElement).textContent = `A device cannot be used: ${reasonOf(error)}.`;
+};
+source.onReplaced = (/** @type {MediaStreamTrack} */ track) => {
+  need('#device-trouble', HTMLElement).textContent = '';
+  if (onAir) senders[track.kind]?.replaceTrack(track).catch(source.onError);
+};
+
+const chat = new Chat(`/videos/${id}`, gateways, need('video', HTMLVideoElement));
+chat.isAtLiveEdge = true;
+chat.isViewer = false;
+chat.seek = () => window.open(`/watch/${id}`);
+chat.follow(POLL_MS);
 keepReporting();

@@ -47,6 +47,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "streams/chat.js",
     "streams/hls.js",
     "streams/send.js",
+    "streams/source.js",
     "streams/watch.js",
     "streams/webrtc.js",
     "upload/files.js",

@@ -2,6 +2,7 @@
 
 pub(super) mod assets;
 pub(super) mod cards;
+pub(crate) mod chat;
 pub(crate) mod errors;
 pub(super) mod forms;
 pub(super) mod frame;

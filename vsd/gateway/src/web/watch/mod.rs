@@ -1,7 +1,6 @@
 //! The page of one video.
 
 mod about;
-mod chat;
 mod player;
 mod stream;
 
@@ -26,7 +25,7 @@ use vsd_library::library::change::{Change, Edit};
 use vsd_meta::meta::cluster_view::addrs_with_role;
 
 use super::parts::{
-    errors::for_people, forms::Fields, frame::Frame, share_link::preview, urls::ClipList,
+    chat, errors::for_people, forms::Fields, frame::Frame, share_link::preview, urls::ClipList,
 };
 use crate::state::{Gateway, Shared};
 use about::{About, Around, Sequel};
@@ -76,7 +75,7 @@ pub(crate) async fn page(
         article.film.streaming[has_chat_beside] {
             (screen)
             #about { (about.markup(&call)) }
-            (chat::markup(&call, video))
+            (chat::markup(&call, video.stream()))
         }
     };
 

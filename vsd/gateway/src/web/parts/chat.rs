@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use vs_core::limit::MESSAGE_CHARS_MAX;
-use vs_wire::v1::{self, ChatMode};
+use vs_wire::v1::{ChatMode, StreamState};
 use vsd_base::call::Call;
 
 const MODES: [(ChatMode, &str); 3] = [
@@ -11,8 +11,10 @@ const MODES: [(ChatMode, &str); 3] = [
     (ChatMode::Off, "Nobody"),
 ];
 
-pub(super) fn markup(call: &Call, video: &v1::Video) -> Markup {
-    let title = if video.stream() == v1::StreamState::None { "Comments" } else { "Chat" };
+pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
+    let title = if stream == StreamState::None { "Comments" } else { "Chat" };
+
+    // The guests of a link need names, or those of one address would count as one writer.
     let needs_name = call.link.is_some() || call.caller.account().is_none();
 
     html! {
@@ -21,7 +23,7 @@ pub(super) fn markup(call: &Call, video: &v1::Video) -> Markup {
             #messages role="log" tabindex="0" aria-label="Messages" {}
             form.row {
                 input name="name" maxlength="40" placeholder="Name" aria-label="Your name"
-                    hidden[!needs_name];
+                    hidden[!needs_name] required[call.link.is_some()];
                 input name="text" required autocomplete="off" maxlength=(MESSAGE_CHARS_MAX)
                     placeholder="Message" aria-label="Your message" dir="auto";
                 button { "Post" }
