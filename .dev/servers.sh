@@ -7,7 +7,7 @@
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
 #   servers.sh garage|minio|seaweedfs DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
-#   servers.sh nginx DATA              with the site in DATA/site.conf
+#   servers.sh nginx DATA              with the site in DATA/site.conf, and DATA/rtmp.conf if there is one
 #   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
 #   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
 #   servers.sh python ARGUMENTS        with the clients of RabbitMQ, Kafka and Standard Webhooks
@@ -18,6 +18,8 @@ install_once() {
   local prefix="$cache/$1"
   # Root runs OpenSearch as nobody, who cannot read root's home.
   [ "$1 $(id -u)" != "opensearch 0" ] || prefix=/var/cache/v-stack/opensearch
+  # An earlier install has no module for RTMP.
+  [ "$1" != nginx ] || [ -d "$prefix/usr/lib/nginx/modules" ] || rm -f "$prefix/installed"
   if [ ! -e "$prefix/installed" ]; then
     if [ "$1" = python ]; then
       python3 -m venv "$prefix" &&
@@ -26,7 +28,8 @@ install_once() {
       mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
     elif [ "$1" = nginx ]; then
       # That of conda-forge has no auth_request.
-      mkdir -p "$prefix" && (cd "$prefix" && apt-get download nginx && dpkg-deb --extract nginx_*.deb .)
+      mkdir -p "$prefix" && (cd "$prefix" && apt-get download nginx libnginx-mod-stream &&
+        for package in *.deb; do dpkg-deb --extract "$package" .; done)
     elif command -v micromamba > /dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$1"
     else
@@ -136,8 +139,9 @@ run_nginx() {
   local data=$1 prefix temporary
   prefix=$(install_once nginx)
   temporary=$(for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $data;"; done)
-  echo "daemon off; master_process off; user $(id -un) $(id -gn); pid $data/pid; events {}
-    http { access_log off; $temporary include $data/site.conf; }" > "$data/nginx.conf"
+  echo "load_module $prefix/usr/lib/nginx/modules/ngx_stream_module.so;
+    daemon off; master_process off; user $(id -un) $(id -gn); pid $data/pid; events {}
+    http { access_log off; $temporary include $data/site.conf; } include $data/rtmp*.conf;" > "$data/nginx.conf"
   exec "$prefix/usr/sbin/nginx" -e stderr -c "$data/nginx.conf"
 }
 

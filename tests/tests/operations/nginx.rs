@@ -1,12 +1,12 @@
-//! `config/deploy/nginx.conf` in the real nginx, in front of three gateways: `make deployment`.
+//! The samples in `config/deploy` in the real nginx, in front of three nodes: `make deployment`.
 
 use std::fs;
 
 use vs_tests::{
     Cluster,
-    claim::free_ports,
+    claim::{free_port, free_ports},
     http,
-    line::must,
+    line::{must, text, vsctl},
     media::Clip,
     program, repo,
     secured::{Issued, secure, token_of},
@@ -14,36 +14,53 @@ use vs_tests::{
     wait::wait_for,
 };
 
-use crate::media::encoding::{get, source_video, urls};
+use crate::{
+    live::stream::{AS_IT_IS, CLIP_FRAMES, Stream, send},
+    media::encoding::{get, source_video, urls},
+};
 
 /// So many addresses that each of three gateways gets one.
 const CLIENTS: std::ops::Range<u8> = 2..50;
 
 struct Nginx(OutsideServer);
 
+/// Where nginx takes streams, and the addresses that it passes them on to.
+struct Rtmp {
+    port: u16,
+    nodes: Vec<String>,
+}
+
 impl Nginx {
-    /// Only the addresses and the paths of the sample are replaced.
-    fn start(first_gateway_port: u16) -> Self {
+    /// Only the addresses and the paths of the samples are replaced.
+    fn start(first_gateway_port: u16, rtmp: Option<Rtmp>) -> Self {
         let mut server = OutsideServer::new("nginx");
         let folder = server.data_dir().display().to_string();
+        let adapt = |sample: &str, port: u16, nodes: &[String]| {
+            let mut text = repo::text(&format!("config/deploy/{sample}")).expect("it is text");
+            for path in ["/etc/letsencrypt/live/films.example.org", "/var/log/nginx", "/var/cache"]
+            {
+                text = text.replace(path, &folder);
+            }
+            for (at, node) in nodes.iter().enumerate() {
+                for sample_port in [7480, 1935] {
+                    text = text.replace(&format!("10.0.0.{}:{sample_port}", 11 + at), node);
+                }
+            }
+            assert!(!text.contains("10.0.0."), "{text}");
 
-        let mut site = repo::text("config/deploy/nginx.conf").expect("it is text");
-        for path in ["/etc/letsencrypt/live/films.example.org", "/var/log/nginx", "/var/cache"] {
-            site = site.replace(path, &folder);
-        }
-        for at in 0..3 {
-            site = site.replace(
-                &format!("10.0.0.{}:7480", 11 + at),
-                &format!("127.0.0.1:{}", first_gateway_port + at),
-            );
-        }
-        site = site.replace("listen 443", &format!("listen 127.0.0.1:{}", server.port));
-        assert!(!site.contains("10.0.0."), "{site}");
+            let listen = format!("listen 127.0.0.1:{port}");
+            text.replace("listen 443", &listen).replace("listen 1935", &listen)
+        };
+
+        let gateways = [0, 1, 2].map(|at| format!("127.0.0.1:{}", first_gateway_port + at));
+        let site = adapt("nginx.conf", server.port, &gateways);
+        let rtmp = rtmp.map(|Rtmp { port, nodes }| adapt("nginx-rtmp.conf", port, &nodes));
 
         let made =
             rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("it is made");
         for (name, text) in [
             ("site.conf", site),
+            ("rtmp.conf", rtmp.unwrap_or_default()),
             ("fullchain.pem", made.cert.pem()),
             ("privkey.pem", made.signing_key.serialize_pem()),
         ] {
@@ -57,13 +74,15 @@ impl Nginx {
     fn get(&self, client: u8, token: Option<&str>, path: &str) -> Result<Vec<u8>, u16> {
         let body = self.0.data_dir().join("body");
         let mut curl = program::bare("curl");
-        curl.args(["-sS", "--path-as-is", "-w", "%{http_code}", "-o"]).arg(&body);
+        curl.args(["-sS", "--path-as-is", "-w", "%{http_version} %{http_code}", "-o"]).arg(&body);
         curl.arg("--cacert").arg(self.0.data_dir().join("fullchain.pem"));
         curl.args(["--interface", &format!("127.0.0.{client}")]);
         curl.args(token.into_iter().flat_map(|token| ["--oauth2-bearer", token]));
         curl.arg(format!("https://127.0.0.1:{}{path}", self.0.port));
 
-        match program::run(&mut curl).ok().out().parse().expect("it is a status") {
+        let said = program::run(&mut curl).ok().out();
+        let status = said.strip_prefix("2 ").expect("it speaks HTTP/2");
+        match status.parse().expect("it is a status") {
             200 => Ok(fs::read(body).expect("curl has written it")),
             status => Err(status),
         }
@@ -93,7 +112,7 @@ fn pieces_are_cached_for_all_viewers_and_reach_nobody_else() {
     let ben = Issued::by(tools, &["token", "create", "--user", "ben"]).secret;
     let link = Issued::by(tools, &["share", &private]);
     let admin = token_of(tools);
-    let nginx = Nginx::start(first_port);
+    let nginx = Nginx::start(first_port, None);
     let served_by = |cluster: &Cluster| {
         cluster.all().into_iter().map(|at| served_bytes(first_port, at, &admin)).collect::<Vec<_>>()
     };
@@ -134,6 +153,29 @@ fn pieces_are_cached_for_all_viewers_and_reach_nobody_else() {
     );
     cluster.kill(2);
     assert!(all_download());
+}
+
+#[test]
+#[ignore = "needs nginx; run by `make deployment`"]
+fn a_publisher_reaches_a_node_that_is_up() {
+    let mut cluster = Cluster::start_with(3, &[], |_, _| {});
+    let tools = &cluster.tools(0).clone();
+    let stream = Stream::create(tools, "Lesson");
+
+    let shown = vsctl(tools, "live show Lesson -o json").ok().json();
+    let servers = shown["rtmp_servers"].as_array().expect("it is a list");
+    let addresses = servers.iter().filter_map(|url| text(url).split('/').nth(2));
+    let port = free_port();
+    let rtmp = Rtmp { port, nodes: addresses.map(str::to_owned).collect() };
+    let _nginx = Nginx::start(free_ports(3), Some(rtmp));
+
+    // Of three connections, nginx offers one to each node first.
+    cluster.kill(2);
+    for takes in 1..=3 {
+        send(&format!("rtmps://127.0.0.1:{port}/live/{}", stream.key), AS_IT_IS).ok();
+        stream.until("the take", |row| row["takes"] == takes && row["reconnecting"] == true);
+    }
+    assert_eq!(stream.end(), 3 * CLIP_FRAMES);
 }
 
 fn served_bytes(first_port: u16, at: usize, token: &str) -> u64 {
