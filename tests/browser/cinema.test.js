@@ -160,7 +160,7 @@ async function goOnWithSeries(tv, node) {
   assert.equal(await focusedName(tv), 'Play Episode 1');
   await open(tv);
   await awaitPlaying(tv);
-  await tv.evaluate(() => (document.querySelector('video').currentTime = document.querySelector('video').duration - 0.5));
+  await tv.evaluate(() => (document.querySelector('video').currentTime = document.querySelector('video').duration - 2));
   await tv.getByRole('heading', { name: 'Episode 2' }).waitFor();
   await awaitPlaying(tv);
 
