@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::{
     extract::State,
-    http::{StatusCode, header},
+    http::StatusCode,
     response::{IntoResponse, Response},
 };
 use schemars::JsonSchema;
@@ -28,7 +28,10 @@ use vsd_base::{
 };
 use vsd_core_state::access::routes::Need;
 
-use crate::state::{Gateway, Shared};
+use crate::{
+    caching::NOT_STORED,
+    state::{Gateway, Shared},
+};
 
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -119,5 +122,5 @@ async fn keys(State(gateway): Shared) -> Reply {
 }
 
 fn hand_out(tokens: &SessionTokens) -> Response {
-    ([(header::CACHE_CONTROL, "no-store")], json(tokens)).into_response()
+    (NOT_STORED, json(tokens)).into_response()
 }

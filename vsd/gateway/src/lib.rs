@@ -14,6 +14,7 @@
 
 mod admin;
 mod auth;
+mod caching;
 mod cluster;
 pub mod dav;
 mod event_stream;

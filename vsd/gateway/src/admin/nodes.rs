@@ -2,11 +2,7 @@
 
 use std::num::NonZeroU32;
 
-use axum::{
-    extract::State,
-    http::{StatusCode, header},
-    response::IntoResponse,
-};
+use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -28,7 +24,10 @@ use vsd_base::{
     },
 };
 
-use crate::state::{Gateway, Shared};
+use crate::{
+    caching::NOT_STORED,
+    state::{Gateway, Shared},
+};
 
 const DEFAULT_TOKEN_LIFETIME_S: u32 = 3_600;
 
@@ -120,7 +119,7 @@ pub(super) async fn invite(
         secret: token.reveal(),
         expires_at: timestamp(info.expires_at_ms),
     };
-    Ok((StatusCode::CREATED, [(header::CACHE_CONTROL, "no-store")], json(&made)).into_response())
+    Ok((StatusCode::CREATED, NOT_STORED, json(&made)).into_response())
 }
 
 pub(super) async fn drain(

@@ -1,10 +1,6 @@
 //! `/streams`: what `vsctl live` does, as JSON. The pages use the same two functions for changes.
 
-use axum::{
-    extract::State,
-    http::{StatusCode, header},
-    response::IntoResponse,
-};
+use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
@@ -20,13 +16,10 @@ use vsd_base::{
 };
 
 use crate::{
+    caching::NOT_STORED,
     json::Page,
     state::{Gateway, Shared},
 };
-
-/// The header that keeps an answer with a stream key out of all caches.
-pub(crate) const NOT_STORED: [(header::HeaderName, &str); 1] =
-    [(header::CACHE_CONTROL, "no-store")];
 
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

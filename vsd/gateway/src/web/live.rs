@@ -26,10 +26,7 @@ use super::parts::{
     forms::{Fields, Question},
     frame::Frame,
 };
-use crate::{
-    live::streams::{NOT_STORED, NewStream},
-    state::Shared,
-};
+use crate::{caching::NOT_STORED, live::streams::NewStream, state::Shared};
 
 pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
     let streams = gateway.node.live.list(&call).await?;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::{
     extract::State,
-    http::{HeaderMap, HeaderName, header},
+    http::{HeaderMap, header},
     response::{AppendHeaders, IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
@@ -32,6 +32,7 @@ use vsd_core_state::meta::table::Scope;
 
 use super::login::logged_in;
 use crate::{
+    caching::NOT_STORED,
     state::{Gateway, Shared},
     web::parts::{
         errors::form_again,
@@ -44,8 +45,6 @@ use crate::{
 };
 
 const APPROVAL_TITLE: &str = "Log a TV in";
-/// The page of the code has one address for all TVs.
-const NOT_CACHED: [(HeaderName, &str); 1] = [(header::CACHE_CONTROL, "no-store")];
 
 /// Where the TV goes once it is logged in.
 #[derive(Default, Deserialize, JsonSchema)]
@@ -80,7 +79,8 @@ pub(crate) async fn begin(
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to(&page)).into_response())
 }
 
-/// The TV asks for this page again and again, until it is sent on with its session.
+/// The TV asks for this page again and again, until it is sent on with its session. It has one
+/// address for all TVs, so no cache may keep it.
 pub(crate) async fn code_page(
     State(gateway): Shared,
     call: Call,
@@ -95,7 +95,7 @@ pub(crate) async fn code_page(
         DeviceState::Approved(secret) => {
             let removal = [(header::SET_COOKIE, Cookie::Device.set("", 0, call.uses_tls))];
             let sent_on = logged_in(&call, secret, &next);
-            return Ok((NOT_CACHED, AppendHeaders(removal), sent_on).into_response());
+            return Ok((NOT_STORED, AppendHeaders(removal), sent_on).into_response());
         }
         DeviceState::Waiting(code) => instructions(&gateway.access.link_base(&call).url, code),
         DeviceState::Ended => html! {
@@ -114,7 +114,7 @@ pub(crate) async fn code_page(
         }
     };
     let page = Frame { is_live, ..Frame::titled("Log in by a code") }.around(&call, content);
-    Ok((NOT_CACHED, page).into_response())
+    Ok((NOT_STORED, page).into_response())
 }
 
 fn instructions(site: &str, code: Code) -> Markup {

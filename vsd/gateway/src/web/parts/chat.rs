@@ -13,9 +13,10 @@ const MODES: [(ChatMode, &str); 3] = [
 
 pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
     let title = if stream == StreamState::None { "Comments" } else { "Chat" };
-
-    // The guests of a link need names, or those of one address would count as one writer.
     let needs_name = call.link.is_some() || call.caller.account().is_none();
+
+    // Without names, the guests of one address would count as one writer.
+    let is_name_required = call.link.is_some();
 
     html! {
         section #chat.panel aria-label=(title) hidden {
@@ -23,7 +24,7 @@ pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
             #messages role="log" tabindex="0" aria-label="Messages" {}
             form.row {
                 input name="name" maxlength="40" placeholder="Name" aria-label="Your name"
-                    hidden[!needs_name] required[call.link.is_some()];
+                    hidden[!needs_name] required[is_name_required];
                 input name="text" required autocomplete="off" maxlength=(MESSAGE_CHARS_MAX)
                     placeholder="Message" aria-label="Your message" dir="auto";
                 button { "Post" }
