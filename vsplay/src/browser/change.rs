@@ -52,7 +52,7 @@ impl Change {
                 let mut videos = Vec::new();
                 for id in ids {
                     // Its row may be older than what an undo has to bring back.
-                    let video = library.describe(id).await?.video.unwrap_or_default();
+                    let video = library.video(id).await?;
                     let outcome = edit.apply(library, id).await;
                     if may_be_done(&outcome) {
                         let edited = outcome.as_ref().ok().and_then(Option::as_ref);
@@ -66,7 +66,7 @@ impl Change {
             Self::Move { videos, folder, may_widen } => {
                 let mut before = Vec::new();
                 for id in videos {
-                    before.push(library.describe(id).await?.video.unwrap_or_default());
+                    before.push(library.video(id).await?);
                 }
 
                 let request = v1::MoveVideosRequest {

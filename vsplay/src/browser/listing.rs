@@ -139,6 +139,11 @@ impl Listing {
         }
     }
 
+    /// The marked row, if the screen has room for its details.
+    pub(super) fn row_in_details(&self) -> Option<&Row> {
+        self.marked().filter(|_| !self.viewport.details.is_empty())
+    }
+
     pub(super) fn viewport(&self) -> &Viewport {
         &self.viewport
     }

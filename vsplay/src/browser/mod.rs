@@ -41,7 +41,7 @@ use crate::{
     ui::dashboard::{Dashboard, Input},
 };
 use change::Change;
-use listing::Rows;
+use listing::{Listing, Rows};
 use load::Preview;
 use posters::Posters;
 use row::{Place, Row, RowId};
@@ -105,14 +105,8 @@ impl Browser {
     /// Loads the first screen, or the matches of a search. It fails before the terminal is touched.
     pub(crate) async fn open(library: Library, search: Option<String>) -> Result<Self, Failure> {
         let mut state = State::new(search);
-        let listing = &mut state.listing;
-        let first = load::rows(
-            library.clone(),
-            listing.place.clone(),
-            listing.order,
-            listing.wanted_rows(),
-        );
-        listing.take(first.await?);
+        let first = fetch_rows(&library, &state.listing).await?;
+        state.listing.take(first);
 
         Ok(Self {
             posters: Posters::new(library.clone()),
@@ -245,9 +239,7 @@ impl Browser {
     }
 
     fn request_preview(&mut self) {
-        let listing = &self.state.listing;
-        let marked = listing.marked().filter(|_| !listing.viewport().details.is_empty());
-        let id = marked.map(Row::id);
+        let id = self.state.listing.row_in_details().map(Row::id);
 
         self.loading_preview.take_if(|(row, _)| Some(&*row) != id.as_ref());
         if self.loading_preview.is_none()
@@ -258,12 +250,10 @@ impl Browser {
     }
 
     fn load_preview(&mut self) {
-        let listing = &self.state.listing;
-        let marked = listing.marked().filter(|_| !listing.viewport().details.is_empty());
         let delay = if self.is_key_held { KEY_REPEAT } else { Duration::ZERO };
         let load =
             |row: &Row| (row.id(), load::preview(self.library.clone(), row.clone(), delay).boxed());
-        self.loading_preview = marked.map(load);
+        self.loading_preview = self.state.listing.row_in_details().map(load);
     }
 
     fn request_missing_rows(&mut self) {
@@ -277,17 +267,11 @@ impl Browser {
 
     fn load_rows(&mut self, need: Need) {
         let listing = &self.state.listing;
-        let rows = load::rows(
-            self.library.clone(),
-            listing.place.clone(),
-            listing.order,
-            listing.wanted_rows(),
-        );
         self.loading = Some(Loading {
             list: (listing.place.clone(), listing.order),
             began: Instant::now(),
             need,
-            rows: rows.boxed(),
+            rows: fetch_rows(&self.library, listing),
         });
     }
 
@@ -338,4 +322,9 @@ impl Browser {
             }
         }
     }
+}
+
+/// The rows that a list wants now.
+fn fetch_rows(library: &Library, listing: &Listing) -> BoxFuture<'static, Result<Rows, Failure>> {
+    load::rows(library.clone(), listing.place.clone(), listing.order, listing.wanted_rows()).boxed()
 }

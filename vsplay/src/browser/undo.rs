@@ -57,7 +57,7 @@ pub(super) struct DetailChange {
 
 impl DetailChange {
     async fn take_back(self, library: &Library) -> Result<(), Failure> {
-        let video = library.describe(&self.video).await?.video.unwrap_or_default();
+        let video = library.video(&self.video).await?;
         let now = self.detail.of(&video);
         if now != self.after && now != self.before {
             return Err(changed_since(&[video]));
@@ -90,7 +90,7 @@ impl FolderChange {
         let mut videos = Vec::new();
         let mut moved_on = Vec::new();
         for id in self.videos {
-            let video = library.describe(&id).await?.video.unwrap_or_default();
+            let video = library.video(&id).await?;
             if known.contains(&video.folder().as_str().to_lowercase()) {
                 videos.push(id);
             } else {
@@ -141,7 +141,7 @@ impl Undo {
             Self::Move(change) => change.take_back(library).await,
             Self::Position(mut request) => {
                 // A mark leaves no position, so one that is there now was watched since, and stays.
-                let now = library.describe(&request.video).await?.video.unwrap_or_default();
+                let now = library.video(&request.video).await?;
                 if now.position_ms > 0 {
                     request.position_ms = now.position_ms;
                 }

@@ -61,6 +61,11 @@ impl Library {
         Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await?.value)
     }
 
+    /// The same without the details beside the video.
+    pub(crate) async fn video(&self, id: &str) -> Result<v1::Video, Failure> {
+        Ok(self.describe(id).await?.video.unwrap_or_default())
+    }
+
     /// The ranked matches for the words of a request of the list [`v1::Shelf::Search`].
     pub(crate) async fn search(
         &self,
