@@ -1,41 +1,11 @@
 // Streams in the pages: over WebRTC and HLS, from a camera, and through the death of a node.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { press } from './household.js';
-import { FULL_ONLY, Node, clip, until, words } from './nodes.js';
+import { FULL_ONLY, Node, until } from './nodes.js';
 import { OTHER_MACHINE, choose, scenario, visit } from './players.js';
+import { live, publish, seePictures } from './streams.js';
 
 /** @typedef {import('playwright-core').Page} Page */
-
-/**
- * Sends B-frames and AAC, as OBS does, until the connection ends.
- *
- * @param {string} url
- * @param {number} width
- */
-async function publish(url, width) {
-  const file = await clip(`${width}.mp4`, `testsrc2=s=${width}x90:r=15:d=8`, 'sine=r=48000:d=8', '-y -b_strategy 0');
-  return spawn('ffmpeg', words(`-re -stream_loop -1 -i ${file} -c copy -f flv ${url}`), { stdio: 'ignore' });
-}
-
-/** @param {Node} node */
-const live = async (node, ...args) => JSON.parse(await node.vsctl('live', ...args, '-o', 'json'));
-
-/**
- * Waits until ten new pictures of this width have come in this way.
- *
- * @param {Page} page
- * @param {'WebRTC' | 'HLS'} protocol
- * @param {number} width
- */
-async function seePictures(page, protocol, width) {
-  const nextPicture = () => page.locator('video').evaluate((video) => new Promise((resolve) => {
-    video.requestVideoFrameCallback((_, shown) => resolve(`${video.srcObject ? 'WebRTC' : 'HLS'} ${shown.width}`));
-    setTimeout(resolve, 1000);
-  }));
-  let seen = 0;
-  await until(`${width} pixels over ${protocol}`, async () => (await nextPicture()) === `${protocol} ${width}` && ++seen === 10);
-}
 
 /** @param {Page} page */
 const hearWebRtc = (page) => until('the tone', () => page.locator('video').evaluate(async (video) => {
@@ -119,7 +89,9 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     assert.equal((await live(node, 'show', 'Lecture')).viewers, 0);
     await page.locator('#screen').click();
     await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
-    await page.locator('#stop').click();
+    await page.getByRole('button', { name: 'Take a break' }).click();
+    await page.getByText('It ends when you send again').waitFor();
+    assert(await page.locator('video').isHidden());
 
     await page.addInitScript(() => Object.assign(window.RTCRtpSender, { getCapabilities: () => ({ codecs: [{ mimeType: 'video/VP8' }] }) }));
     await page.reload();

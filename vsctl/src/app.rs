@@ -23,7 +23,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::{KINDS_VERSION, LIBRARY_VERSION},
+    limit::{CHANNELS_VERSION, KINDS_VERSION, LIBRARY_VERSION},
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
@@ -223,6 +223,17 @@ impl App {
         self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
     }
 
+    /// Like [`Self::mutate`], for a call that lasts as long as its data does. Only `--timeout` ends it.
+    pub(crate) async fn mutate_until_done<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let limit = if self.deadline.is_some() { self.call_timeout() } else { Duration::MAX };
+        let options = CallOptions::without_node_timeout(limit);
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
     /// Makes a change, asking `first` before other nodes. Also returns the connection to the node
     /// that answered.
     pub(crate) async fn mutate_via<Q: Message, T: Message>(
@@ -309,6 +320,16 @@ impl App {
     /// Whether the cluster stores kinds, the details of media centres, and artwork.
     pub(crate) async fn has_kinds_version(&self) -> Result<bool, Failure> {
         Ok(self.stale_status().await?.cluster_version >= KINDS_VERSION)
+    }
+
+    /// Fails before [`CHANNELS_VERSION`]. An earlier release would ignore `what`, and report success.
+    pub(crate) async fn require_channels_version(&self, what: &str) -> Result<(), Failure> {
+        if self.stale_status().await?.cluster_version >= CHANNELS_VERSION {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::NotSupported, format!("this library has no {what} yet"))
+            .because("that begins when the upgrade of all its nodes is finished")
+            .hint("vsctl cluster upgrade status"))
     }
 
     /// The status without asking a quorum, for what does not change, such as the id of the cluster.

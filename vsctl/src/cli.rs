@@ -10,7 +10,7 @@ use crate::{
     commands::{
         about,
         access::{audit, group, login, share, token, user},
-        backup, chunk, cluster, config, context, doctor, download,
+        backup, chunk, clip, cluster, config, context, doctor, download,
         events::{sink, stream},
         folder, job, layout, live, logs, ls, maintenance, node, rebalance, redundancy, repair,
         search, series, settings, shortcuts, show, space, status, tier, top, track,
@@ -82,6 +82,8 @@ pub(crate) enum Commands {
     Chat(live::chat::ChatCommand),
     #[command(flatten)]
     Short(shortcuts::Shortcut),
+    #[command(aliases = ["trim", "cut"])]
+    Clip(clip::ClipArgs),
     Download(download::DownloadArgs),
     Df(space::DfArgs),
     Status(status::StatusArgs),
@@ -160,6 +162,7 @@ impl Commands {
         match self {
             Self::Upload(_)
             | Self::Download(_)
+            | Self::Clip(_)
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             // These may wait for a person.
@@ -227,6 +230,7 @@ impl Commands {
             Self::Series(command) => series::run(command, app).await,
             Self::Live(command) => live::stream::run(command, app).await,
             Self::Chat(command) => live::chat::run(command, app).await,
+            Self::Clip(args) => clip::run(args, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
             Self::Top(args) => top::run(args, app).await,

@@ -19,8 +19,8 @@ const GROUPS: &[(&str, &[&str])] = &[
 /// Commands that the overview only names, by line.
 const MORE: &[&[&str]] = &[
     &[
-        "purge", "chat", "edit", "video", "series", "track", "session", "logout", "token", "audit",
-        "logs",
+        "purge", "chat", "edit", "clip", "video", "series", "track", "session", "logout", "token",
+        "audit",
     ],
     &[
         "events",
@@ -34,7 +34,7 @@ const MORE: &[&[&str]] = &[
         "tier",
         "lab",
     ],
-    &["settings", "find", "search-index", "sink", "context", "config", "bench"],
+    &["logs", "settings", "find", "search-index", "sink", "context", "config", "bench"],
     &["completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
@@ -43,6 +43,9 @@ const SYNONYMS: &[(&[&str], &str)] = &[
     (&["stream", "broadcast"], "vsctl live create TITLE"),
     (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
     (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
+    (&["embed"], "vsctl share ID --embed"),
+    (&["channel"], "vsctl live channel add NAME"),
+    (&["replace"], "vsctl video replace ID FILE"),
     (&["title"], "vsctl rename ID TITLE"),
     (&["info", "stat", "inspect"], "vsctl show ID"),
     (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),

@@ -58,6 +58,7 @@ pub(crate) fn router(
         &node.library,
         &node.thumbnails,
         &node.uploader,
+        &node.clipper,
     );
     routes = vsd_live::grpc::add_routes(routes, node.live.clone());
     routes = vsd_search::grpc::add_routes(routes, node.search.clone());

@@ -51,7 +51,11 @@ event_types! {
     LiveStarted = "live.started", "the first seconds of a live stream are recorded";
     LiveInterrupted = "live.interrupted", "its publisher has gone, and may come back";
     LiveResumed = "live.resumed", "it has come back";
+    LiveBreak = "live.break", "its owner has called a break";
     LiveEnded = "live.ended", "the stream has ended";
+    ChannelAdded = "channel.added", "a channel was added";
+    ChannelChanged = "channel.changed", "its name, folder, key or waiting time has changed";
+    ChannelRemoved = "channel.removed", "it was removed";
     MessagePosted = "message.posted", "a video or a stream has new messages";
     MessageDeleted = "message.deleted", "one of its messages was deleted";
     FolderChanged = "folder.changed", "the viewers of a folder have changed";

@@ -121,6 +121,10 @@ uuid_id!(
     AccountId
 );
 uuid_id!(
+    /// A channel, whose key and address last from one live stream to the next.
+    ChannelId
+);
+uuid_id!(
     /// A group of accounts.
     GroupId
 );

@@ -11,6 +11,7 @@ pub mod cipher;
 pub mod codec;
 pub mod crc;
 pub mod derived;
+pub mod embed;
 pub mod error;
 pub mod event_type;
 pub mod group;

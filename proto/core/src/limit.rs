@@ -76,6 +76,9 @@ pub const GROUPS_VERSION: u32 = 16;
 pub const EDIT_BASIS_VERSION: u32 = 17;
 /// The command version that has kinds of videos, the details of media centres, and artwork.
 pub const KINDS_VERSION: u32 = 19;
+/// The command version that has channels, the times and breaks of streams, the sites that may frame a
+/// link, and videos whose content is replaced.
+pub const CHANNELS_VERSION: u32 = 20;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

@@ -190,9 +190,26 @@ pub fn parse_seconds(text: &str) -> Result<Duration, String> {
     parse_duration(&with_unit).map_err(|error| error.to_string())
 }
 
+/// A position as [`parse_position`] reads it: `1:02:03`, or `2:03.5` if it is between two seconds.
+#[must_use]
+pub fn format_position(ms: u64) -> String {
+    let fraction = format!(".{:03}", ms % 1_000);
+    format_length(ms) + fraction.trim_end_matches('0').trim_end_matches('.')
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn positions_read_back_as_they_are_written() {
+        for (ms, text) in
+            [(0, "0:00"), (10_000, "0:10"), (123_500, "2:03.5"), (3_723_001, "1:02:03.001")]
+        {
+            assert_eq!(format_position(ms), text);
+            assert_eq!(parse_position(text), Ok(Duration::from_millis(ms)));
+        }
+    }
 
     #[test]
     fn quantities_parse_with_units() {

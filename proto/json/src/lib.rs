@@ -3,6 +3,7 @@
 
 pub mod access;
 pub mod cell;
+pub mod clips;
 pub mod cluster;
 pub mod filter;
 pub mod library;

@@ -222,6 +222,8 @@ row! {
         recorded_on: Option<String> = recorded_on(&video),
         about: Option<AboutRow> = detail.about.as_ref().map(AboutRow::new),
         about_series: Option<AboutRow> = detail.about_series.as_ref().map(AboutRow::new),
+        /// The most viewers that it has had at one time as a stream, for those who may change it.
+        peak_viewers: Option<u64> = video.settings.as_ref().and_then(|it| it.facts.as_ref()?.peak_viewers),
     }
 }
 

@@ -138,6 +138,8 @@ impl From<v1::VideoFacts> for VideoFacts {
             about: facts.about.map(|about| Box::new((*about).into())),
             about_series: facts.about_series.map(|about| Box::new((*about).into())),
             chapters: facts.chapters.iter().map(Into::into).collect(),
+            replaced_ms: facts.replaced_at_ms,
+            peak_viewers: facts.peak_viewers,
         }
     }
 }
@@ -159,6 +161,8 @@ impl From<VideoFacts> for v1::VideoFacts {
             about: facts.about.map(|about| Box::new((*about).into())),
             about_series: facts.about_series.map(|about| Box::new((*about).into())),
             chapters: facts.chapters.iter().map(Into::into).collect(),
+            replaced_at_ms: facts.replaced_ms,
+            peak_viewers: facts.peak_viewers,
         }
     }
 }

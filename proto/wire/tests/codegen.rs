@@ -10,6 +10,7 @@ fn generated_code_is_current() {
         "access",
         "admin",
         "backup",
+        "clips",
         "common",
         "events",
         "tiers",

@@ -124,6 +124,13 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl user ls | grep ben || vsctl user add ben",
         End::Succeeds,
     ),
+    (
+        "vsctl share --channel \"Room 12\" --embed",
+        "vsctl live channel add 'Room 12'",
+        End::Succeeds,
+    ),
+    ("vsctl live break", "", End::Refused(6)),
+    ("vsctl clip", "vsctl upload --on-duplicate new long.mp4", End::Succeeds),
     ("vsctl share --folder", "vsctl mv $ID Family", End::Succeeds),
     ("vsplay bunny tales", "vsctl rename $ID 'Bunny Tales'", End::Draws),
     ("vsctl tier give-up", "", End::Refused(6)),
@@ -266,6 +273,7 @@ impl Scene {
             "user rm",
             "cluster secure",
             "share Wedding",
+            "--embed",
             "--only",
         ]) {
             tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
@@ -279,6 +287,7 @@ impl Scene {
         fs::copy(repo::root().join("config/vsd.toml"), home.join("vsd.toml"))
             .expect("the sample is copied");
         fs::copy(Clip::Bilingual.path(), home.join("bilingual.mkv")).expect("the clip is copied");
+        fs::copy(Clip::Tiny.path(), home.join("long.mp4")).expect("the clip is copied");
         fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n")
             .expect("it is written");
         let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast \
@@ -406,6 +415,7 @@ test_pages! {
     collections: "man/guide/collections.md",
     contributing: "man/guide/contributing.md",
     decisions: "man/guide/decisions.md",
+    embedding: "man/guide/embedding.md",
     events: "man/guide/events.md",
     failures: "man/guide/failures.md",
     formats: "man/guide/formats.md",
@@ -429,6 +439,7 @@ test_pages! {
     sharing: "man/guide/sharing.md",
     single_sign_on: "man/guide/single-sign-on.md",
     space: "man/guide/space.md",
+    trimming: "man/guide/trimming.md",
     upgrade: "man/guide/upgrade.md",
     web: "man/guide/web.md",
 }

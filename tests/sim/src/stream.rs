@@ -49,6 +49,7 @@ impl Client {
             description: String::new(),
             tags: BTreeMap::new(),
             access: Default::default(),
+            schedule: Default::default(),
         };
         self.order(Command::stream(video, StreamCommand::Create(new))).await;
 

@@ -1,6 +1,7 @@
 //! Videos in a library of one node: uploaded, named, found, played, downloaded and removed.
 
 mod batches;
+mod clips;
 mod errors;
 mod everyday_use;
 mod names;

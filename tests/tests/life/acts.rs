@@ -25,6 +25,8 @@ pub(super) enum Act {
     Upload(ClipKind),
     Record,
     Duplicate,
+    Cut,
+    Trim,
     AddTrack,
     RemoveTrack,
     Reprocess,
@@ -57,6 +59,8 @@ impl Owner {
             (Act::Snapshot, _) => self.save_snapshot(),
             (_, None) => {}
             (Act::Duplicate, Some(id)) => self.duplicate(&id),
+            (Act::Cut, Some(id)) => self.cut(&id),
+            (Act::Trim, Some(id)) => self.trim(&id),
             (Act::AddTrack, Some(id)) => self.add_track(&id),
             (Act::RemoveTrack, Some(id)) => self.remove_track(&id),
             (Act::Reprocess, Some(id)) => drop(self.command(&format!("video reprocess {id}"))),
@@ -148,6 +152,38 @@ impl Owner {
                 self.upload_file(file, &format!("--on-duplicate new --title twin-{}", self.step));
             self.add_video(&twin, media);
         }
+    }
+
+    fn cut(&mut self, id: &str) {
+        let clip = self.json(&format!("clip {id} --from 2"));
+        let id = text(&clip["video_id"]);
+        self.add_video(id, self.downloaded(id));
+    }
+
+    /// No restore brings a trimmed video back from an earlier state, so the owner saves the new one.
+    fn trim(&mut self, id: &str) {
+        let trimmed = self.json(&format!("clip {id} --from 2 --replace"));
+        let uncut = Video { position_ms: 0, is_trashed: true, ..self.videos[id].clone() };
+        self.videos.insert(text(&trimmed["uncut_id"]).to_owned(), uncut);
+
+        // Its messages were at its start, and its details have to stay.
+        let after = Video {
+            media: self.downloaded(id),
+            sidecars: sidecars_in(&self.show(id)),
+            messages: BTreeSet::new(),
+            position_ms: self.videos[id].position_ms.saturating_sub(2_000),
+            ..self.videos[id].clone()
+        };
+        self.videos.insert(id.to_owned(), after);
+        self.back_up();
+        self.save_snapshot();
+    }
+
+    /// The file that the library has written for a clip.
+    fn downloaded(&self, id: &str) -> Media {
+        let file = self.home.path().join(format!("cut-{}.mp4", self.step));
+        self.command(&format!("download {id} {}", file.display()));
+        Media::Original { sha256: sha256(&file), file }
     }
 
     fn add_track(&mut self, id: &str) {

@@ -3,6 +3,7 @@
 //! The rules of keys, owners and messages are tested without processes in `vsd/live/src/tests`.
 
 mod access;
+mod channels;
 mod chat;
 mod encoders;
 mod failures;

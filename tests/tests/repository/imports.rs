@@ -20,7 +20,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "vsd/core/cluster/src",
         &["catalog", "search", "repair", "tier", "derive", "gc", "layout", "cluster"],
     ),
-    ("vsd/core/media/src", &["encode", "live", "rtmp", "playlists", "upload", "frames"]),
+    ("vsd/core/media/src", &["clip", "encode", "live", "rtmp", "playlists", "upload", "frames"]),
     (
         "vsd/base/src",
         &[
@@ -45,7 +45,17 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/cluster/src", &["testing", "tier", "join", "repair", "gc", "cluster"]),
     (
         "vsd/library/src",
-        &["testing", "grpc", "thumbnails", "encode", "library", "upload", "copies", "ffmpeg"],
+        &[
+            "testing",
+            "grpc",
+            "clip",
+            "thumbnails",
+            "encode",
+            "library",
+            "upload",
+            "copies",
+            "ffmpeg",
+        ],
     ),
     (
         "vsd/admin/src",

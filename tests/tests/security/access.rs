@@ -275,6 +275,7 @@ fn assert_promises(served: &[(&str, String)]) {
         "GET /auth/oidc/login",
         "GET /auth/oidc/callback",
         "GET /.well-known/jwks.json",
+        "GET /oembed",
     ];
     let with_own_secret = [
         "POST /auth/login",

@@ -194,3 +194,59 @@ fn a_piece_that_was_just_played_is_still_refused_to_those_who_may_not_see_it() {
     must(admin, &format!("rm {id}"));
     assert_eq!(statuses(), [404, 404]);
 }
+
+#[test]
+fn only_the_player_of_a_link_may_be_framed_and_oembed_tells_only_of_what_a_link_shows() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let [video, other] = [Clip::Short, Clip::Tiny]
+        .map(|clip| admin.upload(&clip.path(), &["--title", "A \"<b>"]).id);
+    let open = Issued::by(admin, &["share", &video, "--embed"]);
+    let limited = Issued::by(
+        admin,
+        &["share", &video, "--site", "school.example", "--site", "http://lms:8080"],
+    );
+    vsctl(admin, &format!("share {video} --site school.example/page")).says(&["is not a site"]);
+
+    let ancestors = |answer: http::Answer| {
+        let policy = answer.header("content-security-policy").expect("every answer has one");
+        policy
+            .split_once("frame-ancestors ")
+            .map_or("any".to_owned(), |(_, sites)| sites.to_owned())
+    };
+    let page = |path: &str| library.ask("GET", path, &[("accept", "text/html")], "");
+    assert_eq!(ancestors(page(&format!("{}/embed", open.path()))), "any");
+    assert_eq!(
+        ancestors(page(&format!("{}/embed", limited.path()))),
+        "https://school.example http://lms:8080"
+    );
+    assert_eq!(ancestors(page(open.path())), "'none'");
+    assert_eq!(
+        ancestors(library.ask_with(&token_of(admin), "GET", &format!("/videos/{video}/embed"))),
+        "'none'"
+    );
+
+    let describe = |url: &str| {
+        library.ask_with(&token_of(admin), "GET", &format!("/oembed?maxwidth=320&url={url}"))
+    };
+    let html = describe(&open.secret).json()["html"].clone();
+    let start =
+        format!(r#"{}/embed" title="A &quot;&lt;b&gt;" width="320" height="180""#, open.path());
+    assert!(text(&html).contains(&start), "{html}");
+    let refused = [
+        format!("/watch/{video}"),
+        format!("{}/watch/{other}", open.secret),
+        format!("{}&format=xml", open.secret),
+    ];
+    assert_eq!(refused.map(|url| describe(&url).status), [401, 404, 501]);
+
+    must(admin, &format!("mv {video} Lessons"));
+    let folder = Issued::by(admin, &["share", "--folder", "Lessons"]);
+    assert_eq!(ancestors(page(&format!("{}/videos/{video}/embed", folder.path()))), "'none'");
+    assert_eq!(describe(&format!("{}/watch/{video}", folder.secret)).status, 404);
+
+    must(admin, &format!("share revoke {}", open.id));
+    assert_eq!(describe(&open.secret).status, 401);
+    let ended = page(&format!("{}/embed", open.path()));
+    assert_eq!((ended.status, ancestors(ended)), (401, "any".to_owned()));
+}

@@ -120,6 +120,10 @@ fn about_lines(about: &Value) -> Vec<String> {
 
 fn render_text(video: &Value, style: &Style) -> String {
     let bytes = |key: &str| human::bytes(style, number(video, key));
+    let peak = video["peak_viewers"].as_u64();
+    let peak = peak
+        .map(|viewers| format!(", and {viewers} at one time while it was live"))
+        .unwrap_or_default();
     let mut lines = vec![
         format!("{}  {}", text(video, "title"), text(video, "status")),
         format!("  id          {}", text(video, "id")),
@@ -130,7 +134,7 @@ fn render_text(video: &Value, style: &Style) -> String {
             bytes("physical_bytes"),
             text(video, "scheme")
         ),
-        format!("  views       {}", number(video, "views")),
+        format!("  views       {}{peak}", number(video, "views")),
         format!("  created     {}", human::when_of(video, "created_at", style)),
         format!("  file        {}", text(video, "file_name")),
         format!("  asset       a{}  sha256 {}", number(video, "asset"), text(video, "sha256")),
@@ -349,7 +353,7 @@ mod tests {
                     sha256 source redundancy width height missing_ms file_modified_at \
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
                     folder series season episode year private position_ms watched audience \
-                    week_views kind edition extra_of recorded_on about about_series";
+                    week_views kind edition extra_of recorded_on about about_series peak_viewers";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

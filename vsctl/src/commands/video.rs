@@ -18,7 +18,7 @@ use vs_wire::v1;
 use super::{
     access::{login, owner, seen_by, viewers},
     folder::asking_if_wider,
-    ls, reprocess, show,
+    ls, replace, reprocess, show,
     space::reclaim_time,
     stats,
 };
@@ -76,6 +76,7 @@ pub(crate) enum VideoCommand {
     Rm(RmArgs),
     Restore(RestoreArgs),
     Purge(PurgeArgs),
+    Replace(replace::ReplaceArgs),
     Reprocess(reprocess::ReprocessArgs),
     Viewers(viewers::ViewersArgs),
     Owner(owner::OwnerArgs),
@@ -83,9 +84,9 @@ pub(crate) enum VideoCommand {
 }
 
 impl VideoCommand {
-    /// Whether the command lasts until a job is done.
+    /// Whether the command lasts until an upload or a job is done.
     pub(crate) fn waits(&self) -> bool {
-        matches!(self, Self::Reprocess(args) if !args.no_wait)
+        matches!(self, Self::Replace(_)) || matches!(self, Self::Reprocess(args) if !args.no_wait)
     }
 }
 
@@ -191,6 +192,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Rm(args) => rm(args, app).await,
         VideoCommand::Restore(args) => restore(args, app).await,
         VideoCommand::Purge(args) => purge(args, app).await,
+        VideoCommand::Replace(args) => replace::run(args, app).await,
         VideoCommand::Reprocess(args) => reprocess::run(args, app).await,
         VideoCommand::Viewers(args) => viewers::run(args, app).await,
         VideoCommand::Watched(args) => mark_watched(args, app).await,

@@ -65,6 +65,11 @@ row! {
         /// The token or the URL, only when it is made.
         secret: Option<String> = secret,
         folder: Option<String> = non_empty(&token.folder),
+        channel_id: Option<String> = non_empty(&token.channel),
+        /// The only sites that may frame the player of a link.
+        frame_sites: Vec<String> = token.frame_sites.clone(),
+        /// For the page of another site, only when a link is made with `--embed`.
+        pub(crate) embed_html: Option<String> = None,
     }
 }
 
@@ -81,6 +86,9 @@ pub(crate) static TOKENS: Schema = Schema {
         Column::text("label", "LABEL"),
         Column::text("video_id", "VIDEO").wide(),
         Column::text("folder", "FOLDER").wide(),
+        Column::text("channel_id", "CHANNEL").wide(),
+        Column::custom("frame_sites", "SITES", |token, _| comma_separated(token, "frame_sites"))
+            .wide(),
         Column::time("created_at", "CREATED").wide(),
     ],
 };

@@ -1,8 +1,10 @@
-//! Live streams and messages.
+//! Live streams, channels and messages.
 
 use serde_json::Value;
 use vs_core::unit::format_length;
-use vs_json::live::{ChatRules, KeyedStreamRow, MessageRow, StreamRow};
+use vs_json::live::{
+    ChannelRow, ChatRules, KeyedChannelRow, KeyedStreamRow, MessageRow, StreamRow,
+};
 
 use super::video::short_id;
 use crate::output::{
@@ -19,10 +21,12 @@ pub(crate) static STREAMS: Schema = Schema {
         Column::text("title", "TITLE"),
         Column::custom("state", "STATE", show_state),
         Column::number("viewers", "VIEWERS"),
+        Column::number("peak_viewers", "PEAK").wide(),
         Column::duration("duration_ms", "LENGTH"),
         Column::text("node", "NODE"),
         Column::bytes("bytes", "SIZE").wide(),
         Column::time("started_at", "STARTED"),
+        Column::time("starts_at", "SCHEDULED").wide(),
         Column::text("watch_url", "PAGE").wide(),
     ],
 };
@@ -30,8 +34,31 @@ pub(crate) static STREAMS: Schema = Schema {
 pub(crate) static KEYED_STREAMS: Schema = Schema { keys: keys::<KeyedStreamRow>, ..STREAMS };
 
 pub(crate) fn show_state(row: &Value, _: &Style) -> String {
-    if row["reconnecting"] == true { "reconnecting".to_owned() } else { text(row, "state") }
+    if row["on_break"] == true {
+        "break".to_owned()
+    } else if row["reconnecting"] == true {
+        "reconnecting".to_owned()
+    } else {
+        text(row, "state")
+    }
 }
+
+pub(crate) static CHANNELS: Schema = Schema {
+    id: "id",
+    keys: keys::<ChannelRow>,
+    columns: &[
+        Column::custom("id", "ID", |row, _| short_id(&text(row, "id")).to_owned()),
+        Column::text("name", "NAME"),
+        Column::text("folder", "FOLDER"),
+        Column::text("owner", "OWNER").wide(),
+        Column::text("state", "STATE"),
+        Column::text("title", "STREAM"),
+        Column::time("starts_at", "SCHEDULED"),
+        Column::text("watch_url", "PAGE").wide(),
+    ],
+};
+
+pub(crate) static KEYED_CHANNELS: Schema = Schema { keys: keys::<KeyedChannelRow>, ..CHANNELS };
 
 pub(crate) static MESSAGES: Schema = Schema {
     id: "number",

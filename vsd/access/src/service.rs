@@ -30,6 +30,29 @@ pub struct AccessService {
     pub web_address: WebAddress,
 }
 
+/// A link or an invitation that is to be made.
+#[derive(Debug)]
+pub struct NewToken {
+    pub grant: Grant,
+    pub lifetime: Option<Duration>,
+    pub label: String,
+    /// The only sites that may frame the player of a link.
+    pub frame_sites: Vec<String>,
+}
+
+impl NewToken {
+    /// Its request, still without a secret.
+    fn into_request(self) -> v1::CreateTokenRequest {
+        v1::CreateTokenRequest {
+            lifetime_ms: self.lifetime.map(as_millis),
+            grant: Some(self.grant),
+            label: self.label,
+            frame_sites: self.frame_sites,
+            ..Default::default()
+        }
+    }
+}
+
 impl AccessService {
     /// What the links begin with that this caller hands to others.
     pub fn link_base(&self, call: &Call) -> LinkBase {
@@ -41,17 +64,12 @@ impl AccessService {
     pub async fn issue(
         &self,
         call: &Call,
-        grant: Grant,
-        lifetime: Option<Duration>,
-        label: String,
+        new: NewToken,
     ) -> Result<(v1::TokenInfo, Secret), Failure> {
         let secret = Secret(rand::random());
         let request = v1::CreateTokenRequest {
             secret_sha256: secret.hash().0.to_vec(),
-            lifetime_ms: lifetime.map(as_millis),
-            grant: Some(grant),
-            label,
-            ..Default::default()
+            ..new.into_request()
         };
         Ok((tokens::create(&self.meta, &self.library, call, request).await?, secret))
     }
@@ -63,17 +81,10 @@ impl AccessService {
         &self,
         call: &Call,
         nonce: &str,
-        grant: Grant,
-        lifetime: Option<Duration>,
-        label: String,
+        new: NewToken,
     ) -> Result<(v1::TokenInfo, Secret), Failure> {
         let maker = call.caller.holder().map(|holder| holder.token.hash);
-        let mut request = v1::CreateTokenRequest {
-            lifetime_ms: lifetime.map(as_millis),
-            grant: Some(grant),
-            label,
-            ..Default::default()
-        };
+        let mut request = new.into_request();
 
         // Only the same session can come to the same secret, and only with the same options.
         let form =

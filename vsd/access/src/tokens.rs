@@ -4,6 +4,7 @@
 use std::{cmp::Reverse, collections::BTreeSet};
 
 use vs_core::{
+    embed::FrameSite,
     error::{ErrorCode, Failure},
     hash::Hash,
     id::AccountId,
@@ -28,7 +29,10 @@ use vsd_core_state::{
 };
 use vsd_library::{
     Library,
-    library::{browse::no_folder, find::find_own_video},
+    library::{
+        browse::no_folder,
+        find::{find_own_channel, find_own_video},
+    },
 };
 use vsd_meta::Meta;
 
@@ -54,7 +58,9 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         Grant::Join { is_reusable, .. } => {
             ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])
         }
-        Grant::Link { may_download, .. } | Grant::FolderLink { may_download, .. } => {
+        Grant::Link { may_download, .. }
+        | Grant::FolderLink { may_download, .. }
+        | Grant::ChannelLink { may_download, .. } => {
             ("link", vec![if *may_download { "download" } else { "play" }.to_owned()])
         }
     };
@@ -86,6 +92,11 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             Grant::FolderLink { folder, .. } => folder.to_string(),
             _ => String::new(),
         },
+        channel: match token.grant {
+            Grant::ChannelLink { channel, .. } => channel.to_string(),
+            _ => String::new(),
+        },
+        frame_sites: token.frame_sites.iter().map(FrameSite::to_string).collect(),
     })
 }
 
@@ -98,8 +109,9 @@ pub(crate) fn link_plays(
     let Some(account) = link.account.map(|id| view.account(id)).transpose()?.flatten() else {
         return Ok(false);
     };
+    let channel = view.channel_of(&link.grant)?;
     let link = TokenHolder { token: link.clone(), account };
-    Ok(Visibility::of_link(&link, &view.folder_rules()?).sees(video))
+    Ok(Visibility::of_any_link(&link, &view.folder_rules()?, channel.as_ref()).sees(video))
 }
 
 /// Whether it is a link whose video is in the trash, or no longer its account's to share.
@@ -151,41 +163,16 @@ pub(crate) async fn create(
     let Some(asked) = request.grant else {
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
-    let mut label = request.label;
-    let (grant, account) = match asked {
-        Asked::Join(join) => {
-            caller.require(Need::Scope(Scope::Admin))?;
-            (Grant::Join { is_reusable: join.reusable, used_by: None }, caller.account())
-        }
-        Asked::Invitation(invitation) => {
-            caller.require(Need::Scope(Scope::Admin))?;
-            check_not_from_provider(caller, "make an invitation")?;
-            (Grant::Invitation, Some(find_account(&view, &invitation.account)?.id))
-        }
-        Asked::Link(link) => {
-            let video = find_own_video(&view, caller, &link.video)?;
-            if video.trashed.is_some() {
-                return Err(Rejection::from(Reason::VideoTrashed).into());
-            }
-            if label.is_empty() {
-                label = video.naming().title;
-            }
-            let grant = Grant::Link { video: video.id, may_download: link.download };
-            (grant, Some(own_account(caller)?.id))
-        }
-        Asked::FolderLink(link) => {
-            let folder = folder_to_share(library, caller, &link.folder).await?;
-            if label.is_empty() {
-                label = folder.to_string();
-            }
-            let grant = Grant::FolderLink { folder, may_download: link.download };
-            (grant, Some(own_account(caller)?.id))
-        }
-        Asked::Api(api) => {
-            let account = account_of_api_token(&view, caller, &api.account)?;
-            (Grant::Api { scopes: scopes_for(&account, &api.scopes)? }, Some(account.id))
-        }
-    };
+    let Granted { grant, account, name } = granted(&view, library, caller, asked).await?;
+    let label = if request.label.is_empty() { name } else { request.label };
+
+    let frame_sites = FrameSite::parse_all(&request.frame_sites)?;
+    if !frame_sites.is_empty() && !grant.may_be_embedded() {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "only a link to a video or a channel can be embedded in a site",
+        ));
+    }
 
     // A link or an invitation ends with the token that has made it.
     let maker = caller.holder().filter(|holder| !holder.is_from_provider());
@@ -196,6 +183,7 @@ pub(crate) async fn create(
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
         made_by: maker.map(|maker| maker.token.hash).filter(|_| notes_maker),
         created_ms: now_ms,
+        frame_sites,
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
     };
 
@@ -203,6 +191,63 @@ pub(crate) async fn create(
     let add = AccessCommand::TokenAdd(token);
     change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
     Ok(info)
+}
+
+/// What a new token allows, and whose it is.
+struct Granted {
+    grant: Grant,
+    account: Option<AccountId>,
+    /// The name of what a link shares, which is its label unless it is given another.
+    name: String,
+}
+
+/// Checks that the caller may have what it asks for.
+async fn granted(
+    view: &View<'_>,
+    library: &Library,
+    caller: &Caller,
+    asked: Asked,
+) -> Result<Granted, Failure> {
+    let token = |grant, account| Ok(Granted { grant, account, name: String::new() });
+    let link = |grant, name| Ok(Granted { grant, account: Some(own_account(caller)?.id), name });
+
+    match asked {
+        Asked::Join(join) => {
+            caller.require(Need::Scope(Scope::Admin))?;
+            token(Grant::Join { is_reusable: join.reusable, used_by: None }, caller.account())
+        }
+        Asked::Invitation(invitation) => {
+            caller.require(Need::Scope(Scope::Admin))?;
+            check_not_from_provider(caller, "make an invitation")?;
+            token(Grant::Invitation, Some(find_account(view, &invitation.account)?.id))
+        }
+        Asked::Api(api) => {
+            let account = account_of_api_token(view, caller, &api.account)?;
+            token(Grant::Api { scopes: scopes_for(&account, &api.scopes)? }, Some(account.id))
+        }
+        Asked::Link(asked) => {
+            let video = find_own_video(view, caller, &asked.video)?;
+            if video.trashed.is_some() {
+                return Err(Rejection::from(Reason::VideoTrashed).into());
+            }
+            link(
+                Grant::Link { video: video.id, may_download: asked.download },
+                video.naming().title,
+            )
+        }
+        Asked::FolderLink(asked) => {
+            let folder = folder_to_share(library, caller, &asked.folder).await?;
+            let name = folder.to_string();
+            link(Grant::FolderLink { folder, may_download: asked.download }, name)
+        }
+        Asked::ChannelLink(asked) => {
+            let channel = find_own_channel(view, caller, &asked.channel)?;
+            link(
+                Grant::ChannelLink { channel: channel.id, may_download: asked.download },
+                channel.name,
+            )
+        }
+    }
 }
 
 /// Makes a join token together with its secret, for a client that cannot make one.
@@ -287,7 +332,7 @@ fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scop
 
 /// A token as the audit log names it.
 fn subject(info: &v1::TokenInfo) -> String {
-    let target = [&info.video, &info.folder]
+    let target = [&info.video, &info.folder, &info.channel]
         .into_iter()
         .find(|shared| !shared.is_empty())
         .unwrap_or(&info.account);

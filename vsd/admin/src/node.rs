@@ -7,8 +7,8 @@ use vs_core::id::NodeId;
 use vsd_cluster::tier::service::TierService;
 use vsd_events::service::EventService;
 use vsd_library::{
-    Library, encode::encoder_host::NodeEncoderHost, library::reader::NodeReader,
-    thumbnails::service::Thumbnails, upload::sessions::Uploader,
+    Library, clip::service::Clipper, encode::encoder_host::NodeEncoderHost,
+    library::reader::NodeReader, thumbnails::service::Thumbnails, upload::sessions::Uploader,
 };
 use vsd_live::service::LiveService;
 use vsd_meta::Meta;
@@ -30,6 +30,7 @@ pub struct Node {
 
     pub admin: AdminService,
     pub backups: BackupScheduler,
+    pub clipper: Arc<Clipper>,
     pub events: EventService,
     pub library: Library,
     pub live: Arc<LiveService>,

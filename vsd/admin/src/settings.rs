@@ -50,8 +50,9 @@ impl AdminService {
         };
         response.into_result()?;
 
-        let value = request.value.unwrap_or(name.default_value());
-        Ok(to_wire(SettingValue { name, value, is_set: request.value.is_some() }))
+        let default = self.meta.local().view().default_of(name)?;
+        let value = request.value.unwrap_or(default);
+        Ok(to_wire(SettingValue { name, value, default, is_set: request.value.is_some() }))
     }
 }
 
@@ -70,7 +71,7 @@ fn to_wire(setting: SettingValue) -> v1::Setting {
     v1::Setting {
         name: setting.name.as_str().to_owned(),
         value: setting.value,
-        default: setting.name.default_value(),
+        default: setting.default,
         min,
         max,
         unit: unit_name(setting.name.unit()),

@@ -77,6 +77,10 @@ enum SubjectData<'a> {
     Group {
         name: &'a str,
     },
+    Channel {
+        name: &'a str,
+        folder: &'a str,
+    },
 }
 
 #[derive(Serialize)]
@@ -122,6 +126,7 @@ fn subject_of(about: &About) -> String {
         About::Job { id, .. } => id.to_string(),
         About::Account { id, .. } => id.to_string(),
         About::Group { id, .. } => id.to_string(),
+        About::Channel { id, .. } => id.to_string(),
     }
 }
 
@@ -145,6 +150,9 @@ fn data_of(about: &About) -> SubjectData<'_> {
         },
         About::Account { name, role, .. } => SubjectData::Account { name, role: *role },
         About::Group { name, .. } => SubjectData::Group { name },
+        About::Channel { name, folder, .. } => {
+            SubjectData::Channel { name, folder: folder.as_str() }
+        }
     }
 }
 

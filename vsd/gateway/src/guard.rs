@@ -48,7 +48,7 @@ const CORS_HEADERS: [(&str, &str); 3] = [
     ("access-control-expose-headers", "*"),
 ];
 
-/// The headers for an answer below a link. A Chromecast or the page of another site may read below
+/// The headers for an asset, and for an answer below a link. A Chromecast or the page of another site may read below
 /// a link, and do nothing else.
 const LINK_CORS_HEADERS: [(&str, &str); 5] = [
     ("access-control-allow-origin", "*"),
@@ -107,7 +107,7 @@ impl AllowedNames {
                 .hint("use the node's own port"));
         }
 
-        if reads_link(call, request) {
+        if reads_link(call, request) || reads_asset(request) {
             return Ok(Readers::Any);
         }
         let Some(origin) = header_text(request.headers(), header::ORIGIN) else {
@@ -164,6 +164,12 @@ impl AllowedNames {
 fn reads_link(call: &Call, request: &Request) -> bool {
     let method = preflight_method(request).unwrap_or(request.method().as_str());
     call.link.is_some() && matches!(method, "GET" | "HEAD")
+}
+
+/// Scripts and styles are the same for everybody. A player in a sandboxed frame, as WordPress makes
+/// them, asks for them without an origin of its own.
+fn reads_asset(request: &Request) -> bool {
+    request.method() == Method::GET && request.uri().path().starts_with("/assets/")
 }
 
 /// Whether it is something that a viewer does, and so may be sent by the page of another gateway.

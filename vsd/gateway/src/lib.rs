@@ -15,6 +15,7 @@
 mod admin;
 mod auth;
 mod caching;
+mod clips;
 mod cluster;
 pub mod dav;
 mod event_stream;
@@ -25,6 +26,7 @@ mod guard;
 mod json;
 mod lists;
 mod live;
+mod oembed;
 mod original;
 pub mod routes;
 mod search;

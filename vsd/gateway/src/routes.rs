@@ -5,6 +5,8 @@
 //! Links have no routes of their own. The gate turns `/s/SECRET` into `/watch/{id}`, and
 //! `/s/SECRET/FILE` into `/videos/{id}/FILE`, with the video of the link.
 //! The link to a folder leads to `/shared`, and has `/watch/{id}` and `/videos/{id}` below it.
+//! The link to a channel leads to `/channel/{id}`, and also has `/channels/{id}` below it.
+//! Every link has `/oembed` below it, so that a proxy which logs no links does not log that either.
 
 use std::sync::{Arc, LazyLock};
 
@@ -17,6 +19,7 @@ use axum::{
 };
 use vs_json::{
     access::AudienceRow,
+    clips::{ClipRow, ReplacementRow},
     cluster::{ClusterRow, JobRow, NodeRow},
     library::{FolderRow, FolderViewersRow, PositionRow, RenamedFolderRow, SeriesRow},
     video::{RedundancyRow, SessionRow},
@@ -32,10 +35,10 @@ use vsd_base::http::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use crate::{
-    admin, auth, cluster, dav, event_stream, events, folders, form,
+    admin, auth, clips, cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, live, original, search, sharing, sidecars,
+    lists, live, oembed, original, search, sharing, sidecars,
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, uploads, videos, watching,
@@ -88,6 +91,16 @@ fn video_routes() -> Routes {
             .summary("Make a picture its poster, in place of the one that it has")
             .takes::<form::FileBytes>("image/*")
             .gives_json::<VideoDetail>(),
+        Route::new("POST /videos/{id}/clips", UPLOAD, clips::make)
+            .summary(
+                "Cut a part out of it, as a new video or in its place; answers when that is ready",
+            )
+            .takes::<clips::NewClip>(JSON)
+            .gives_json::<ClipRow>(),
+        Route::new("POST /videos/{id}/replace", UPLOAD, clips::replace)
+            .summary("Give it the content of a video that was uploaded for that")
+            .takes::<clips::NewContent>(JSON)
+            .gives_json::<ReplacementRow>(),
         Route::new("GET /videos/{id}/views", READ, videos::views)
             .summary("Its views, and the bytes that this node has served since its start")
             .gives_json::<Views>(),
@@ -130,12 +143,17 @@ fn library_routes() -> Routes {
             .summary("The caller's links; for an admin, everybody's")
             .gives_json::<Page<sharing::Link>>(),
         Route::new("POST /shares", UPLOAD, sharing::add_link)
-            .summary("Make a link to a video, a stream or a folder")
+            .summary("Make a link to a video, a stream, a folder or a channel")
             .takes::<sharing::NewLink>(JSON)
             .answers_json::<sharing::Link>(StatusCode::CREATED),
         Route::new("DELETE /shares/{id}", UPLOAD, sharing::end_link)
             .summary("End a link")
             .answers(StatusCode::NO_CONTENT, "It has ended"),
+        Route::new("GET /oembed", Need::Nothing, oembed::describe)
+            .summary("oEmbed: the HTML that shows the player of a link")
+            .query::<oembed::Wanted>()
+            .gives_json::<oembed::Embedding>()
+            .answers(StatusCode::NOT_IMPLEMENTED, "Another format than JSON was asked for"),
         Route::new("GET /series", READ, lists::series)
             .summary("The series")
             .query::<lists::Paging>()

@@ -5,7 +5,10 @@ use std::time::Duration;
 use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    embed::{PlayerSize, iframe_html},
+    error::{ErrorCode, Failure},
+};
 use vs_json::{
     access::AudienceRow,
     values::{Timestamp, non_empty, timestamp},
@@ -14,7 +17,7 @@ use vs_wire::{
     TokenKind,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::tokens;
+use vsd_access::{service::NewToken, tokens};
 use vsd_base::{
     call::Call,
     http::{
@@ -31,9 +34,10 @@ const DEFAULT_LIFETIME_S: u32 = 7 * 86_400;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct NewLink {
-    /// The id of a video or of a stream. Give either this or `folder`.
+    /// The id of a video or of a stream. Give this, `folder` or `channel`.
     video: Option<String>,
     folder: Option<String>,
+    channel: Option<String>,
     /// Whether it also gives the uploaded file.
     download: bool,
     /// A week by default; with 0 the link does not expire.
@@ -41,20 +45,27 @@ pub(crate) struct NewLink {
     lifetime_s: Option<u32>,
     /// Whom it is for. It is the title by default.
     label: String,
+    /// The only sites that may frame its player, such as `https://school.example`.
+    frame_sites: Vec<String>,
 }
 
-/// A link to a video or to a folder.
+/// A link to a video, a folder or a channel.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Link {
     id: String,
     /// It is given only when the link is made.
     url: Option<String>,
+    /// The HTML that puts its player into another site. It is given with `url`, but not for a folder.
+    embed_html: Option<String>,
     /// valid, expired, revoked, or suspended while its account may not share its video.
     state: String,
     label: String,
     video_id: Option<String>,
     folder: Option<String>,
+    channel_id: Option<String>,
     download: bool,
+    /// Without any, all sites may frame its player.
+    frame_sites: Vec<String>,
     /// The account that has made it.
     user: Option<String>,
     created_at: Option<Timestamp>,
@@ -77,10 +88,13 @@ impl Link {
         Self {
             id: link.id.clone(),
             url: None,
+            embed_html: None,
             state: link.state.clone(),
             label: link.label.clone(),
             video_id: non_empty(&link.video),
             folder: non_empty(&link.folder),
+            channel_id: non_empty(&link.channel),
+            frame_sites: link.frame_sites.clone(),
             download: link.scopes == ["download"],
             user: non_empty(&link.account),
             created_at: timestamp(link.created_at_ms),
@@ -99,21 +113,32 @@ pub(crate) async fn add_link(
     State(gateway): Shared,
     call: Call,
     _: NoParams,
-    JsonBody(NewLink { video, folder, download, lifetime_s, label }): JsonBody<NewLink>,
+    JsonBody(new): JsonBody<NewLink>,
 ) -> Reply {
-    let grant = match (video, folder) {
-        (Some(video), None) => Grant::Link(v1::LinkGrant { video, download }),
-        (None, Some(folder)) => Grant::FolderLink(v1::FolderLinkGrant { folder, download }),
+    let NewLink { video, folder, channel, download, lifetime_s, label, frame_sites } = new;
+    let grant = match (video, folder, channel) {
+        (Some(video), None, None) => Grant::Link(v1::LinkGrant { video, download }),
+        (None, Some(folder), None) => Grant::FolderLink(v1::FolderLinkGrant { folder, download }),
+        (None, None, Some(channel)) => {
+            Grant::ChannelLink(v1::ChannelLinkGrant { channel, download })
+        }
         _ => {
-            return Err(invalid("a link is for one thing").hint("give `video` or `folder`").into());
+            let hint = "give `video`, `folder` or `channel`";
+            return Err(invalid("a link is for one thing").hint(hint).into());
         }
     };
     let seconds = lifetime_s.unwrap_or(DEFAULT_LIFETIME_S);
     let lifetime = (seconds > 0).then(|| Duration::from_secs(seconds.into()));
 
-    let (link, secret) = gateway.access.issue(&call, grant, lifetime, label).await?;
+    let new = NewToken { grant, lifetime, label, frame_sites };
+    let (link, secret) = gateway.access.issue(&call, new).await?;
     let url = format!("{}/s/{}", gateway.access.link_base(&call).url, secret.reveal());
-    Ok((StatusCode::CREATED, json(&Link { url: Some(url), ..Link::new(&link) })).into_response())
+
+    // The label may say whom the link is for, which is nothing for a public page.
+    let html = iframe_html(&format!("{url}/embed"), "Video", PlayerSize::USUAL);
+    let embed_html = link.folder.is_empty().then_some(html);
+    let link = Link { url: Some(url), embed_html, ..Link::new(&link) };
+    Ok((StatusCode::CREATED, json(&link)).into_response())
 }
 
 pub(crate) async fn end_link(

@@ -15,6 +15,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use futures::{StreamExt, TryStreamExt, stream};
+use jiff::tz::TimeZone;
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::sync::Semaphore;
 use vs_core::{
@@ -110,6 +111,11 @@ impl Gateway {
 
     pub fn library(&self) -> &Library {
         &self.node.library
+    }
+
+    /// The zone in which pages show times, and in which a time without an offset is read.
+    pub(crate) fn time_zone(&self) -> TimeZone {
+        self.operations.config.node.time_zone().unwrap_or(TimeZone::UTC)
     }
 
     /// The checks of this node, at most [`NODE_CHECKS_TTL`] old. Callers wait for the one that

@@ -1,5 +1,6 @@
 //! Videos: how they come in, what is made of them, and how they are listed, read and changed.
 
+pub mod clip;
 mod copies;
 pub mod encode;
 pub mod ffmpeg;

@@ -65,16 +65,16 @@ impl LiveService {
     ) -> Result<v1::Chat, Failure> {
         let chat = view.chat(video.id)?;
         let may_moderate = caller.may_change(&video.access);
-        let (mode, may_write) = match chat.mode {
-            ChatMode::Everyone => (v1::ChatMode::Everyone, true),
-            ChatMode::Accounts => (v1::ChatMode::Accounts, !caller.is_guest()),
-            ChatMode::Off => (v1::ChatMode::Off, false),
+        let may_write = match chat.mode {
+            ChatMode::Everyone => true,
+            ChatMode::Accounts => !caller.is_guest(),
+            ChatMode::Off => false,
         };
 
         Ok(v1::Chat {
             deleted: chat.deleted,
             posted: chat.posted,
-            mode: mode.into(),
+            mode: mode_to_wire(chat.mode).into(),
             may_write,
             may_moderate,
             muted: chat.muted.into_iter().filter(|_| may_moderate).collect(),
@@ -157,13 +157,7 @@ impl LiveService {
             Action::Delete(number) => ChatCommand::Delete { number },
             Action::Mute(name) => mute(&name, true),
             Action::Unmute(name) => mute(&name, false),
-            Action::Mode(mode) => ChatCommand::SetMode {
-                mode: match v1::ChatMode::try_from(mode).map_err(|_| unknown())? {
-                    v1::ChatMode::Everyone => ChatMode::Everyone,
-                    v1::ChatMode::Accounts => ChatMode::Accounts,
-                    v1::ChatMode::Off => ChatMode::Off,
-                },
-            },
+            Action::Mode(mode) => ChatCommand::SetMode { mode: mode_from_wire(mode)? },
         };
         self.change_chat(call, &request.video, command, request.dry_run).await
     }
@@ -259,4 +253,21 @@ fn to_wire(
     MessageRecord { author, text, position_ms, posted_ms }: MessageRecord,
 ) -> v1::ChatMessage {
     v1::ChatMessage { number, author, text, position_ms, posted_at_ms: posted_ms }
+}
+
+pub fn mode_to_wire(mode: ChatMode) -> v1::ChatMode {
+    match mode {
+        ChatMode::Everyone => v1::ChatMode::Everyone,
+        ChatMode::Accounts => v1::ChatMode::Accounts,
+        ChatMode::Off => v1::ChatMode::Off,
+    }
+}
+
+pub fn mode_from_wire(mode: i32) -> Result<ChatMode, Failure> {
+    match v1::ChatMode::try_from(mode) {
+        Ok(v1::ChatMode::Everyone) => Ok(ChatMode::Everyone),
+        Ok(v1::ChatMode::Accounts) => Ok(ChatMode::Accounts),
+        Ok(v1::ChatMode::Off) => Ok(ChatMode::Off),
+        Err(_) => Err(Failure::new(ErrorCode::Invalid, "the mode of the chat is not known")),
+    }
 }

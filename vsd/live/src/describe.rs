@@ -36,13 +36,14 @@ impl LiveService {
             .map(|publisher| publisher.node)
             .filter(|node| is_recent && self.hub.is_up(*node));
 
-        let watching = self.reports(|report| report.viewers.get(&asset.id.0).copied());
+        let viewers = if stream.is_open() { self.viewers_of(stream) } else { 0 };
         Ok(v1::Stream {
             video: video.id.to_string(),
             title: video.title.clone(),
             state: stream_state(stream).into(),
             reconnecting: is_live && node.is_none(),
-            viewers: if stream.is_open() { watching.iter().sum() } else { 0 },
+            viewers,
+            peak_viewers: stream.peak_viewers.max(if is_live { viewers } else { 0 }),
             duration_ms: asset.duration_ms(),
             bytes: asset.bytes,
             width: picture.map_or(0, |picture| picture.width.into()),
@@ -57,6 +58,10 @@ impl LiveService {
                 .filter(|_| caller.may_change(&video.access))
                 .unwrap_or_default(),
             takes: stream.takes.len() as u64,
+            starts_at_ms: stream.schedule.starts_ms.unwrap_or(0),
+            on_break: stream.called_break.is_some(),
+            break_ends_at_ms: stream.called_break.and_then(|it| it.ends_ms).unwrap_or(0),
+            channel: stream.schedule.channel.map(|id| id.to_string()).unwrap_or_default(),
             ..v1::Stream::default()
         })
     }
@@ -71,20 +76,30 @@ impl LiveService {
     ) -> Result<v1::Stream, Failure> {
         let mut described = self.status(view, &call.caller, video, stream)?;
         described.base_url = self.base_url(call);
+        described.grace_ms = view.grace_ms(&stream.schedule)?;
 
         if stream.is_open() && call.caller.may_change(&video.access) {
             described.rtmp_servers = self.rtmp_servers(call);
-            described.warnings = self.port_failures().iter().map(in_one_line).collect();
-            described
-                .warnings
-                .extend(self.rtmp_warning(described.rtmp_servers.first()).map(str::to_owned));
+            described.warnings = self.warnings_for_publishers(&described.rtmp_servers);
         }
         Ok(described)
     }
 
+    /// How many watch a stream at all nodes, by their last heartbeats.
+    pub(crate) fn viewers_of(&self, stream: &StreamRecord) -> u64 {
+        self.reports(|report| report.viewers.get(&stream.asset.0).copied()).iter().sum()
+    }
+
+    /// What is in the way of sending to these servers.
+    pub(crate) fn warnings_for_publishers(&self, rtmp_servers: &[String]) -> Vec<String> {
+        let mut warnings: Vec<_> = self.port_failures().iter().map(in_one_line).collect();
+        warnings.extend(self.rtmp_warning(rtmp_servers.first()).map(str::to_owned));
+        warnings
+    }
+
     /// The URL that the addresses of a stream begin with. It is this node's, unless only another
     /// one has both roles that the addresses need.
-    fn base_url(&self, call: &Call) -> String {
+    pub(crate) fn base_url(&self, call: &Call) -> String {
         let has_tls = self.hub.meta.tls().authority().is_some();
         let mut able = self.hub.meta.cluster_state().nodes;
         able.retain(|node| {

@@ -48,6 +48,32 @@ impl Live for Adapter {
         reply(self.live.control(&call, request).await)
     }
 
+    async fn add_channel(&self, request: Request<v1::AddChannelRequest>) -> Reply<v1::Channel> {
+        let (call, request) = split(request)?;
+        reply(self.live.add_channel(&call, request).await)
+    }
+
+    async fn list_channels(
+        &self,
+        request: Request<v1::ListChannelsRequest>,
+    ) -> Reply<v1::Channels> {
+        let (call, _) = split(request)?;
+        reply(self.live.list_channels(&call).await.map(|items| v1::Channels { items }))
+    }
+
+    async fn get_channel(&self, request: Request<v1::GetChannelRequest>) -> Reply<v1::Channel> {
+        let (call, request) = split(request)?;
+        reply(self.live.channel(&call, &request.channel).await)
+    }
+
+    async fn control_channel(
+        &self,
+        request: Request<v1::ControlChannelRequest>,
+    ) -> Reply<v1::Channel> {
+        let (call, request) = split(request)?;
+        reply(self.live.control_channel(&call, request).await)
+    }
+
     async fn read_chat(&self, request: Request<v1::ReadChatRequest>) -> Reply<v1::Chat> {
         let (call, request) = split(request)?;
         reply(self.live.read_chat(&call.caller, &request).await)

@@ -6,9 +6,11 @@ use std::{
     time::{Duration, Instant},
 };
 
+use jiff::{Timestamp, tz::TimeZone};
 use serde::Deserialize;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
 use vs_client::connect::channel::{Client, call};
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -21,9 +23,9 @@ use vsd_cluster::DaemonHost;
 use vsd_core_state::{
     access::caller::{Caller, check_token},
     meta::{
-        View,
+        ChannelCommand, Command, View,
         table::{
-            Reason, Rejection,
+            ChannelRecord, Reason, Rejection, Response,
             streams::{Publisher, StreamRecord},
         },
     },
@@ -137,6 +139,21 @@ impl Hub {
     /// The record of a stream, by this node's state, so that viewers need no quorum.
     pub fn stream(&self, video: VideoId) -> Result<StreamRecord, Failure> {
         self.meta.local().view().stream(video)?.ok_or_else(|| failure_of(Reason::NoStream))
+    }
+
+    /// The stream of a channel that a publisher sends to now. A new one is named for this moment.
+    pub(crate) async fn begin_in(&self, channel: &ChannelRecord) -> Result<VideoId, Failure> {
+        let zone = self.config.node.time_zone().unwrap_or(TimeZone::UTC);
+        let now = Timestamp::from_millisecond(wall_ms().cast_signed()).unwrap_or_default();
+        let title =
+            format!("{} {}", channel.name, zone.to_datetime(now).strftime("%Y-%m-%d %H:%M"));
+
+        let begin =
+            ChannelCommand::Begin { key: channel.key, video: VideoId(Uuid::new_v4()), title };
+        match self.meta.propose(Command::channel(channel.id, begin)).await?.into_result()? {
+            Response::Listed { video, .. } => Ok(video),
+            _ => Err(Failure::new(ErrorCode::Internal, "the log has named no stream")),
+        }
     }
 
     /// The caller of a long connection, with the rights that it has now.

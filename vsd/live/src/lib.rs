@@ -1,4 +1,5 @@
-//! Live streams as a service: managing them, taking them in, sending them out, and the messages beside them.
+//! Live streams as a service: managing them and their channels, taking them in, sending them out,
+//! and the messages beside them.
 //!
 //! [`rtmp`] and [`webrtc`] turn a connection into a [`publication`], which records its frames and
 //! writes them to a [`feed`]. Other nodes [`relay`] that feed, and [`variants`] convert it. An
@@ -9,7 +10,8 @@
 //! - A stream key is in no log, error or record. Only its hash is stored.
 
 mod beginning;
-mod chat;
+mod channels;
+pub mod chat;
 mod convert;
 mod describe;
 pub(crate) mod edge;
@@ -19,6 +21,7 @@ pub mod grpc;
 pub mod hub;
 mod intake;
 pub(crate) mod manage;
+mod peaks;
 mod ports;
 pub mod presence;
 mod publication;

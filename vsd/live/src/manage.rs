@@ -1,4 +1,4 @@
-//! Creates, lists, ends and removes streams.
+//! Creates, lists, changes, ends and removes streams.
 
 use std::{
     cmp::Reverse,
@@ -14,19 +14,19 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1::{self, StreamAction};
-use vsd_base::{boxed, call::Call, rpc::previous_response};
+use vsd_base::{boxed, call::Call, rpc::previous_response, system::wall_ms};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         Command, NewStream, StreamCommand, View,
         table::{
-            Reason, Role, VideoRecord,
-            streams::{StreamRecord, StreamState},
+            Reason, Role, VideoAccess, VideoRecord,
+            streams::{Schedule, StreamRecord, StreamState},
         },
     },
 };
 use vsd_library::{
-    library::find::{find_own_video, find_video},
+    library::find::{find_own_channel, find_own_video, find_video},
     upload::begin::access_of,
 };
 use vsd_meta::meta::cluster_view::addrs_with_role;
@@ -39,6 +39,8 @@ use crate::{
 /// How long the creation of a stream waits for the ports of RTMP. Another node tells of its port with
 /// its next heartbeat.
 const PORT_WAIT: Duration = Duration::from_secs(4);
+/// A start may be this long ago, since clocks differ. An earlier one is a slip.
+const PAST_START_MS_MAX: u64 = 300_000;
 
 impl LiveService {
     #[boxed]
@@ -49,10 +51,7 @@ impl LiveService {
     ) -> Result<v1::Stream, Failure> {
         let meta = &self.hub.meta;
         let new = new_stream(&meta.read().await?.view(), &call.caller, &request)?;
-        if !self.has_role() && addrs_with_role(&meta.cluster_state(), Role::Live).is_empty() {
-            let failure = Failure::new(ErrorCode::NotSupported, "no node takes live streams");
-            return Err(failure.hint("add \"live\" to node.roles of a gateway, and start it again"));
-        }
+        self.check_takes_streams()?;
 
         // A repeated call has the same key, and so finds the same video.
         let video = VideoId::from_random(Hash::of(&new.key.0).0.as_chunks().0[0]);
@@ -66,11 +65,25 @@ impl LiveService {
             });
         }
 
+        self.wait_for_ports().await;
+        self.get(call, &video.to_string()).await
+    }
+
+    pub(crate) fn check_takes_streams(&self) -> Result<(), Failure> {
+        if !self.has_role()
+            && addrs_with_role(&self.hub.meta.cluster_state(), Role::Live).is_empty()
+        {
+            let failure = Failure::new(ErrorCode::NotSupported, "no node takes live streams");
+            return Err(failure.hint("add \"live\" to node.roles of a gateway, and start it again"));
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn wait_for_ports(&self) {
         let began = Instant::now();
         while !self.knows_ports_of_others() && began.elapsed() < PORT_WAIT {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        self.get(call, &video.to_string()).await
     }
 
     #[boxed]
@@ -117,16 +130,7 @@ impl LiveService {
         request: v1::ControlStreamRequest,
     ) -> Result<v1::Stream, Failure> {
         let meta = &self.hub.meta;
-        let command = match request.action() {
-            StreamAction::End => StreamCommand::End,
-            StreamAction::Remove => StreamCommand::Remove,
-            StreamAction::SetKey => {
-                StreamCommand::SetKey { key: key_from_wire(&request.key_sha256)? }
-            }
-            StreamAction::Unspecified => {
-                return Err(Failure::new(ErrorCode::Invalid, "no action is named"));
-            }
-        };
+        let command = command_for(&request)?;
 
         let state = meta.read().await?;
         if let Some(answered) = previous_response(&state.view(), call)? {
@@ -137,17 +141,13 @@ impl LiveService {
         let id = find_own_video(&state.view(), &call.caller, &video.id.to_string())?.id;
         let before = self.describe(&state.view(), call, &video, &stream)?;
 
-        // Each of these shuts the publisher out, so its last seconds are recorded first.
-        if let Some(publisher) = stream.publisher.filter(|_| !request.dry_run) {
-            // A key that has become known must be replaced in any case.
-            let is_recorded = self.hub.release(id, publisher, Release::Now).await;
-            if !is_recorded && request.action() != StreamAction::SetKey {
-                let failure = Failure::new(
-                    ErrorCode::Busy,
-                    "the last seconds of the stream are not stored yet",
-                );
-                return Err(failure.hint("try again once `vsctl status` shows the nodes as up"));
-            }
+        let action = request.action();
+        let shuts_out =
+            matches!(action, StreamAction::End | StreamAction::Remove | StreamAction::SetKey);
+        if shuts_out && !request.dry_run {
+            // A command that will be refused must disconnect nobody.
+            meta.dry_run(Command::stream(id, command.clone())).await?.into_result()?;
+            self.release_publisher(&stream, action == StreamAction::SetKey).await?;
         }
         let state = meta.change(call, Command::stream(id, command), request.dry_run).await?;
 
@@ -157,10 +157,59 @@ impl LiveService {
             None => Ok(v1::Stream {
                 state: v1::StreamState::Ended.into(),
                 reconnecting: false,
+                on_break: false,
                 ..before
             }),
         }
     }
+
+    /// Records the last seconds of a publisher that is about to be shut out. A key that has become known
+    /// must be replaced `in_any_case`.
+    pub(crate) async fn release_publisher(
+        &self,
+        stream: &StreamRecord,
+        in_any_case: bool,
+    ) -> Result<(), Failure> {
+        self.note_peak(stream).await;
+        let Some(publisher) = stream.publisher else { return Ok(()) };
+
+        if !self.hub.release(stream.video, publisher, Release::Now).await && !in_any_case {
+            let what = "the last seconds of the stream are not stored yet";
+            return Err(Failure::new(ErrorCode::Busy, what)
+                .hint("try again once `vsctl status` shows the nodes as up"));
+        }
+        Ok(())
+    }
+}
+
+fn command_for(request: &v1::ControlStreamRequest) -> Result<StreamCommand, Failure> {
+    Ok(match request.action() {
+        StreamAction::End => StreamCommand::End,
+        StreamAction::Remove => StreamCommand::Remove,
+        StreamAction::SetKey => StreamCommand::SetKey { key: key_from_wire(&request.key_sha256)? },
+        StreamAction::Break => StreamCommand::Break { length_ms: unless_zero(request.break_ms) },
+        StreamAction::Resume => StreamCommand::Resume,
+        StreamAction::SetTimes => {
+            check_start(request.starts_at_ms.and_then(unless_zero))?;
+            StreamCommand::SetTimes { starts_ms: request.starts_at_ms, grace_ms: request.grace_ms }
+        }
+        StreamAction::Unspecified => {
+            return Err(Failure::new(ErrorCode::Invalid, "no action is named"));
+        }
+    })
+}
+
+/// The wire has 0 for a time that is not given.
+pub(crate) fn unless_zero(ms: u64) -> Option<u64> {
+    Some(ms).filter(|ms| *ms > 0)
+}
+
+fn check_start(starts_ms: Option<u64>) -> Result<(), Failure> {
+    if starts_ms.is_some_and(|at_ms| at_ms.saturating_add(PAST_START_MS_MAX) < wall_ms()) {
+        return Err(Failure::new(ErrorCode::Invalid, "the start is in the past")
+            .hint("check the date and the year"));
+    }
+    Ok(())
 }
 
 fn new_stream(
@@ -168,24 +217,53 @@ fn new_stream(
     caller: &Caller,
     request: &v1::CreateStreamRequest,
 ) -> Result<NewStream, Failure> {
-    let folder = FolderPath::parse(&request.folder)?;
-    let mut tags = BTreeMap::new();
-    if !folder.is_top() {
-        tags.insert(FOLDER_TAG.to_owned(), folder.as_str().to_owned());
-        view.folder_rules()?.respell_tag(&mut tags);
-    }
-
-    let as_upload = v1::BeginRequest { private: request.private, ..Default::default() };
-    Ok(NewStream {
+    let schedule = Schedule {
+        starts_ms: unless_zero(request.starts_at_ms),
+        grace_ms: unless_zero(request.grace_ms),
+        channel: None,
+    };
+    check_start(schedule.starts_ms)?;
+    let mut new = NewStream {
         key: key_from_wire(&request.key_sha256)?,
         title: request.title.trim().to_owned(),
         description: request.description.clone(),
-        tags,
-        access: access_of(view, caller, &as_upload)?,
+        tags: BTreeMap::new(),
+        access: access_for(view, caller, request.private)?,
+        schedule,
+    };
+
+    let folder = view.folder_rules()?.respell(&FolderPath::parse(&request.folder)?);
+    if request.channel.is_empty() {
+        new.tags.extend((!folder.is_top()).then(|| (FOLDER_TAG.to_owned(), folder.to_string())));
+        return Ok(new);
+    }
+
+    if !folder.is_top() || request.private {
+        let what = "a stream of a channel has the folder and the viewers of that channel";
+        return Err(
+            Failure::new(ErrorCode::Invalid, what).hint("move or hide its video afterwards")
+        );
+    }
+    let channel = find_own_channel(view, caller, &request.channel)?;
+    Ok(NewStream {
+        tags: channel.tags(),
+        description: if new.description.is_empty() { channel.description } else { new.description },
+        access: channel.access,
+        schedule: Schedule { channel: Some(channel.id), ..schedule },
+        ..new
     })
 }
 
-fn key_from_wire(bytes: &[u8]) -> Result<Hash, Failure> {
+/// Whose a new stream or channel is, and who sees it.
+pub(crate) fn access_for(
+    view: &View<'_>,
+    caller: &Caller,
+    private: bool,
+) -> Result<VideoAccess, Failure> {
+    access_of(view, caller, &v1::BeginRequest { private, ..Default::default() })
+}
+
+pub(crate) fn key_from_wire(bytes: &[u8]) -> Result<Hash, Failure> {
     vs_wire::hash_from_wire(bytes)
         .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))
 }

@@ -23,7 +23,7 @@ use vsd_core_state::{
     access::caller::Caller,
     meta::{
         View,
-        table::{AccountRole, Reason, streams::StreamRecord},
+        table::{AccountRole, Reason, VideoAccess, streams::StreamRecord},
     },
     stream_format::Format,
 };
@@ -118,13 +118,25 @@ async fn admit(hub: &Hub, key: Option<Hash>) -> Result<Recorder, Failure> {
     Recorder::begin(&*hub.host, &stream, Uuid::new_v4()).await
 }
 
+/// The stream that has this key, or that is due in the channel that has it.
 async fn find_by_key(hub: &Hub, key: Hash) -> Result<StreamRecord, Failure> {
-    let state = hub.meta.read().await?;
-    let view = state.view();
-    let stream = view.open_streams()?.into_iter().find(|stream| stream.key == key);
-    let stream = stream.ok_or_else(|| failure_of(Reason::WrongStreamKey))?;
+    let wrong_key = || failure_of(Reason::WrongStreamKey);
+    let mut state = hub.meta.read().await?;
+    let mut stream = state.view().open_streams()?.into_iter().find(|stream| stream.key == key);
 
-    check_may_grow(&view, stream.video)?;
+    if stream.is_none() {
+        let channel = state.view().channels()?.into_iter().find(|channel| channel.key == key);
+        let channel = channel.ok_or_else(wrong_key)?;
+        check_may_upload(&state.view(), &channel.access)?;
+        let video = hub.begin_in(&channel).await?;
+
+        // The channel may have got another key since it has let this one in.
+        state = hub.meta.read().await?;
+        stream = state.view().stream(video)?.filter(|it| it.key == channel.key_of_stream(video));
+    }
+
+    let stream = stream.ok_or_else(wrong_key)?;
+    check_may_grow(&state.view(), stream.video)?;
     Ok(stream)
 }
 
@@ -133,9 +145,11 @@ fn check_may_grow(view: &View<'_>, video: VideoId) -> Result<(), Failure> {
     let Some(video) = view.video(video)?.filter(|video| video.trashed.is_none()) else {
         return Err(Failure::new(ErrorCode::Denied, "the video of the stream is in the trash"));
     };
+    check_may_upload(view, &video.access)
+}
 
-    let access = video.access;
-    let may_upload = view.owner(&access)?.is_some_and(|owner| owner.role >= AccountRole::Uploader);
+fn check_may_upload(view: &View<'_>, access: &VideoAccess) -> Result<(), Failure> {
+    let may_upload = view.owner(access)?.is_some_and(|owner| owner.role >= AccountRole::Uploader);
     if access.owner.is_some() && !may_upload {
         return Err(Failure::new(
             ErrorCode::Denied,

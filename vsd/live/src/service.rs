@@ -1,4 +1,5 @@
-//! [`LiveService`], with the operations that carry media. The others are in `manage` and `chat`.
+//! [`LiveService`], with the operations that carry media. The others are in `manage`, `channels` and
+//! `chat`.
 
 use std::{
     collections::BTreeMap,
@@ -12,7 +13,7 @@ use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::{AccountId, Ballot, VideoId},
+    id::{AccountId, AssetId, Ballot},
     sync::lock,
     token::Secret,
 };
@@ -67,7 +68,8 @@ pub struct LiveService {
     pub(crate) message_rate: Mutex<RateLimit<Writer>>,
     pub(crate) message_rate_of_address: Mutex<RateLimit<Option<IpAddr>>>,
     pub began: Instant,
-    edges: Mutex<BTreeMap<(VideoId, Quality), Arc<Edge>>>,
+    /// By asset, so that a video that is trimmed is no longer played from what an edge has kept.
+    edges: Mutex<BTreeMap<(AssetId, Quality), Arc<Edge>>>,
     viewers: AtOnce<()>,
     viewers_of_address: AtOnce<Option<IpAddr>>,
 }
@@ -125,13 +127,16 @@ impl LiveService {
         })
     }
 
-    /// Opens and closes the ports as streams come and go, for ever.
+    /// Opens and closes the ports as streams and channels come and go, and counts viewers, for ever.
     #[boxed]
     pub async fn run(self: Arc<Self>) {
-        loop {
-            self.update_ports();
-            self.hub.meta.poller().next_poll(BEAT).await;
-        }
+        let keep_ports = async {
+            loop {
+                self.update_ports();
+                self.hub.meta.poller().next_poll(BEAT).await;
+            }
+        };
+        tokio::join!(keep_ports, self.note_peaks());
     }
 
     pub fn has_role(&self) -> bool {
@@ -141,8 +146,13 @@ impl LiveService {
     pub(crate) fn update_ports(&self) {
         // The state is read under the lock, so that an older one cannot close what a newer has opened.
         let mut ports = lock(&self.ports);
-        match self.hub.meta.local().view().open_streams() {
-            Ok(streams) if self.has_role() && !streams.is_empty() => ports.open(&self.hub),
+        let state = self.hub.meta.local();
+        let view = state.view();
+        let expects_publisher = view
+            .open_streams()
+            .and_then(|streams| Ok(!streams.is_empty() || view.has_any_channel()?));
+        match expects_publisher {
+            Ok(true) if self.has_role() => ports.open(&self.hub),
             Ok(_) => ports.close(&self.hub),
             Err(error) => tracing::debug!(%error, "cannot read the streams"),
         }
@@ -187,7 +197,7 @@ impl LiveService {
             self.hub.presence.note_viewer(video.asset, viewer);
         }
 
-        let key = (video.id, quality);
+        let key = (video.asset, quality);
         let mut edges = lock(&self.edges);
         if let Some(edge) = edges.get(&key) {
             *lock(&edge.last_request) = Instant::now();
@@ -204,7 +214,7 @@ impl LiveService {
         Ok(edge)
     }
 
-    async fn run_edge(self: Arc<Self>, key: (VideoId, Quality), edge: Arc<Edge>) {
+    async fn run_edge(self: Arc<Self>, key: (AssetId, Quality), edge: Arc<Edge>) {
         edge.run().await;
         lock(&self.edges).remove(&key);
     }
@@ -331,6 +341,8 @@ impl LiveService {
         let by_state =
             [("scheduled", count(StreamState::Scheduled)), ("live", count(StreamState::Live))];
         to.by("state", "live_streams", "Streams of the cluster that have not ended.", by_state);
+        let channels = meta.local().view().channels().unwrap_or_default();
+        to.total("live_channels", "Channels of the cluster.", channels.len() as u64);
 
         let connections = lock(&self.ports).webrtc().map_or(0, |port| port.connections());
         to.total(

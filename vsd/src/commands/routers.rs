@@ -103,6 +103,7 @@ impl Scrape {
             node.meta.metrics(to);
             node.admin.maintenance.metrics(to);
             node.uploader.metrics(to);
+            node.clipper.metrics(to);
             node.reader.metrics(to);
             node.library.positions.metrics(to);
             node.thumbnails.metrics(to);

@@ -17,6 +17,7 @@ use vsd_events::service::EventService;
 use vsd_gateway::state::{chunk_cache_bytes, small_cache_bytes};
 use vsd_library::{
     Library,
+    clip::service::Clipper,
     encode::{EncodeTasks, encoder_host::NodeEncoderHost, original::WorkerTools},
     library::{reader::NodeReader, unstored_chunks::UnstoredChunks},
     thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
@@ -98,6 +99,7 @@ pub(super) fn start_services(
         store,
         admin,
         backups: BackupScheduler::new(tiers.clone()),
+        clipper: Clipper::new(library.clone(), reader.clone(), uploader.clone()),
         events: EventService { meta: meta.clone() },
         live: LiveService::new(config, meta.clone(), host, presence),
         search: Arc::new(SearchService::new(config, &meta, &library, &reader)?),

@@ -111,10 +111,16 @@ impl<'a> LinkPath<'a> {
 
     /// The path that it stands for. Without the link's grant, this is only good to find its route.
     fn resolve(&self, grant: Option<&Grant>) -> String {
-        // Below the link to a folder, each video is named. The link sees no others.
-        let names_video = self.file.starts_with("videos/") || self.file.starts_with("watch/");
+        // Below the link to a folder or a channel, each video is named. The link sees no others.
+        let is_named =
+            ["videos/", "watch/", "channels/"].iter().any(|it| self.file.starts_with(it));
         match (grant, self.file) {
-            (_, file) if names_video => format!("/{file}"),
+            (_, file) if is_named || file == "oembed" => format!("/{file}"),
+            (Some(Grant::ChannelLink { channel, .. }), "") => format!("/channel/{channel}"),
+            // The permission was looked up for `/videos/-/FILE`, so both routes must need the same.
+            (Some(Grant::ChannelLink { channel, .. }), file @ ("embed" | "source.m3u8")) => {
+                format!("/channels/{channel}/{file}")
+            }
             (Some(Grant::Link { video, .. }), "") => format!("/watch/{video}"),
             (Some(Grant::Link { video, .. }), file) => format!("/videos/{video}/{file}"),
             (Some(_), "") => "/shared".to_owned(),

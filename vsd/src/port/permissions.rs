@@ -26,7 +26,10 @@ pub(super) const UPLOADS: [&str; 5] = [
 ];
 /// The routes that wait by their nature, as uploads do, so that their durations say nothing about
 /// the node.
-pub(super) const LONG: [&str; 7] = [
+pub(super) const LONG: [&str; 10] = [
+    "/vs.v1.Clips/MakeClip",
+    "POST /videos/*/clips",
+    "POST /trim/*",
     "GET /videos/*/live/*/*",
     "/vs.v1.Upload/Finish",
     "/vs.v1.Admin/VerifyChunks",

@@ -46,6 +46,7 @@ use vsplay_core::{
 };
 
 use super::{
+    clip::{self, Marks},
     live::Conversation,
     outbox::Outbox,
     outputs::Outputs,
@@ -238,6 +239,21 @@ impl Engine {
             Ok(heard) => self.dispatch(heard.map_or(Event::Tick, Event::Heard)),
             Err(why) => self.notify(&format!("no audio: {why}")),
         }
+    }
+
+    /// Returns at once. What has become of the clip comes as a notice.
+    pub(crate) fn make_clip(&mut self, marks: Marks) {
+        if marks == Marks::default() {
+            return self.notify("first mark a start with i, or an end with o");
+        }
+        self.notify("cutting the clip");
+        clip::make(
+            self.manifest.id,
+            marks,
+            self.cluster.clone(),
+            &self.outbox,
+            self.events.clone(),
+        );
     }
 
     /// Shows the first line of a text to the user, and logs all of its lines.

@@ -2,6 +2,7 @@
 //! `presenter` shows it, `outputs` and `report` write the results, and `outbox` has the calls that
 //! may outlast it.
 
+pub(crate) mod clip;
 pub(crate) mod control;
 pub(crate) mod engine;
 mod live;

@@ -36,6 +36,7 @@ use crate::{
     decode::ffmpeg::find_ffmpeg,
     options::{Options, PlayerKind, VideoMode},
     playback::{
+        clip::Marks,
         control::{Choices, Control, choices},
         engine::Engine,
         monitor::Monitor,
@@ -100,6 +101,7 @@ pub(crate) struct Dashboard {
     message: Option<(Instant, String)>,
     /// The message for the chat that is being typed. It takes all keys.
     draft: Option<String>,
+    marks: Marks,
     /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
 }
@@ -139,6 +141,7 @@ impl Dashboard {
             subtitles: None,
             message: None,
             draft: None,
+            marks: Marks::default(),
             drawn: None,
         })
     }
@@ -147,6 +150,7 @@ impl Dashboard {
     /// screen.
     pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>) {
         self.place = place;
+        self.marks = Marks::default();
         self.draft = None;
         self.view.has_chat = engine.manifest.video.has_chat;
         self.message = None;
@@ -272,6 +276,20 @@ impl Dashboard {
             Command::WriteMessage => {
                 self.view.has_chat = true;
                 self.draft = Some(String::new());
+                return None;
+            }
+            Command::MarkStart | Command::MarkEnd => {
+                let mark = if command == Command::MarkStart {
+                    &mut self.marks.from_ms
+                } else {
+                    &mut self.marks.to_ms
+                };
+                *mark = Some(ms(player.position()));
+                engine.notify(&self.marks.describe(engine.manifest.id));
+                return None;
+            }
+            Command::MakeClip => {
+                engine.make_clip(std::mem::take(&mut self.marks));
                 return None;
             }
             Command::WriteReport => {

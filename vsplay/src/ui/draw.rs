@@ -68,6 +68,7 @@ fn state(scene: &Scene, theme: Theme) -> Span<'static> {
     let stream = scene.chat.stream.as_ref();
     let text = state.as_str().to_uppercase();
     match state {
+        _ if stream.is_some_and(|stream| stream.on_break) => Span::styled("BREAK", theme.warn()),
         _ if stream.is_some_and(|stream| stream.reconnecting) => {
             Span::styled("RECONNECTING", theme.warn())
         }

@@ -3,6 +3,7 @@
 pub mod boxes;
 pub mod details;
 pub mod index;
+pub mod kept_range;
 pub mod language;
 pub mod menu;
 pub mod mp4;

@@ -1,7 +1,7 @@
-//! Subtitles in the pieces that HLS wants and as plain text, and chapters.
+//! Subtitles in the pieces that HLS wants, for a clip and as plain text, and chapters.
 
 use super::cue::{EMPTY_WEBVTT, escape};
-use crate::media::details::Chapter;
+use crate::media::{details::Chapter, kept_range::KeptRange};
 
 /// The length of a piece of subtitles.
 pub const PIECE_US: u64 = 6_000_000;
@@ -42,6 +42,46 @@ pub fn piece(subtitles: &str, no: u32) -> String {
         }
     }
     text
+}
+
+/// The subtitles of a clip. Of all else they keep only styles and regions, since a comment may tell
+/// what was cut away.
+#[must_use]
+pub fn cut(subtitles: &str, kept: KeptRange) -> String {
+    let lines: Vec<_> = subtitles.lines().collect();
+    let mut text = EMPTY_WEBVTT.to_owned();
+    for block in lines.split(|line| line.is_empty()) {
+        if block.first().is_some_and(|line| matches!(line.trim(), "STYLE" | "REGION")) {
+            text += &format!("\n{}\n", block.join("\n"));
+        } else if let Some(cue) = moved_cue(block, kept) {
+            text += &format!("\n{cue}\n");
+        }
+    }
+    text
+}
+
+/// `None` if these lines are no cue, or it is not shown during the clip.
+fn moved_cue(lines: &[&str], kept: KeptRange) -> Option<String> {
+    let times_at = lines.iter().take(2).position(|line| line.contains("-->"))?;
+    let (from, rest) = lines[times_at].split_once("-->")?;
+    let (to, settings) = rest.trim().split_once([' ', '\t']).unwrap_or((rest.trim(), ""));
+
+    let in_clip = |us: u64| us.min(kept.end_us).saturating_sub(kept.start_us);
+    let start_us = in_clip(parse_us(from.trim())?);
+    let end_us = in_clip(parse_us(to)?);
+    let times = format!("{} --> {} {settings}", timestamp(start_us), timestamp(end_us));
+
+    // The times of single words, as in `<00:01.500>`, are those of the uncut video.
+    let payload = lines[times_at + 1..].join("\n");
+    let mut pieces = payload.split('<');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        match piece.split_once('>').filter(|(tag, _)| parse_us(tag).is_some()) {
+            Some((_, after)) => text += after,
+            None => text.extend(["<", piece]),
+        }
+    }
+    (start_us / 1_000 < end_us / 1_000).then(|| format!("{}\n{text}", times.trim_end()))
 }
 
 /// The start of each cue, and its text as one line without markup.
@@ -109,12 +149,26 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn a_clip_has_only_the_cues_that_are_shown_in_it() {
+        let uncut = "WEBVTT secret\n\nSTYLE\n::cue {}\n\nNOTE secret\n\n\
+                     00:01.000 --> 00:04.000\nsecret\n\n\
+                     id\n00:03.000 --> 00:05.000 line:0\n<i>a</i><00:04.500> b\nc\n\n\
+                     00:08.000 --> 00:10.000\nd\n\n00:09.000 --> 00:10.000\nsecret\n";
+        let clip = "WEBVTT\n\nSTYLE\n::cue {}\n\n\
+                    00:00:00.000 --> 00:00:01.000 line:0\n<i>a</i> b\nc\n\n\
+                    00:00:04.000 --> 00:00:05.000\nd\n";
+        assert_eq!(cut(uncut, KeptRange { start_us: 4_000_000, end_us: 9_000_000 }), clip);
+    }
+
     proptest! {
         #[test]
         fn no_cue_keeps_the_next_from_being_read(noise in r"(\PC|[<>&:.0-9\n\t]|-->|00:01.000){0,40}") {
             let text = format!("{noise}\n\nid\n01:02.500 --> 01:03.000 line:0\n<v Ana><i>a</i> &amp;lt;\n&lt;b");
             let cues = plain_cues(&text);
             prop_assert_eq!(cues.last(), Some(&(62_500_000, "a &lt; <b".to_owned())));
+            let clip = cut(&text, KeptRange { start_us: 60_000_000, end_us: 70_000_000 });
+            prop_assert_eq!(plain_cues(&clip).pop(), Some((2_500_000, "a &lt; <b".to_owned())));
             prop_assert!(cues.iter().all(|(_, text)| !text.contains(['\n', '\t'])));
         }
     }

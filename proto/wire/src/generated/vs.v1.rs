@@ -176,6 +176,12 @@ pub struct VideoFacts {
     /// They count if the file has none.
     #[prost(message, repeated, tag = "14")]
     pub chapters: ::prost::alloc::vec::Vec<Chapter>,
+    /// Only a restore sends these two, from cluster version 20 on. When it was last trimmed or got another file.
+    #[prost(uint64, optional, tag = "15")]
+    pub replaced_at_ms: ::core::option::Option<u64>,
+    /// The most viewers that it has had at one time as a stream.
+    #[prost(uint64, optional, tag = "16")]
+    pub peak_viewers: ::core::option::Option<u64>,
 }
 /// What media centres tell of a film, an episode or a series. A list has at most 100 items, and a name 200 characters.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3829,7 +3835,10 @@ pub struct CreateTokenRequest {
     pub lifetime_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9")]
+    /// For a link: the only sites that may frame its player, such as `<https://school.example`.> Needs cluster version 20.
+    #[prost(string, repeated, tag = "11")]
+    pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
 /// Nested message and enum types in `CreateTokenRequest`.
@@ -3846,6 +3855,8 @@ pub mod create_token_request {
         FolderLink(super::FolderLinkGrant),
         #[prost(message, tag = "9")]
         Invitation(super::InvitationGrant),
+        #[prost(message, tag = "10")]
+        ChannelLink(super::ChannelLinkGrant),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3882,6 +3893,14 @@ pub struct FolderLinkGrant {
     #[prost(bool, tag = "2")]
     pub download: bool,
 }
+/// It plays the channel's open streams, and the recording of the one that has ended last.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChannelLinkGrant {
+    #[prost(string, tag = "1")]
+    pub channel: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub download: bool,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TokenInfo {
     /// The beginning of its SHA-256, which is no secret.
@@ -3912,6 +3931,12 @@ pub struct TokenInfo {
     /// Of a link to a folder.
     #[prost(string, tag = "11")]
     pub folder: ::prost::alloc::string::String,
+    /// Of a link to a channel: its id.
+    #[prost(string, tag = "12")]
+    pub channel: ::prost::alloc::string::String,
+    /// Of a link: the sites that may frame its player. Without any, all may.
+    #[prost(string, repeated, tag = "13")]
+    pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -10512,9 +10537,64 @@ pub struct SavedLink {
     pub created_at_ms: u64,
     #[prost(uint64, optional, tag = "7")]
     pub expires_at_ms: ::core::option::Option<u64>,
-    /// In place of `video`.
+    /// One of these two is in place of `video`.
     #[prost(string, tag = "8")]
     pub folder: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub channel: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "10")]
+    pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedChannel {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub description: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub folder: ::prost::alloc::string::String,
+    /// Empty if it was added while the library had no accounts.
+    #[prost(string, tag = "5")]
+    pub owner: ::prost::alloc::string::String,
+    #[prost(bool, tag = "6")]
+    pub private: bool,
+    #[prost(bytes = "vec", tag = "7")]
+    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(uint64, optional, tag = "8")]
+    pub grace_ms: ::core::option::Option<u64>,
+    #[prost(uint64, tag = "9")]
+    pub created_at_ms: u64,
+    #[prost(string, tag = "10")]
+    pub last_recording: ::prost::alloc::string::String,
+    /// everyone, accounts or off.
+    #[prost(string, tag = "11")]
+    pub chat: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaveChannelsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedChannels {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<SavedChannel>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreChannelsRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<SavedChannel>,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreChannelsResponse {
+    /// Their names.
+    #[prost(string, repeated, tag = "1")]
+    pub added: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// One sentence for each channel that cannot be added.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedFolderViewers {
@@ -10535,6 +10615,8 @@ pub struct SaveAccessRequest {
     /// Earlier clients take every link for one to a video.
     #[prost(bool, tag = "2")]
     pub with_folder_links: bool,
+    #[prost(bool, tag = "3")]
+    pub with_channel_links: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveAccessResponse {
@@ -10934,6 +11016,52 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreWatching"));
             self.inner.unary(req, path, codec).await
         }
+        /// The channels whose owners still have an account.
+        pub async fn save_channels(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveChannelsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedChannels>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/SaveChannels",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveChannels"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds the channels that this library has never had. It may be repeated.
+        pub async fn restore_channels(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreChannelsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreChannelsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreChannels",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreChannels"));
+            self.inner.unary(req, path, codec).await
+        }
         /// What this library knows of its backups, and of its own recoveries.
         pub async fn list_backups(
             &mut self,
@@ -11025,6 +11153,19 @@ pub mod backup_server {
             request: tonic::Request<super::SavedWatching>,
         ) -> std::result::Result<
             tonic::Response<super::RestoreWatchingResponse>,
+            tonic::Status,
+        >;
+        /// The channels whose owners still have an account.
+        async fn save_channels(
+            &self,
+            request: tonic::Request<super::SaveChannelsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedChannels>, tonic::Status>;
+        /// Adds the channels that this library has never had. It may be repeated.
+        async fn restore_channels(
+            &self,
+            request: tonic::Request<super::RestoreChannelsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreChannelsResponse>,
             tonic::Status,
         >;
         /// What this library knows of its backups, and of its own recoveries.
@@ -11338,6 +11479,96 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Backup/SaveChannels" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveChannelsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::SaveChannelsRequest>
+                    for SaveChannelsSvc<T> {
+                        type Response = super::SavedChannels;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveChannelsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::save_channels(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveChannelsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreChannels" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreChannelsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreChannelsRequest>
+                    for RestoreChannelsSvc<T> {
+                        type Response = super::RestoreChannelsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreChannelsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_channels(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreChannelsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Backup/ListBackups" => {
                     #[allow(non_camel_case_types)]
                     struct ListBackupsSvc<T: Backup>(pub Arc<T>);
@@ -11463,6 +11694,435 @@ pub mod backup_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Backup";
     impl<T> tonic::server::NamedService for BackupServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MakeClipRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// Absent: to the end.
+    #[prost(uint64, optional, tag = "3")]
+    pub to_ms: ::core::option::Option<u64>,
+    /// Of a new video. Empty: that of the uncut one, with `(clip)`.
+    #[prost(string, tag = "4")]
+    pub title: ::prost::alloc::string::String,
+    /// The clip takes the place of the video's content, which goes to the trash under a new id.
+    #[prost(bool, tag = "5")]
+    pub replace: bool,
+    /// A UUID chosen by the client. A second call with the same one is refused.
+    #[prost(string, tag = "6")]
+    pub upload: ::prost::alloc::string::String,
+    /// Refused if the video has another revision. 0 accepts any.
+    #[prost(uint64, tag = "7")]
+    pub if_revision: u64,
+    #[prost(bool, tag = "8")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Clip {
+    /// The result. In a dry run it is the video that would be cut.
+    #[prost(message, optional, tag = "1")]
+    pub video: ::core::option::Option<Video>,
+    /// What is kept, in the times of the uncut video. The start is the first keyframe from `from_ms` on.
+    #[prost(uint64, tag = "2")]
+    pub start_ms: u64,
+    #[prost(uint64, tag = "3")]
+    pub end_ms: u64,
+    /// How much later that is than `from_ms`.
+    #[prost(uint64, tag = "4")]
+    pub start_moved_ms: u64,
+    /// With `replace`: the id of the uncut video in the trash.
+    #[prost(string, tag = "5")]
+    pub uncut: ::prost::alloc::string::String,
+    /// What the result does not have.
+    #[prost(string, repeated, tag = "6")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplaceContentRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// A ready video of the caller. A dry run may leave it out.
+    #[prost(string, tag = "2")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Replacement {
+    #[prost(message, optional, tag = "1")]
+    pub video: ::core::option::Option<Video>,
+    /// The id of the video in the trash that has the former content.
+    #[prost(string, tag = "2")]
+    pub former: ::prost::alloc::string::String,
+    /// What became of the subtitles and the pictures.
+    #[prost(string, repeated, tag = "3")]
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Generated client implementations.
+pub mod clips_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct ClipsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ClipsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ClipsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ClipsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ClipsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Copies a part of a video's tracks into a new file, and uploads that. It answers when the result is ready, and goes on
+        /// if the caller leaves.
+        pub async fn make_clip(
+            &mut self,
+            request: impl tonic::IntoRequest<super::MakeClipRequest>,
+        ) -> std::result::Result<tonic::Response<super::Clip>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Clips/MakeClip");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Clips", "MakeClip"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Gives a video the content of another one, which is removed.
+        pub async fn replace_content(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReplaceContentRequest>,
+        ) -> std::result::Result<tonic::Response<super::Replacement>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Clips/ReplaceContent",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Clips", "ReplaceContent"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod clips_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ClipsServer.
+    #[async_trait]
+    pub trait Clips: std::marker::Send + std::marker::Sync + 'static {
+        /// Copies a part of a video's tracks into a new file, and uploads that. It answers when the result is ready, and goes on
+        /// if the caller leaves.
+        async fn make_clip(
+            &self,
+            request: tonic::Request<super::MakeClipRequest>,
+        ) -> std::result::Result<tonic::Response<super::Clip>, tonic::Status>;
+        /// Gives a video the content of another one, which is removed.
+        async fn replace_content(
+            &self,
+            request: tonic::Request<super::ReplaceContentRequest>,
+        ) -> std::result::Result<tonic::Response<super::Replacement>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct ClipsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ClipsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ClipsServer<T>
+    where
+        T: Clips,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Clips/MakeClip" => {
+                    #[allow(non_camel_case_types)]
+                    struct MakeClipSvc<T: Clips>(pub Arc<T>);
+                    impl<T: Clips> tonic::server::UnaryService<super::MakeClipRequest>
+                    for MakeClipSvc<T> {
+                        type Response = super::Clip;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::MakeClipRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Clips>::make_clip(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = MakeClipSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Clips/ReplaceContent" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReplaceContentSvc<T: Clips>(pub Arc<T>);
+                    impl<
+                        T: Clips,
+                    > tonic::server::UnaryService<super::ReplaceContentRequest>
+                    for ReplaceContentSvc<T> {
+                        type Response = super::Replacement;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReplaceContentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Clips>::replace_content(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReplaceContentSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ClipsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Clips";
+    impl<T> tonic::server::NamedService for ClipsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -14860,6 +15520,15 @@ pub struct CreateStreamRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "6")]
     pub dry_run: bool,
+    /// The others need cluster version 20. When it is to begin, or 0.
+    #[prost(uint64, tag = "7")]
+    pub starts_at_ms: u64,
+    /// How long it waits for its publisher. With 0 its channel or the setting `live.grace` says that.
+    #[prost(uint64, tag = "8")]
+    pub grace_ms: u64,
+    /// The stream gets the folder, the owner and the viewers of this channel. Only the channel's key sends to it.
+    #[prost(string, tag = "9")]
+    pub channel: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Stream {
@@ -14907,6 +15576,24 @@ pub struct Stream {
     /// How often a publisher has begun to send.
     #[prost(uint64, tag = "18")]
     pub takes: u64,
+    /// When it is to begin, or 0.
+    #[prost(uint64, tag = "19")]
+    pub starts_at_ms: u64,
+    /// How long it waits for its publisher.
+    #[prost(uint64, tag = "20")]
+    pub grace_ms: u64,
+    /// Its owner has called a break.
+    #[prost(bool, tag = "21")]
+    pub on_break: bool,
+    /// 0 if the owner has not said how long it is.
+    #[prost(uint64, tag = "22")]
+    pub break_ends_at_ms: u64,
+    /// The most viewers that it has had at one time.
+    #[prost(uint64, tag = "23")]
+    pub peak_viewers: u64,
+    /// The id of its channel, if it has one.
+    #[prost(string, tag = "24")]
+    pub channel: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListStreamsRequest {}
@@ -14930,6 +15617,113 @@ pub struct ControlStreamRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
+    /// How long a break is, or 0 if that is not known.
+    #[prost(uint64, tag = "5")]
+    pub break_ms: u64,
+    /// For SET_TIMES. What is absent stays as it is, and 0 removes it.
+    #[prost(uint64, optional, tag = "6")]
+    pub starts_at_ms: ::core::option::Option<u64>,
+    #[prost(uint64, optional, tag = "7")]
+    pub grace_ms: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddChannelRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The others are for each of its streams, as in CreateStreamRequest.
+    #[prost(string, tag = "2")]
+    pub description: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub private: bool,
+    #[prost(uint64, tag = "5")]
+    pub grace_ms: u64,
+    #[prost(bytes = "vec", tag = "6")]
+    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(bool, tag = "7")]
+    pub dry_run: bool,
+    /// Who may write beside its streams. Absent: everyone.
+    #[prost(enumeration = "ChatMode", optional, tag = "8")]
+    pub chat: ::core::option::Option<i32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Channel {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub description: ::prost::alloc::string::String,
+    /// Guests are not told this and the owner.
+    #[prost(string, tag = "4")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub owner: ::prost::alloc::string::String,
+    #[prost(bool, tag = "6")]
+    pub private: bool,
+    /// How long its streams wait for their publisher.
+    #[prost(uint64, tag = "7")]
+    pub grace_ms: u64,
+    #[prost(uint64, tag = "8")]
+    pub created_at_ms: u64,
+    /// What is on, or else comes next; without its addresses.
+    #[prost(message, optional, tag = "9")]
+    pub current: ::core::option::Option<Stream>,
+    /// The id of the video of the stream that has ended last, if the caller sees it.
+    #[prost(string, tag = "10")]
+    pub last_recording: ::prost::alloc::string::String,
+    #[prost(bool, tag = "11")]
+    pub may_change: bool,
+    /// As in Stream.
+    #[prost(string, tag = "12")]
+    pub base_url: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "13")]
+    pub rtmp_servers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "14")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "ChatMode", tag = "15")]
+    pub chat: i32,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListChannelsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Channels {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Channel>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetChannelRequest {
+    /// Its name, its id, or a unique prefix of that.
+    #[prost(string, tag = "1")]
+    pub channel: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ControlChannelRequest {
+    #[prost(string, tag = "1")]
+    pub channel: ::prost::alloc::string::String,
+    #[prost(enumeration = "ChannelAction", tag = "2")]
+    pub action: i32,
+    #[prost(bytes = "vec", tag = "3")]
+    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+    /// For SET. What is absent stays as it is.
+    #[prost(string, optional, tag = "5")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "6")]
+    pub description: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "7")]
+    pub folder: ::core::option::Option<::prost::alloc::string::String>,
+    /// With 0 the setting `live.grace` counts again.
+    #[prost(uint64, optional, tag = "8")]
+    pub grace_ms: ::core::option::Option<u64>,
+    /// It also holds for the streams that are open.
+    #[prost(enumeration = "ChatMode", optional, tag = "9")]
+    pub chat: ::core::option::Option<i32>,
+    /// The name of an account. It needs the scope `operate`.
+    #[prost(string, optional, tag = "10")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChatMessage {
@@ -15067,6 +15861,11 @@ pub enum StreamAction {
     End = 1,
     Remove = 2,
     SetKey = 3,
+    /// The others need cluster version 20.
+    Break = 4,
+    /// Ends a break.
+    Resume = 5,
+    SetTimes = 6,
 }
 impl StreamAction {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -15079,6 +15878,9 @@ impl StreamAction {
             Self::End => "STREAM_ACTION_END",
             Self::Remove => "STREAM_ACTION_REMOVE",
             Self::SetKey => "STREAM_ACTION_SET_KEY",
+            Self::Break => "STREAM_ACTION_BREAK",
+            Self::Resume => "STREAM_ACTION_RESUME",
+            Self::SetTimes => "STREAM_ACTION_SET_TIMES",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -15088,6 +15890,42 @@ impl StreamAction {
             "STREAM_ACTION_END" => Some(Self::End),
             "STREAM_ACTION_REMOVE" => Some(Self::Remove),
             "STREAM_ACTION_SET_KEY" => Some(Self::SetKey),
+            "STREAM_ACTION_BREAK" => Some(Self::Break),
+            "STREAM_ACTION_RESUME" => Some(Self::Resume),
+            "STREAM_ACTION_SET_TIMES" => Some(Self::SetTimes),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ChannelAction {
+    Unspecified = 0,
+    Set = 1,
+    SetKey = 2,
+    /// Ends the stream that is live, and the links of the channel. Its videos stay.
+    Remove = 3,
+}
+impl ChannelAction {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CHANNEL_ACTION_UNSPECIFIED",
+            Self::Set => "CHANNEL_ACTION_SET",
+            Self::SetKey => "CHANNEL_ACTION_SET_KEY",
+            Self::Remove => "CHANNEL_ACTION_REMOVE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CHANNEL_ACTION_UNSPECIFIED" => Some(Self::Unspecified),
+            "CHANNEL_ACTION_SET" => Some(Self::Set),
+            "CHANNEL_ACTION_SET_KEY" => Some(Self::SetKey),
+            "CHANNEL_ACTION_REMOVE" => Some(Self::Remove),
             _ => None,
         }
     }
@@ -15286,6 +16124,82 @@ pub mod live_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlStream"));
             self.inner.unary(req, path, codec).await
         }
+        /// Channels need cluster version 20.
+        pub async fn add_channel(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/AddChannel");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "AddChannel"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Those that the caller sees, by name.
+        pub async fn list_channels(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListChannelsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channels>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ListChannels");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ListChannels"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn get_channel(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/GetChannel");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "GetChannel"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn control_channel(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ControlChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Live/ControlChannel",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlChannel"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn read_chat(
             &mut self,
             request: impl tonic::IntoRequest<super::ReadChatRequest>,
@@ -15438,6 +16352,24 @@ pub mod live_server {
             &self,
             request: tonic::Request<super::ControlStreamRequest>,
         ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
+        /// Channels need cluster version 20.
+        async fn add_channel(
+            &self,
+            request: tonic::Request<super::AddChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status>;
+        /// Those that the caller sees, by name.
+        async fn list_channels(
+            &self,
+            request: tonic::Request<super::ListChannelsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channels>, tonic::Status>;
+        async fn get_channel(
+            &self,
+            request: tonic::Request<super::GetChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status>;
+        async fn control_channel(
+            &self,
+            request: tonic::Request<super::ControlChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status>;
         async fn read_chat(
             &self,
             request: tonic::Request<super::ReadChatRequest>,
@@ -15707,6 +16639,180 @@ pub mod live_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ControlStreamSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/AddChannel" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddChannelSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::AddChannelRequest>
+                    for AddChannelSvc<T> {
+                        type Response = super::Channel;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AddChannelRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::add_channel(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddChannelSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ListChannels" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListChannelsSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::ListChannelsRequest>
+                    for ListChannelsSvc<T> {
+                        type Response = super::Channels;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListChannelsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::list_channels(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListChannelsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/GetChannel" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetChannelSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::GetChannelRequest>
+                    for GetChannelSvc<T> {
+                        type Response = super::Channel;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetChannelRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::get_channel(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetChannelSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ControlChannel" => {
+                    #[allow(non_camel_case_types)]
+                    struct ControlChannelSvc<T: Live>(pub Arc<T>);
+                    impl<
+                        T: Live,
+                    > tonic::server::UnaryService<super::ControlChannelRequest>
+                    for ControlChannelSvc<T> {
+                        type Response = super::Channel;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ControlChannelRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::control_channel(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ControlChannelSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

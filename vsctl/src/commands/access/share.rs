@@ -1,40 +1,55 @@
-//! `vsctl share`: a link to a video or a folder, for somebody without an account.
+//! `vsctl share`: a link to a video, a folder or a channel, for somebody without an account.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_core::error::Exit;
+use vs_client::rpc;
+use vs_core::{
+    error::{Exit, Failure},
+    unit::DAY_MS,
+};
 use vs_wire::v1::{self, create_token_request::Grant};
 
-use super::token::{self, Lifetime, LsArgs, RevokeArgs};
+use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
 use crate::{app::App, completion};
 
 const AFTER_HELP: &str = "\
 Examples:
   vsctl share @last --expires 7d
-  vsctl share --folder Holidays/2024 --download --label grandma";
+  vsctl share --folder Holidays/2024 --download --label grandma
+  vsctl share --channel \"Room 12\" --embed --site school.example";
+const USUAL_LIFETIME: Lifetime = Lifetime(Some(7 * DAY_MS));
 
-/// Print a link that plays a video or a folder
+/// Print a link that plays a video, a folder or a channel
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP, subcommand_negates_reqs = true)]
 pub(crate) struct ShareArgs {
     #[command(subcommand)]
     command: Option<ShareCommand>,
     /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", required_unless_present = "folder")]
+    #[arg(value_name = "ID", required_unless_present_any = ["folder", "channel"])]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
     id: Option<String>,
     /// This folder, also videos that are added later
     #[arg(long, value_name = "PATH", conflicts_with = "id")]
     folder: Option<String>,
-    /// After this time, or never
-    #[arg(long, value_name = "TIME", default_value = "7d")]
-    expires: Lifetime,
+    /// What is on this channel, and its last recording
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
+    channel: Option<String>,
+    /// After this time, or never [default: 7d; never with --embed or --channel]
+    #[arg(long, value_name = "TIME")]
+    expires: Option<Lifetime>,
     /// It also gives the uploaded file
     #[arg(long)]
     download: bool,
     /// Whom it is for [default: the title]
     #[arg(long, value_name = "TEXT")]
     label: Option<String>,
+    /// Print the HTML that puts its player into a web site
+    #[arg(long, conflicts_with = "folder")]
+    embed: bool,
+    /// Only this site may show the player; may be repeated
+    #[arg(long = "site", value_name = "SITE", conflicts_with = "folder")]
+    sites: Vec<String>,
 }
 
 #[derive(Debug, Subcommand)]
@@ -57,17 +72,56 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
-        None if let Some(folder) = args.folder => {
-            let grant = Grant::FolderLink(v1::FolderLinkGrant { folder, download: args.download });
-            let usage = "open it in a browser; it shows subfolders too, but nothing that has its own viewers";
-            token::create(grant, args.expires, args.label, usage, app).await
-        }
-        None => {
-            // Without a subcommand or a folder, clap requires the id.
-            let video = app.resolve_video(&args.id.unwrap_or_default()).await?;
-            let grant = Grant::Link(v1::LinkGrant { video, download: args.download });
-            let usage = "open it in a browser; for mpv, VLC or a TV add /source.m3u8";
-            token::create(grant, args.expires, args.label, usage, app).await
-        }
+        None => make_link(args, app).await,
     }
+}
+
+async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
+    let is_lasting = args.embed || args.channel.is_some();
+    if is_lasting || !args.sites.is_empty() {
+        app.require_channels_version("channels and embedded players").await?;
+    }
+
+    let (grant, title) = grant_and_title(&args, app).await?;
+    let usage = match grant {
+        _ if args.embed => {
+            "put this into the page; whoever sees that has the link, and so any chat that is open to guests"
+        }
+        Grant::FolderLink(_) => {
+            "open it in a browser; it shows subfolders too, but nothing that has its own viewers"
+        }
+        _ => "open it in a browser; for mpv, VLC or a TV add /source.m3u8",
+    };
+    let new = NewToken {
+        grant,
+        lifetime: args.expires.unwrap_or(if is_lasting { Lifetime(None) } else { USUAL_LIFETIME }),
+        label: args.label,
+        frame_sites: args.sites,
+        embed_title: args.embed.then_some(title),
+    };
+    token::create(new, usage, app).await
+}
+
+/// What the link is for, and what that is called.
+async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String), Failure> {
+    let download = args.download;
+    if let Some(folder) = args.folder.clone() {
+        return Ok((
+            Grant::FolderLink(v1::FolderLinkGrant { folder: folder.clone(), download }),
+            folder,
+        ));
+    }
+    if let Some(channel) = args.channel.clone() {
+        let v1::Channel { id, name, .. } =
+            app.query(v1::GetChannelRequest { channel }, rpc!(live.get_channel)).await?;
+        return Ok((Grant::ChannelLink(v1::ChannelLinkGrant { channel: id, download }), name));
+    }
+
+    // Without a subcommand, a folder or a channel, clap requires the id.
+    let video = app.resolve_video(args.id.as_deref().unwrap_or_default()).await?;
+    let detail = app
+        .query(v1::GetVideoRequest { video, ..Default::default() }, rpc!(meta.get_video))
+        .await?;
+    let v1::Video { id, title, .. } = detail.video.unwrap_or_default();
+    Ok((Grant::Link(v1::LinkGrant { video: id, download }), title))
 }

@@ -8,7 +8,12 @@ use vs_client::{
     cli::{flags::positive_duration, secret_output::restrict_stdout},
     rpc,
 };
-use vs_core::{error::Exit, text::sanitize, token::Secret};
+use vs_core::{
+    embed::{PlayerSize, iframe_html},
+    error::Exit,
+    text::sanitize,
+    token::Secret,
+};
 use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
@@ -94,7 +99,25 @@ pub(crate) struct JoinTokenArgs {
 
 /// How long a token is valid, in milliseconds. None if it never expires.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Lifetime(Option<u64>);
+pub(crate) struct Lifetime(pub(super) Option<u64>);
+
+/// A token or a link that is to be made.
+#[derive(Debug)]
+pub(super) struct NewToken {
+    pub(super) grant: Grant,
+    pub(super) lifetime: Lifetime,
+    pub(super) label: Option<String>,
+    /// The only sites that may frame the player of a link.
+    pub(super) frame_sites: Vec<String>,
+    /// With this title of its frame, the HTML for another site is printed in place of a link.
+    pub(super) embed_title: Option<String>,
+}
+
+impl NewToken {
+    pub(super) fn new(grant: Grant, lifetime: Lifetime) -> Self {
+        Self { grant, lifetime, label: None, frame_sites: Vec::new(), embed_title: None }
+    }
+}
 
 impl FromStr for Lifetime {
     type Err = String;
@@ -113,8 +136,12 @@ pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit
         TokenCommand::Create { user, scope, expires, label } => {
             let grant =
                 Grant::Api(v1::ApiGrant { account: user.unwrap_or_default(), scopes: scope });
-            create(grant, expires, label, "use it: vsctl login HOST:PORT --token-file FILE", app)
-                .await
+            create(
+                NewToken { label, ..NewToken::new(grant, expires) },
+                "use it: vsctl login HOST:PORT --token-file FILE",
+                app,
+            )
+            .await
         }
         TokenCommand::Ls(args) => ls(&args, false, app).await,
         TokenCommand::Revoke(args) => revoke(args, app).await,
@@ -124,36 +151,39 @@ pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit
 /// Runs `vsctl node token`.
 pub(crate) async fn for_node(args: &JoinTokenArgs, app: &App) -> anyhow::Result<Exit> {
     let usage = "on the new machine: vsd serve --join HOST:PORT --token-file FILE";
-    create(Grant::Join(v1::JoinGrant { reusable: args.reusable }), args.ttl, None, usage, app).await
+    create(
+        NewToken::new(Grant::Join(v1::JoinGrant { reusable: args.reusable }), args.ttl),
+        usage,
+        app,
+    )
+    .await
 }
 
 /// Makes a token or a link, and prints it. The server gets only the hash of its secret. `usage`
 /// tells the user what to do with it.
-pub(super) async fn create(
-    grant: Grant,
-    Lifetime(lifetime_ms): Lifetime,
-    label: Option<String>,
-    usage: &str,
-    app: &App,
-) -> anyhow::Result<Exit> {
+pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Result<Exit> {
+    let NewToken { grant, lifetime: Lifetime(lifetime_ms), label, frame_sites, embed_title } = new;
     TOKENS.check(&app.style)?;
 
     let identity = identity(app).await?;
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
     let link = match grant {
-        Grant::Link(_) | Grant::FolderLink(_) => Some("s"),
+        Grant::Link(_) | Grant::FolderLink(_) | Grant::ChannelLink(_) => Some("s"),
         Grant::Invitation(_) => Some("welcome"),
         Grant::Api(_) | Grant::Join(_) => None,
     };
     let link = link.map(|path| format!("{}/{path}/{}", identity.web_url, secret.reveal()));
     let shown = link.clone().unwrap_or_else(|| token.reveal());
+    let embed_html =
+        embed_title.map(|title| iframe_html(&format!("{shown}/embed"), &title, PlayerSize::USUAL));
 
     let request = v1::CreateTokenRequest {
         secret_sha256: secret.hash().0.to_vec(),
         label: label.unwrap_or_default(),
         lifetime_ms,
         grant: Some(grant),
+        frame_sites,
         dry_run: app.dry_run,
     };
     let info = app.query(request, rpc!(access.create_token)).await?;
@@ -171,7 +201,7 @@ pub(super) async fn create(
         if !identity.web_warning.is_empty() {
             app.print_message(&format!("! {}", sanitize(&identity.web_warning)));
         }
-        if app.style.is_plain() && std::io::stderr().is_terminal() {
+        if embed_html.is_none() && app.style.is_plain() && std::io::stderr().is_terminal() {
             app.print_message(&qr::draw(&link, app.style.color));
         }
     }
@@ -182,9 +212,11 @@ pub(super) async fn create(
     if app.dry_run {
         output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
     } else if app.style.is_for_people() || app.style.quiet {
-        output::write(&(sanitize(&shown) + "\n"))?;
+        output::write(&(sanitize(embed_html.as_ref().unwrap_or(&shown)) + "\n"))?;
     } else {
-        output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown)))?;
+        let mut row = TokenRow::new(&info, Some(shown));
+        row.embed_html = embed_html;
+        output::data(&app.style, &TOKENS, &row)?;
     }
     Ok(Exit::Ok)
 }

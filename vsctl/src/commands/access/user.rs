@@ -171,7 +171,7 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
         UserCommand::Invite { name, expires } => {
             let usage = format!("whoever opens it chooses the password of {}", sanitize(&name));
             let grant = Grant::Invitation(v1::InvitationGrant { account: name });
-            return token::create(grant, expires, None, &usage, app).await;
+            return token::create(token::NewToken::new(grant, expires), &usage, app).await;
         }
         UserCommand::Add(args) => add(args, app).await?,
         UserCommand::Set(args) => set(args, app).await?,

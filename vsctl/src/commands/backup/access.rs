@@ -39,6 +39,9 @@ pub(super) struct SavedAccess {
     accounts: Vec<Account>,
     /// The links that were open when it was saved.
     links: Vec<Link>,
+    /// Those to channels. They are apart, since an earlier release would take them for damaged.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    channel_links: Vec<Link>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     folders: Vec<FolderViewers>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -87,9 +90,13 @@ struct Link {
     secret_sha256: String,
     account: String,
     video: String,
-    /// In place of `video`.
+    /// One of these two can be in place of `video`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     folder: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    channel: String,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    frame_sites: Vec<String>,
     may_download: bool,
     label: String,
     created_at_ms: u64,
@@ -117,13 +124,18 @@ impl SavedAccess {
     fn drop_outdated_links(&mut self, backup: &Backup) {
         if backup.access_outcome() != Some(AccessOutcome::Saved) {
             self.links.clear();
+            self.channel_links.clear();
         }
     }
 
     /// A text such as `3 accounts and 1 link`.
     pub(super) fn summary(&self) -> String {
         let accounts = self.accounts.iter().filter(|account| !account.is_removed).count();
-        format!("{} and {}", counted(accounts, "account"), counted(self.links.len(), "link"))
+        format!(
+            "{} and {}",
+            counted(accounts, "account"),
+            counted(self.links.len() + self.channel_links.len(), "link")
+        )
     }
 }
 
@@ -192,7 +204,8 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
     let mut page_token = String::new();
     loop {
         let is_first_page = page_token.is_empty();
-        let request = v1::SaveAccessRequest { page_token, with_folder_links: true };
+        let request =
+            v1::SaveAccessRequest { page_token, with_folder_links: true, with_channel_links: true };
         let page = match app.query(request, rpc!(backup.save_access)).await {
             Err(failure)
                 if matches!(
@@ -216,7 +229,9 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
             saved.groups.push(Group { name, members, created_at_ms });
         }
         for link in page.links {
-            saved.links.push(Link::from_wire(link)?);
+            let list =
+                if link.channel.is_empty() { &mut saved.links } else { &mut saved.channel_links };
+            list.push(Link::from_wire(link)?);
         }
 
         page_token = page.next_page_token;
@@ -407,7 +422,8 @@ async fn send(
     app: &App,
 ) -> Result<v1::RestoreAccessResponse, Failure> {
     let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
-    let mut links = saved.links.iter().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
+    let all_links = saved.links.iter().chain(&saved.channel_links);
+    let mut links = all_links.map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
     let mut folders = Vec::new();
     for FolderViewers { folder, owner, viewers, set_at_ms } in saved.folders {
         folders.push(v1::SavedFolderViewers { folder, owner, viewers, set_at_ms });
@@ -490,6 +506,8 @@ impl Link {
             account: link.account,
             video: link.video,
             folder: link.folder,
+            channel: link.channel,
+            frame_sites: link.frame_sites,
             may_download: link.download,
             label: link.label,
             created_at_ms: link.created_at_ms,
@@ -506,6 +524,8 @@ impl Link {
             account: self.account.clone(),
             video: self.video.clone(),
             folder: self.folder.clone(),
+            channel: self.channel.clone(),
+            frame_sites: self.frame_sites.clone(),
             download: self.may_download,
             label: self.label.clone(),
             created_at_ms: self.created_at_ms,

@@ -73,9 +73,10 @@ impl VideoCopy {
     }
 
     /// Keeps the video and audio of the earlier record if only that has all of them, since it can
-    /// still repair the video.
+    /// still repair the video. What it had before it was trimmed cannot.
     fn keep_whole_media(&mut self, earlier: &Record) {
-        if earlier.has_all_media() && !self.record.has_all_media() {
+        let is_same_content = earlier.own.facts.replaced_ms == self.record.own.facts.replaced_ms;
+        if is_same_content && earlier.has_all_media() && !self.record.has_all_media() {
             self.record.keep_media_of(earlier);
         }
     }

@@ -15,7 +15,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    access,
+    access, channels,
     contents::Backup,
     copier::Copier,
     guards,
@@ -268,6 +268,9 @@ impl<'a> Update<'a> {
         }
 
         run.access = access::save(&self.copier.backup, app).await?;
+        if run.access != AccessOutcome::LeftOut && !app.dry_run {
+            channels::save(&self.copier.backup, app).await?;
+        }
         self.note_run(&run).await?;
         if run.access == AccessOutcome::LeftOut {
             app.print_message(

@@ -9,6 +9,7 @@
 
 mod access;
 mod added_tracks;
+mod channels;
 mod chat;
 mod claim;
 mod contents;

@@ -180,7 +180,7 @@ impl Reset<'_> {
             edition: own.facts.edition.clone().or(edition_then),
             is_title_set: false,
             source_folder: None,
-            ..own.facts.clone()
+            ..own.facts.clone().before_channels()
         };
         Some(wanted).filter(|wanted| wanted.clone().or(present.clone()) != present)
     }

@@ -14,7 +14,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    access,
+    access, channels,
     contents::Backup,
     known::Knowledge,
     medium::place::BackupPlace,
@@ -126,6 +126,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     other_failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
     if selection.is_whole_backup() {
         other_failures.extend(sinks::restore(&backup, app).await.err());
+        other_failures.extend(channels::restore(&backup, app).await.err());
     }
 
     if !backup.has_header {

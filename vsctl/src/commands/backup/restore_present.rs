@@ -3,7 +3,10 @@
 
 use std::time::Duration;
 
-use vs_core::{error::Failure, text::sanitize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
 use vs_json::values::timestamp;
 use vs_wire::v1;
 
@@ -52,6 +55,42 @@ impl Restorer<'_> {
         }
         let is_narrowed = reset.narrow_viewers().await?;
         Ok(reset.add_missing().await? || is_narrowed)
+    }
+
+    /// Leaves a video alone that was trimmed or got another file between its record and now. The
+    /// record's files would show its links what was cut away, and its chapters would not fit.
+    pub(super) async fn keep_other_content(
+        &self,
+        record: &Record,
+        video: &v1::Video,
+        replaced_ms: Option<u64>,
+    ) -> Result<(), Failure> {
+        if self.present == PresentVideos::CatchUp {
+            self.reset(record, video).narrow_viewers().await?;
+        }
+
+        let is_backup_newer = record.own.facts.replaced_ms > replaced_ms;
+        let what = if is_backup_newer {
+            "the backup has it trimmed or with another file, and the library as it was before that"
+        } else {
+            "the backup has it as it was before it was trimmed or got another file"
+        };
+        let id = record.id.short();
+        let run = if self.present == PresentVideos::Reset { " --at TIME" } else { "" };
+        let hint = format!(
+            "for that content: `vsctl backup extract {} {id}{run} --to DIR`, and `vsctl video replace {id} FILE`",
+            self.backup.medium.arguments
+        );
+
+        if video.damaged || self.present == PresentVideos::Reset {
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .because("so the video is not changed")
+                .hint(hint));
+        }
+        if is_backup_newer {
+            self.app.print_message(&sanitize(&format!("! {}: {what}; {hint}", video.title)));
+        }
+        Ok(())
     }
 
     /// The last run of the backup. Its history is read only for the first video that needs this.

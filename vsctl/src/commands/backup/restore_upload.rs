@@ -2,8 +2,8 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{file_names::portable_name, naming::VideoKind},
-    limit::{KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+    library::file_names::portable_name,
+    limit::{CHANNELS_VERSION, KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_wire::v1;
 
@@ -94,6 +94,9 @@ impl Restorer<'_> {
 
         let mut plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
 
+        if self.version < CHANNELS_VERSION {
+            plain.facts = plain.facts.before_channels();
+        }
         if record.is_recording() {
             self.keep_joined_file(record, &mut plain);
         }
@@ -124,10 +127,8 @@ impl Restorer<'_> {
         options.restored.file_name = Some(portable_name(&record.title) + ".mp4");
 
         // That name must not make an episode or a film of it.
-        let facts = &mut options.facts;
-        let is_episode = facts.series.is_some() || facts.season.or(facts.episode).is_some();
-        if self.version >= KINDS_VERSION && !is_episode {
-            facts.kind.get_or_insert(VideoKind::Clip);
+        if self.version >= KINDS_VERSION {
+            options.facts.ignore_new_file_name();
         }
     }
 

@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::RECOVERY_VERSION,
+    limit::{CHANNELS_VERSION, RECOVERY_VERSION},
     manifest::ORIGINAL_TRACK,
     text::sanitize,
 };
@@ -70,6 +70,13 @@ impl Restorer<'_> {
             return Ok(Outcome::without_bytes(Status::Trashed));
         }
 
+        let replaced_ms =
+            video.settings.as_ref().and_then(|settings| settings.video_facts().replaced_ms);
+        if replaced_ms != record.own.facts.replaced_ms && self.version >= CHANNELS_VERSION {
+            self.keep_other_content(record, &video, replaced_ms).await?;
+            return Ok(Outcome::without_bytes(Status::Present));
+        }
+
         if video.damaged {
             let bytes = self.repair(record, &detail).await?;
             self.update_details(record, &video).await?;
@@ -90,10 +97,17 @@ impl Restorer<'_> {
     }
 
     async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
-        // An earlier run may be from before the video was made private.
+        // An earlier run may be from before the video was made private, or was trimmed.
         let newest = &self.backup.records[&record.id];
         if is_wider(record.viewers.as_deref(), newest.viewers.as_deref()) {
             confirm_viewers(&record.title, record.viewers.as_deref(), self.app).await?;
+        }
+        if record.own.facts.replaced_ms != newest.own.facts.replaced_ms && !self.app.dry_run {
+            let title = &record.title;
+            let question = format!(
+                "bring \"{title}\" back as it was before it was trimmed or replaced, also for its links?"
+            );
+            self.app.confirm(&sanitize(&question)).await?;
         }
 
         let bytes = self.check_original(record).await?;

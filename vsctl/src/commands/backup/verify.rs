@@ -11,6 +11,7 @@ use vs_wire::v1;
 
 use super::{
     access::{SavedAccess, shortfall},
+    channels,
     contents::{Backup, Record, TrackFile},
     history::History,
     known::{self, Knowledge},
@@ -46,7 +47,8 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
 
     let incomplete = backup.check_complete(app).err();
     // A file that only another user may read is not damaged.
-    let unreadable = [watching::read(&backup).err(), sinks::read(&backup).err()];
+    let unreadable =
+        [watching::read(&backup).err(), sinks::read(&backup).err(), channels::read(&backup).err()];
     let damaged =
         unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
     let access = check_access(&backup, app).err().or(damaged);

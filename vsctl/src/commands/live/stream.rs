@@ -1,13 +1,18 @@
 //! `vsctl live …`: streams that are recorded as they run.
 
+use std::time::Duration;
+
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::{cli::secret_output::restrict_stdout, rpc};
+use vs_client::{
+    cli::{flags::positive_duration, secret_output::restrict_stdout},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
     token::Secret,
-    unit::format_length,
+    unit::{format_length, human_duration},
 };
 use vs_json::{
     live::{KeyedStreamRow, StreamRow},
@@ -15,8 +20,13 @@ use vs_json::{
 };
 use vs_wire::v1::{self, StreamAction, StreamState};
 
+use super::{
+    channel::{self, ChannelCommand},
+    sections::{section, where_to_send},
+    times::{self, show_grace, show_moment},
+};
 use crate::{
-    app::App,
+    app::{App, millis},
     commands::access::seen_by,
     output::{self, human, style::Style},
     tables::{
@@ -29,9 +39,22 @@ const CREATE_AFTER_HELP: &str = "\
 Examples:
   vsctl live create Wedding
   vsctl live create \"Lecture 3\" --folder Lectures --private
+  vsctl live create Fractions --channel \"Room 12\" --at \"2027-01-08 09:00\"
 
 The key is shown only this once. The stream is a video from the start, so
 `vsctl share` and `vsctl rename` work on it.";
+
+const SET_AFTER_HELP: &str = "\
+Examples:
+  vsctl live set Wedding --at 14:30
+  vsctl live set Wedding --at none --grace 20m";
+const BREAK_AFTER_HELP: &str = "\
+Examples:
+  vsctl live break Wedding
+  vsctl live break Wedding --for 15m
+
+The break ends when the publisher connects again, or with `vsctl live resume`.
+What is sent during a break is still shown and recorded.";
 
 /// Stream from OBS, ffmpeg or a browser into the library
 #[derive(Debug, Subcommand)]
@@ -48,6 +71,15 @@ pub(crate) enum LiveCommand {
     #[command(aliases = ["get", "describe"])]
     #[command(after_help = "Examples:\n  vsctl live show Wedding\n  vsctl live show 8f3c -o json")]
     Show(StreamName),
+    /// Change its start, or how long it waits for its publisher
+    #[command(after_help = SET_AFTER_HELP)]
+    Set(SetArgs),
+    /// Tell its viewers of a break, and keep it open through that
+    #[command(alias = "pause", after_help = BREAK_AFTER_HELP)]
+    Break(BreakArgs),
+    /// End a break
+    #[command(after_help = "Examples:\n  vsctl live resume Wedding\n  vsctl live resume 8f3c")]
+    Resume(StreamName),
     /// End it now, which makes its video ready
     #[command(alias = "stop")]
     #[command(after_help = "Examples:\n  vsctl live end Wedding\n  vsctl live end 8f3c --dry-run")]
@@ -61,6 +93,8 @@ pub(crate) enum LiveCommand {
     #[command(aliases = ["delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl live rm Wedding\n  vsctl live rm 8f3c --yes")]
     Rm(StreamName),
+    #[command(subcommand)]
+    Channel(ChannelCommand),
 }
 
 #[derive(Args, Debug)]
@@ -76,19 +110,52 @@ pub(crate) struct CreateArgs {
     /// Only for its owner, operators, and whoever gets a link
     #[arg(long)]
     private: bool,
+    /// Its start, as in 09:00, "2027-01-08 09:00" or +10m
+    #[arg(long, value_name = "TIME", value_parser = times::start_ms)]
+    at: Option<u64>,
+    /// End it after so long without a publisher
+    #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
+    grace: Option<u64>,
+    /// It is sent with the key of this channel
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["folder", "private"])]
+    channel: Option<String>,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct SetArgs {
+    #[command(flatten)]
+    stream: StreamName,
+    /// Its start, as in 09:00 or +10m, or none
+    #[arg(long, value_name = "TIME", value_parser = times::start_ms, required_unless_present = "grace")]
+    at: Option<u64>,
+    /// End it after so long without a publisher, or default
+    #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
+    grace: Option<u64>,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct BreakArgs {
+    #[command(flatten)]
+    stream: StreamName,
+    /// Its length, for a countdown [default: up to an hour]
+    #[arg(long = "for", value_name = "TIME", value_parser = positive_duration)]
+    length: Option<Duration>,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct StreamName {
-    /// Its title, its id, or a unique prefix of that
+    /// Its title, its id or a unique prefix of that, or the channel that it is live on
     #[arg(value_name = "TITLE|ID")]
     name: String,
 }
 
 /// Runs a subcommand of `vsctl live`.
 pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit> {
-    let shows_key = matches!(command, LiveCommand::Create(_) | LiveCommand::RotateKey(_));
-    if shows_key { &KEYED_STREAMS } else { &STREAMS }.check(&app.style)?;
+    match command {
+        LiveCommand::Channel(_) => {}
+        LiveCommand::Create(_) | LiveCommand::RotateKey(_) => KEYED_STREAMS.check(&app.style)?,
+        _ => STREAMS.check(&app.style)?,
+    }
 
     match command {
         LiveCommand::Create(args) => create(args, app).await?,
@@ -102,12 +169,17 @@ pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit>
                 details(&stream, row, style)
             })?;
         }
+        LiveCommand::Set(args) => set_times(args, app).await?,
+        LiveCommand::Break(args) => call_break(args, app).await?,
+        LiveCommand::Resume(name) => resume(name, app).await?,
+        LiveCommand::Channel(command) => channel::run(command, app).await?,
         LiveCommand::End(name) => end(name.find(app).await?, StreamAction::End, app).await?,
         LiveCommand::Rm(name) => end(name.find(app).await?, StreamAction::Remove, app).await?,
         LiveCommand::RotateKey(name) => {
             let key = Secret(rand::random());
-            let stream =
-                control(&name.find(app).await?, StreamAction::SetKey, Some(&key), app).await?;
+            let plain = request_for(&name.find(app).await?, StreamAction::SetKey, app);
+            let request = v1::ControlStreamRequest { key_sha256: key.hash().0.into(), ..plain };
+            let stream = control(request, app).await?;
             let title = sanitize(&stream.title);
             app.print_change(
                 &format!("give {title} a new key"),
@@ -121,8 +193,25 @@ pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit>
 
 impl StreamName {
     async fn find(&self, app: &App) -> Result<v1::Stream, Failure> {
-        let request = v1::GetStreamRequest { video: app.resolve_video(&self.name).await? };
-        app.query(request, rpc!(live.get_stream)).await
+        let get = |video| app.query(v1::GetStreamRequest { video }, rpc!(live.get_stream));
+        let found = get(app.resolve_video(&self.name).await?).await;
+
+        // The titles of a channel's streams are made up, and nobody wants to type them.
+        let is_unknown =
+            |failure: &Failure| matches!(failure.code, ErrorCode::NotFound | ErrorCode::Ambiguous);
+        if found.as_ref().is_err_and(is_unknown)
+            && let Some(live) = self.live_on_channel(app).await
+        {
+            return get(live).await;
+        }
+        found
+    }
+
+    /// The id of the stream that is live on the channel of this name.
+    async fn live_on_channel(&self, app: &App) -> Option<String> {
+        let request = v1::GetChannelRequest { channel: self.name.clone() };
+        let stream = app.query(request, rpc!(live.get_channel)).await.ok()?.current?;
+        (stream.state() == StreamState::Live).then_some(stream.video)
     }
 }
 
@@ -137,12 +226,20 @@ pub(crate) async fn fetch_streams(app: &App) -> Result<Vec<v1::Stream>, Failure>
 }
 
 async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
+    if args.at.is_some() || args.grace.is_some() || args.channel.is_some() {
+        app.require_channels_version("channels and times of streams").await?;
+    }
+
+    let has_own_key = args.channel.as_ref().is_none_or(String::is_empty);
     let key = Secret(rand::random());
     let request = v1::CreateStreamRequest {
         title: args.title,
         description: args.description.unwrap_or_default(),
         folder: args.folder.unwrap_or_default(),
         private: args.private,
+        starts_at_ms: args.at.unwrap_or(0),
+        grace_ms: args.grace.unwrap_or(0),
+        channel: args.channel.unwrap_or_default(),
         key_sha256: key.hash().0.into(),
         dry_run: app.dry_run,
     };
@@ -150,12 +247,80 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
 
     let title = sanitize(&stream.title);
     let id = short_id(&stream.video);
+    let start = match args.at {
+        Some(at_ms @ 1..) => format!(" for {}", show_moment(at_ms, &app.style)),
+        _ => String::new(),
+    };
+    let sending =
+        if has_own_key { "its key is shown once" } else { "send it with the key of its channel" };
     app.print_change(
-        &format!("schedule {title}"),
-        &format!("scheduled {title} ({id}); its key is shown once"),
+        &format!("schedule {title}{start}"),
+        &format!("scheduled {title} ({id}){start}; {sending}"),
     );
     seen_by::print_for_videos(std::slice::from_ref(&stream.video), app).await;
-    print_with_key(&stream, &key, app)
+
+    if has_own_key {
+        return print_with_key(&stream, &key, app);
+    }
+    output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
+}
+
+async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow::Result<()> {
+    app.require_channels_version("times of streams").await?;
+    let plain = request_for(&stream.find(app).await?, StreamAction::SetTimes, app);
+    let stream =
+        control(v1::ControlStreamRequest { starts_at_ms: at, grace_ms: grace, ..plain }, app)
+            .await?;
+
+    let title = sanitize(&stream.title);
+    let start = match stream.starts_at_ms {
+        0 => "has no start".to_owned(),
+        at_ms => format!("starts {}", show_moment(at_ms, &app.style)),
+    };
+    let done = format!("{title} {start}, and waits {}", show_grace(stream.grace_ms));
+    app.print_change(&format!("change the times of {title}"), &done);
+    output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
+}
+
+async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyhow::Result<()> {
+    app.require_channels_version("breaks").await?;
+    let plain = request_for(&stream.find(app).await?, StreamAction::Break, app);
+    let break_ms = length.map_or(0, |length| millis(length).max(1));
+    let stream = control(v1::ControlStreamRequest { break_ms, ..plain }, app).await?;
+
+    let what = format!(
+        "a break of {} in {}",
+        length.map_or("up to an hour".to_owned(), human_duration),
+        sanitize(&stream.title)
+    );
+    app.print_change(
+        &format!("call {what}"),
+        &format!("called {what}; it ends when the publisher connects again"),
+    );
+    if !stream.reconnecting && !app.dry_run {
+        let id = short_id(&stream.video);
+        app.print_message(&format!(
+            "! what is sent meanwhile is still shown and recorded: stop sending, or end the break with `vsctl live resume {id}`"
+        ));
+    }
+    output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
+}
+
+async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
+    app.require_channels_version("breaks").await?;
+    let before = name.find(app).await?;
+    let stream = control(request_for(&before, StreamAction::Resume, app), app).await?;
+
+    let title = sanitize(&stream.title);
+    if before.on_break {
+        app.print_change(
+            &format!("end the break in {title}"),
+            &format!("ended the break in {title}"),
+        );
+    } else {
+        app.print_message(&format!("{title} has no break"));
+    }
+    output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
 }
 
 async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Result<()> {
@@ -167,7 +332,7 @@ async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Res
         ))
         .await?;
     }
-    let ended = control(&stream, action, None, app).await?;
+    let ended = control(request_for(&stream, action, app), app).await?;
 
     let id = short_id(&stream.video);
     let recording = match ended.duration_ms {
@@ -186,18 +351,16 @@ async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Res
     output::data(&app.style, &STREAMS, &StreamRow::new(&ended))
 }
 
-async fn control(
-    stream: &v1::Stream,
-    action: StreamAction,
-    key: Option<&Secret>,
-    app: &App,
-) -> Result<v1::Stream, Failure> {
-    let request = v1::ControlStreamRequest {
+fn request_for(stream: &v1::Stream, action: StreamAction, app: &App) -> v1::ControlStreamRequest {
+    v1::ControlStreamRequest {
         video: stream.video.clone(),
         action: action.into(),
-        key_sha256: key.map(|key| key.hash().0.into()).unwrap_or_default(),
         dry_run: app.dry_run,
-    };
+        ..Default::default()
+    }
+}
+
+async fn control(request: v1::ControlStreamRequest, app: &App) -> Result<v1::Stream, Failure> {
     app.mutate_long_running(request, rpc!(live.control_stream)).await
 }
 
@@ -210,22 +373,21 @@ fn print_with_key(stream: &v1::Stream, key: &Secret, app: &App) -> anyhow::Resul
     }
 
     let row = KeyedStreamRow::new(stream, key);
-    let mut lines = Vec::new();
-    lines.extend(stream.rtmp_servers.first().map(|server| ("OBS server", server.clone())));
-    lines.push(("OBS key", row.key.clone()));
-    lines.extend(row.rtmp_url.clone().map(|url| ("RTMP", url)));
-    lines.push(("WHIP", row.whip_url.clone()));
-    lines.push(("browser", format!("{}/live/{}", stream.base_url, stream.video)));
+    let page = format!("{}/live/{}", stream.base_url, stream.video);
 
     restrict_stdout();
     output::item(&app.style, &KEYED_STREAMS, &row, |_, _| {
-        section("Send", &lines) + &where_to_watch(stream)
+        where_to_send(&stream.rtmp_servers, &row.key, &row.whip_url, page) + &where_to_watch(stream)
     })
 }
 
 fn details(stream: &v1::Stream, row: &Value, style: &Style) -> String {
     let mut lines = vec![("video", stream.video.clone()), ("state", show_state(row, style))];
     lines.extend(stream.node.map(|node| ("node", node_name(node))));
+    lines.extend(non_empty(&short_id(&stream.channel)).map(|id| ("channel", id)));
+    for (name, at_ms) in [("start", stream.starts_at_ms), ("break ends", stream.break_ends_at_ms)] {
+        lines.extend((at_ms > 0).then(|| (name, show_moment(at_ms, style))));
+    }
     if stream.takes > 0 {
         let v1::Stream { width, height, .. } = stream;
         let size = human::bytes(style, stream.bytes);
@@ -236,6 +398,10 @@ fn details(stream: &v1::Stream, row: &Value, style: &Style) -> String {
     }
     if stream.state().is_open() {
         lines.push(("viewers", stream.viewers.to_string()));
+        lines.extend((stream.grace_ms > 0).then(|| ("waits", show_grace(stream.grace_ms))));
+    }
+    if stream.peak_viewers > 0 {
+        lines.push(("peak", counted(stream.peak_viewers, "viewer")));
     }
 
     lines.extend(stream.rtmp_servers.iter().map(|server| ("send to", format!("{server}/KEY"))));
@@ -253,10 +419,4 @@ fn where_to_watch(stream: &v1::Stream) -> String {
     ];
     lines.extend(stream.state().is_open().then_some(("WHEP", whep_url)));
     section("Watch", &lines)
-}
-
-fn section(heading: &str, lines: &[(&str, String)]) -> String {
-    let mut text = sanitize(heading) + "\n";
-    text.extend(lines.iter().map(|(name, value)| format!("  {name:<12}{}\n", sanitize(value))));
-    text
 }

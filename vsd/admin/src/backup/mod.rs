@@ -5,6 +5,7 @@
 //! while, so it goes by dates: it has had all that its own backups hold, and all that was made
 //! before the last backup that it has restored.
 
+pub(crate) mod channels;
 mod folders;
 pub(crate) mod known;
 pub mod nightly;
@@ -15,6 +16,7 @@ pub(crate) mod watching;
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
+    embed::FrameSite,
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, ClusterId, PrincipalId},
@@ -68,6 +70,7 @@ fn save_access(
             .iter()
             .filter_map(|token| saved_link(token, names.get(&token.account?)?))
             .filter(|link| link.folder.is_empty() || request.with_folder_links)
+            .filter(|link| link.channel.is_empty() || request.with_channel_links)
             .collect(),
         next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
         saved_at_ms,
@@ -77,21 +80,23 @@ fn save_access(
 }
 
 fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
-    let (video, folder) = match &token.grant {
-        Grant::Link { video, .. } => (video.to_string(), String::new()),
-        Grant::FolderLink { folder, .. } => (String::new(), folder.to_string()),
-        _ => return None,
-    };
-    Some(v1::SavedLink {
+    let mut saved = v1::SavedLink {
         secret_sha256: token.hash.0.to_vec(),
         account: account.to_owned(),
-        video,
-        folder,
         download: token.grant.is_link_with_downloads(),
         label: token.label.clone(),
         created_at_ms: token.created_ms,
         expires_at_ms: token.expires_ms,
-    })
+        frame_sites: token.frame_sites.iter().map(FrameSite::to_string).collect(),
+        ..v1::SavedLink::default()
+    };
+    match &token.grant {
+        Grant::Link { video, .. } => saved.video = video.to_string(),
+        Grant::FolderLink { folder, .. } => saved.folder = folder.to_string(),
+        Grant::ChannelLink { channel, .. } => saved.channel = channel.to_string(),
+        _ => return None,
+    }
+    Some(saved)
 }
 
 impl BackupService {
@@ -140,6 +145,9 @@ impl BackupService {
         if !state.view().upgrade()?.has_library_commands() {
             request.folders.clear();
             request.links.retain(|link| link.folder.is_empty());
+        }
+        if !state.view().upgrade()?.has_channels() {
+            request.links.retain(|link| link.channel.is_empty() && link.frame_sites.is_empty());
         }
 
         // The viewers come before the links, which they keep out of subfolders.
@@ -264,7 +272,10 @@ fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord,
         .map_err(|error| invalid(error.to_string()))?;
 
     let may_download = saved.download;
-    let grant = if saved.folder.is_empty() {
+    let grant = if !saved.channel.is_empty() {
+        let channel = saved.channel.parse().map_err(|_| invalid("a link names no channel's id"))?;
+        Grant::ChannelLink { channel, may_download }
+    } else if saved.folder.is_empty() {
         let video = saved
             .video
             .parse()
@@ -276,6 +287,7 @@ fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord,
     Ok(TokenRecord {
         created_ms: saved.created_at_ms,
         expires_ms: saved.expires_at_ms,
+        frame_sites: FrameSite::parse_all(&saved.frame_sites)?,
         ..TokenRecord::new(hash, grant, Some(account), &saved.label)
     })
 }

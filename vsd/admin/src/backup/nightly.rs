@@ -273,6 +273,7 @@ impl BackupScheduler {
             revoked_ms: None,
             made_by: None,
             refreshes: None,
+            frame_sites: Vec::new(),
         };
         self.meta.change_as_node(AccessCommand::TokenAdd(record)).await?;
         Ok(Some(token))

@@ -7,7 +7,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::backup::{BackupService, known, watching};
+use crate::backup::{BackupService, channels, known, watching};
 
 /// Adds the service to the routes of the node.
 pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
@@ -46,6 +46,18 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreWatchingResponse> {
         let (call, request) = split(request)?;
         reply(watching::restore(&self.meta, &call, request).await)
+    }
+
+    async fn save_channels(&self, _: Request<v1::SaveChannelsRequest>) -> Reply<v1::SavedChannels> {
+        reply(channels::save(&self.meta).await)
+    }
+
+    async fn restore_channels(
+        &self,
+        request: Request<v1::RestoreChannelsRequest>,
+    ) -> Reply<v1::RestoreChannelsResponse> {
+        let (call, request) = split(request)?;
+        reply(channels::restore(&self.meta, &call, request).await)
     }
 
     async fn list_backups(&self, _: Request<v1::ListBackupsRequest>) -> Reply<v1::BackupList> {

@@ -5,23 +5,29 @@ import {
   countSelected,
   guardUnsaved,
   hideIfBroken,
+  keepFromReposting,
   offerCopy,
   offerWayBack,
+  submitOnce,
 } from './conveniences.js';
+import { IS_EMBEDDED } from './dom.js';
 import { awaitApproval, keepLive, reloadSoon } from './live.js';
 import { keepPlace, listenToRemote } from './remote/pages.js';
 import { suggestWhileTyping } from './suggestions.js';
 
 document.querySelectorAll('.menu').forEach(closeWhenLeft);
 document.querySelectorAll('#selection').forEach(countSelected);
-document.querySelectorAll('.share-link').forEach(offerCopy);
+document.querySelectorAll('.share-link, .embed-code').forEach(offerCopy);
 document.querySelectorAll('img').forEach(hideIfBroken);
 document.querySelectorAll('#live').forEach(keepLive);
 document.querySelectorAll('[data-reload]').forEach(reloadSoon);
 document.querySelectorAll('[data-guarded]').forEach(guardUnsaved);
+document.querySelectorAll('[data-address]').forEach(keepFromReposting);
+document.querySelectorAll('[data-once]').forEach(submitOnce);
 document.querySelectorAll('[data-back]').forEach(offerWayBack);
 document.querySelectorAll('[role="search"]').forEach(suggestWhileTyping);
 document.querySelectorAll('[data-waiting]').forEach(awaitApproval);
 
-listenToRemote();
+// The history and the arrows belong to the site around a frame.
+if (!IS_EMBEDDED) listenToRemote();
 if (document.querySelector('.cards, .hero')) keepPlace();

@@ -65,7 +65,8 @@ export function offerCopy(box) {
     copy.textContent = document.execCommand('copy') ? 'Copied' : 'Copy it from the field';
   });
 
-  const send = need('[data-send]', HTMLButtonElement, box);
+  const send = box.querySelector('[data-send]');
+  if (!(send instanceof HTMLButtonElement)) return;
   send.hidden = !('share' in navigator);
   // Closing the dialogue without a choice counts as an error.
   send.addEventListener('click', () => navigator.share({ url: field.value }).catch(() => {}));
@@ -90,4 +91,31 @@ export function guardUnsaved(form) {
 export function offerWayBack(button) {
   button.toggleAttribute('hidden', !document.referrer.startsWith(location.origin));
   button.addEventListener('click', () => history.back());
+}
+
+/**
+ * Gives the answer to a form the address of its page, so that loading it again posts nothing.
+ *
+ * @param {Element} element
+ */
+export function keepFromReposting(element) {
+  history.replaceState(null, '', element.getAttribute('data-address'));
+}
+
+/**
+ * Keeps a double click from sending a form twice.
+ *
+ * @param {Element} form
+ */
+export function submitOnce(form) {
+  let isSent = false;
+  form.addEventListener('submit', (event) => {
+    if (isSent) event.preventDefault();
+    isSent = true;
+    form.setAttribute('aria-busy', 'true');
+  });
+  window.addEventListener('pageshow', () => {
+    isSent = false;
+    form.removeAttribute('aria-busy');
+  });
 }

@@ -1,6 +1,8 @@
 // What all scripts share. Text reaches a page only as `textContent`, or as markup of the server.
 
 export const RETRY_MS = 2000;
+/** Whether the page has only a player, and is meant for a frame in another site. */
+export const IS_EMBEDDED = document.body.classList.contains('embedded');
 
 /** @param {number} ms */
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -38,3 +40,14 @@ export async function fetchPage(url, timeoutMs) {
  * @param {string} noun
  */
 export const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/**
+ * A time such as `2:03` or `1:02:03`.
+ *
+ * @param {number} ms
+ */
+export function clock(ms) {
+  const hours = Math.floor(ms / 3_600_000);
+  const rest = new Date(ms).toISOString().slice(14, 19);
+  return hours > 0 ? `${hours}:${rest}` : rest.replace(/^0/, '');
+}

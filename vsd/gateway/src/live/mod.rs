@@ -1,5 +1,6 @@
-//! Live streams and messages over HTTP, as adapters over [`vsd_live`].
+//! Live streams, channels and messages over HTTP, as adapters over [`vsd_live`].
 
+pub(crate) mod channels;
 pub(crate) mod media;
 mod messages;
 pub(crate) mod routes;

@@ -1,13 +1,16 @@
-//! The routes of live streams and messages.
+//! The routes of live streams, channels and messages.
 
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use vs_json::live::{ChatPage, ChatRules, KeyedStreamRow, MessageRow, StreamRow};
+use vs_json::live::{
+    ChannelRow, ChatPage, ChatRules, KeyedChannelRow, KeyedStreamRow, MessageRow, StreamRow,
+};
 use vsd_base::http::{response::JSON, route::Route};
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
+    channels,
     media::{self, SDP},
     messages, streams,
 };
@@ -19,7 +22,7 @@ const UPLOAD: Need = Need::Scope(Scope::Upload);
 type Routes = Vec<Route<Arc<Gateway>>>;
 
 pub(crate) fn all() -> Routes {
-    [of_streams(), of_media(), of_messages()].into_iter().flatten().collect()
+    [of_streams(), of_channels(), of_media(), of_messages()].into_iter().flatten().collect()
 }
 
 fn of_streams() -> Routes {
@@ -34,6 +37,17 @@ fn of_streams() -> Routes {
         Route::new("GET /streams/{id}", READ, streams::get)
             .summary("One stream")
             .gives_json::<StreamRow>(),
+        Route::new("PATCH /streams/{id}", UPLOAD, streams::set_times)
+            .summary("Change its start, or how long it waits for its publisher")
+            .takes::<streams::NewTimes>(JSON)
+            .gives_json::<StreamRow>(),
+        Route::new("POST /streams/{id}/break", UPLOAD, streams::call_break)
+            .summary("Tell its viewers of a break, and wait for its publisher until that is over")
+            .takes::<streams::NewBreak>(JSON)
+            .gives_json::<StreamRow>(),
+        Route::new("POST /streams/{id}/resume", UPLOAD, streams::resume)
+            .summary("End the break")
+            .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/end", UPLOAD, streams::end)
             .summary("End it, which makes its video ready")
             .gives_json::<StreamRow>(),
@@ -43,6 +57,38 @@ fn of_streams() -> Routes {
         Route::new("DELETE /streams/{id}", UPLOAD, streams::remove)
             .summary("End it and take it off the list; a recording stays")
             .gives_json::<StreamRow>(),
+    ]
+}
+
+fn of_channels() -> Routes {
+    vec![
+        Route::new("GET /channels", READ, channels::list)
+            .summary("List channels")
+            .gives_json::<Page<ChannelRow>>(),
+        Route::new("POST /channels", UPLOAD, channels::add)
+            .summary("Add one")
+            .takes::<channels::NewChannel>(JSON)
+            .answers_json::<KeyedChannelRow>(StatusCode::CREATED),
+        Route::new("GET /channels/{id}", Need::Play, channels::get)
+            .summary("One channel, with what is on or comes next")
+            .gives_json::<ChannelRow>(),
+        Route::new("PATCH /channels/{id}", UPLOAD, channels::edit)
+            .summary("Change it")
+            .takes::<channels::ChannelEdit>(JSON)
+            .gives_json::<ChannelRow>(),
+        Route::new("POST /channels/{id}/rotate-key", UPLOAD, channels::rotate_key)
+            .summary("Give it a new key, and disconnect its publisher")
+            .gives_json::<KeyedChannelRow>(),
+        Route::new("POST /channels/{id}/streams", UPLOAD, channels::schedule)
+            .summary("Schedule a stream that is sent with the key of the channel")
+            .takes::<streams::NewStream>(JSON)
+            .answers_json::<StreamRow>(StatusCode::CREATED),
+        Route::new("GET /channels/{id}/source.m3u8", Need::Play, channels::hls)
+            .summary("HLS of what is live")
+            .answers(StatusCode::TEMPORARY_REDIRECT, "To the playlist of the stream"),
+        Route::new("DELETE /channels/{id}", UPLOAD, channels::remove)
+            .summary("Remove it, which ends its live stream and its links; its videos stay")
+            .gives_json::<ChannelRow>(),
     ]
 }
 

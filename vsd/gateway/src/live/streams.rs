@@ -1,10 +1,10 @@
-//! `/streams`: what `vsctl live` does, as JSON. The pages use the same two functions for changes.
+//! `/streams`: what `vsctl live` does, as JSON. The pages use the same functions for changes.
 
 use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
-use vs_json::live::{KeyedStreamRow, StreamRow};
+use vs_json::live::{KeyedStreamRow, StreamRow, parse_start};
 use vs_wire::v1::{self, StreamAction};
 use vsd_base::{
     call::Call,
@@ -13,6 +13,7 @@ use vsd_base::{
         request::{InPath, JsonBody},
         response::json,
     },
+    system::wall_ms,
 };
 
 use crate::{
@@ -21,32 +22,59 @@ use crate::{
     state::{Gateway, Shared},
 };
 
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewStream {
-    title: String,
+    pub(crate) title: String,
     #[serde(default)]
-    description: String,
+    pub(crate) description: String,
     #[serde(default)]
-    folder: String,
+    pub(crate) folder: String,
     /// Only its owner and operators see it, and whoever gets a link.
     #[serde(default)]
-    private: bool,
+    pub(crate) private: bool,
+    /// When it is to begin, such as `2027-01-08T09:00:00Z`. Without an offset it is in `node.time_zone`.
+    #[serde(default)]
+    pub(crate) starts_at: String,
+    /// How long it waits for its publisher, if not as its channel or the setting `live.grace` says.
+    #[serde(default)]
+    pub(crate) grace_ms: u64,
+}
+
+/// What is left out stays as it is. An empty text and 0 remove a time.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewTimes {
+    starts_at: Option<String>,
+    grace_ms: Option<u64>,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewBreak {
+    /// Viewers see a countdown if it is given.
+    #[serde(default)]
+    length_ms: u64,
 }
 
 impl Gateway {
+    /// Schedules a stream. If `channel` names one, the key that it returns sends nothing.
     pub(crate) async fn create_stream(
         &self,
         call: &Call,
         new: NewStream,
+        channel: String,
     ) -> Result<(v1::Stream, Secret), Failure> {
-        let NewStream { title, description, folder, private } = new;
+        let NewStream { title, description, folder, private, starts_at, grace_ms } = new;
         let key = Secret(rand::random());
         let request = v1::CreateStreamRequest {
             title,
             description,
             folder,
             private,
+            starts_at_ms: self.start_ms(&starts_at)?,
+            grace_ms,
+            channel,
             key_sha256: key.hash().0.into(),
             dry_run: false,
         };
@@ -63,13 +91,20 @@ impl Gateway {
     ) -> Result<(v1::Stream, Secret), Failure> {
         let key = Secret(rand::random());
         let request = v1::ControlStreamRequest {
-            video,
-            action: action.into(),
             key_sha256: key.hash().0.into(),
-            dry_run: false,
+            ..request_for(video, action)
         };
         Ok((self.node.live.control(call, request).await?, key))
     }
+
+    /// A start as the wire has it, which is 0 for none.
+    fn start_ms(&self, text: &str) -> Result<u64, Failure> {
+        if text.is_empty() { Ok(0) } else { parse_start(text, wall_ms(), &self.time_zone()) }
+    }
+}
+
+fn request_for(video: String, action: StreamAction) -> v1::ControlStreamRequest {
+    v1::ControlStreamRequest { video, action: action.into(), ..Default::default() }
 }
 
 pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
@@ -86,13 +121,44 @@ pub(super) async fn create(
     call: Call,
     JsonBody(new): JsonBody<NewStream>,
 ) -> Reply {
-    let (stream, key) = gateway.create_stream(&call, new).await?;
+    let (stream, key) = gateway.create_stream(&call, new, String::new()).await?;
     Ok((StatusCode::CREATED, NOT_STORED, json(&KeyedStreamRow::new(&stream, &key))).into_response())
 }
 
 pub(super) async fn rotate_key(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let (stream, key) = gateway.control_stream(&call, name, StreamAction::SetKey).await?;
     Ok((NOT_STORED, json(&KeyedStreamRow::new(&stream, &key))).into_response())
+}
+
+pub(super) async fn set_times(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    JsonBody(NewTimes { starts_at, grace_ms }): JsonBody<NewTimes>,
+) -> Reply {
+    let starts_at_ms = starts_at.map(|text| gateway.start_ms(&text)).transpose()?;
+    let request = v1::ControlStreamRequest {
+        starts_at_ms,
+        grace_ms,
+        ..request_for(name, StreamAction::SetTimes)
+    };
+    Ok(json(&StreamRow::new(&gateway.node.live.control(&call, request).await?)))
+}
+
+pub(super) async fn call_break(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    JsonBody(NewBreak { length_ms }): JsonBody<NewBreak>,
+) -> Reply {
+    let request =
+        v1::ControlStreamRequest { break_ms: length_ms, ..request_for(name, StreamAction::Break) };
+    Ok(json(&StreamRow::new(&gateway.node.live.control(&call, request).await?)))
+}
+
+pub(super) async fn resume(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let (stream, _) = gateway.control_stream(&call, name, StreamAction::Resume).await?;
+    Ok(json(&StreamRow::new(&stream)))
 }
 
 pub(super) async fn end(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {

@@ -12,11 +12,14 @@ use super::{
     account::{device, groups, login, password, people, preview, register, sign_on},
     browse::{film, library, lists, shared, suggestions},
     live,
-    manage::{edit, folder, selection, share},
+    manage::{edit, folder, selection, share, trim},
     parts::{assets, urls::ClipList},
     status, upload, watch,
 };
-use crate::{live::streams::NewStream, state::Gateway};
+use crate::{
+    live::{channels::NewChannel, streams::NewStream},
+    state::Gateway,
+};
 
 const READ: Need = Need::Scope(Scope::Read);
 const UPLOAD: Need = Need::Scope(Scope::Upload);
@@ -50,6 +53,17 @@ fn watching() -> Routes {
         Route::new("GET /watch/{id}", Need::Play, watch::page)
             .summary("The page of a video")
             .query::<ClipList>()
+            .gives(HTML),
+        Route::new("GET /videos/{id}/embed", Need::Play, watch::embedded)
+            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .gives(HTML),
+        Route::new("GET /channel/{id}", Need::Play, watch::channel::page)
+            .summary("The page that shows what is on a channel, or comes next")
+            .query::<watch::channel::Wanted>()
+            .gives(HTML),
+        Route::new("GET /channels/{id}/embed", Need::Play, watch::channel::embedded)
+            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .query::<watch::channel::Wanted>()
             .gives(HTML),
         Route::new("GET /shared", Need::Play, shared::page)
             .summary("The page of a link to a folder")
@@ -88,6 +102,15 @@ fn managing() -> Routes {
             .takes::<edit::TrackForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /trim/{id}", UPLOAD, trim::page)
+            .summary("The page that sets the marks of a clip")
+            .query::<trim::TrimForm>()
+            .gives(HTML),
+        Route::new("POST /trim/{id}", UPLOAD, trim::cut)
+            .summary("Cut it")
+            .takes::<trim::TrimForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the result"),
         Route::new("GET /edit", UPLOAD, folder::page)
             .summary("The page that edits a folder")
             .query::<folder::FolderForm>()
@@ -103,7 +126,7 @@ fn managing() -> Routes {
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "To a list"),
         Route::new("GET /share", UPLOAD, share::page)
-            .summary("The page that shares videos or a folder")
+            .summary("The page that shares videos, a folder or a channel")
             .query::<share::ShareForm>()
             .gives(HTML),
         Route::new("POST /share", UPLOAD, share::create)
@@ -122,21 +145,36 @@ fn managing() -> Routes {
 
 fn streaming() -> Routes {
     vec![
-        Route::new("GET /live", READ, live::list)
-            .summary("The page of the live streams")
+        Route::new("GET /live", READ, live::list::page)
+            .summary("The page of the channels and the live streams")
             .gives(HTML),
-        Route::new("POST /live", UPLOAD, live::create)
+        Route::new("POST /live", UPLOAD, live::studio::create)
             .summary("Schedule one")
             .takes::<NewStream>(FORM)
             .gives(HTML),
-        Route::new("GET /live/{id}", UPLOAD, live::studio)
+        Route::new("GET /live/{id}", UPLOAD, live::studio::page)
             .summary("The page that sends camera or screen")
             .gives(HTML),
-        Route::new("POST /live/{id}", UPLOAD, live::control)
+        Route::new("POST /live/{id}", UPLOAD, live::studio::control)
             .summary("Its forms: a new key, end or remove")
-            .takes::<live::StudioForm>(FORM)
+            .takes::<live::studio::StudioForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "To the recording, or to the list"),
+        Route::new("POST /channel", UPLOAD, live::channel::add)
+            .summary("Add a channel")
+            .takes::<NewChannel>(FORM)
+            .gives(HTML),
+        Route::new("GET /channel/{id}/settings", UPLOAD, live::channel::page)
+            .summary("The page that manages a channel")
+            .gives(HTML),
+        Route::new("POST /channel/{id}/settings", UPLOAD, live::channel::control)
+            .summary("Its forms")
+            .takes::<live::channel::ChannelForm>(FORM)
+            .gives(HTML)
+            .answers(
+                StatusCode::SEE_OTHER,
+                "Back to the page, to the list, or to the page that sends",
+            ),
     ]
 }
 

@@ -1,5 +1,6 @@
-//! The gRPC services `Meta`, `Library` and `Upload`.
+//! The gRPC services `Meta`, `Library`, `Upload` and `Clips`.
 
+mod clips;
 mod library;
 mod meta;
 mod upload;
@@ -10,18 +11,21 @@ use tonic::service::Routes;
 use vsd_meta::Meta;
 
 use crate::{
-    library::service::Library, thumbnails::service::Thumbnails, upload::sessions::Uploader,
+    clip::service::Clipper, library::service::Library, thumbnails::service::Thumbnails,
+    upload::sessions::Uploader,
 };
 
-/// Adds the three services to the routes of the node.
+/// Adds the four services to the routes of the node.
 pub fn add_routes(
     routes: Routes,
     meta: &Meta,
     library: &Library,
     thumbnails: &Arc<Thumbnails>,
     uploader: &Uploader,
+    clipper: &Arc<Clipper>,
 ) -> Routes {
     let routes = meta::add_routes(routes, meta.clone(), library.clone());
     let routes = library::add_routes(routes, library.clone(), thumbnails.clone());
+    let routes = clips::add_routes(routes, clipper.clone());
     upload::add_routes(routes, uploader.clone())
 }

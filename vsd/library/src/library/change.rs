@@ -87,6 +87,8 @@ impl Edit {
         basis: Option<EditBasis>,
     ) -> Result<Command, Failure> {
         self.facts.check()?;
+        // Only other content changes this.
+        self.facts.replaced_ms = None;
         self.facts.kind = self.facts.kind.or(self.implied_kind(record));
         if self.new_folder().is_some() {
             view.folder_rules()?.respell_tag(&mut self.set_tags);

@@ -1,15 +1,16 @@
-//! Finds the video that a caller names, if the caller may see or change it.
+//! Finds the video or the channel that a caller names, if the caller may see or change it.
 
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, VideoId},
-    limit::PAGE_ITEMS_MAX,
+    limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
+    text::is_same_text,
 };
 use vsd_core_state::{
     access::{caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         VideoMatch, View,
-        table::{AssetRecord, Scope, VideoRecord},
+        table::{AssetRecord, ChannelRecord, Scope, VideoRecord},
     },
 };
 
@@ -95,6 +96,58 @@ pub(super) fn find_own_content(
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }
     Ok(video)
+}
+
+/// The channel with this id, name or prefix of an id, among those that the caller may see.
+pub fn find_channel(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<ChannelRecord, Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let mut found = match name.parse() {
+        Ok(id) => Vec::from_iter(view.channel(id)?),
+        Err(_) if caller.is_guest() => Vec::new(),
+        Err(_) => view.channels()?,
+    };
+    found.retain(|channel| visibility.sees_channel(channel));
+
+    if found.iter().any(|channel| is_same_text(&channel.name, name)) {
+        found.retain(|channel| is_same_text(&channel.name, name));
+    } else {
+        let prefix = name.to_ascii_lowercase();
+        found.retain(|it| prefix.len() >= ID_PREFIX_MIN && it.id.to_string().starts_with(&prefix));
+    }
+
+    match <[_; 1]>::try_from(found) {
+        Ok([only]) => Ok(only),
+        Err(none) if none.is_empty() => {
+            Err(Failure::new(ErrorCode::NotFound, format!("no channel `{name}`"))
+                .hint("vsctl live channel ls"))
+        }
+        Err(several) => {
+            let failure =
+                Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one channel"));
+            let lines = several.iter().map(|channel| format!("{}  {}", channel.id, channel.name));
+            Err(lines.fold(failure, Failure::because).hint("name it by its id"))
+        }
+    }
+}
+
+/// The same for a channel that is to be changed.
+pub fn find_own_channel(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<ChannelRecord, Failure> {
+    let channel = find_channel(view, caller, name)?;
+    caller.require(Need::Scope(Scope::Upload))?;
+
+    if !caller.may_change(&channel.access) {
+        let what = "an uploader changes only its own channels";
+        return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
+    }
+    Ok(channel)
 }
 
 /// Whether a caller may see a video with this content.

@@ -134,9 +134,12 @@ fn effect_of(
         ));
     }
 
+    let mut channels = view.channels()?;
+    channels.retain(|channel| folder.contains(&channel.folder));
     let is_link_into_it = |grant: &Grant| match grant {
         Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
         Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
+        Grant::ChannelLink { channel, .. } => channels.iter().any(|it| it.id == *channel),
         _ => false,
     };
     let mut links = view.tokens()?;

@@ -65,6 +65,9 @@ pub(super) fn begin_command(
     if !state.view().upgrade()?.has_kinds() {
         facts = facts.before_kinds();
     }
+    if !state.view().upgrade()?.has_channels() {
+        facts.replaced_ms = None;
+    }
 
     Ok(UploadBegin {
         upload: described.upload,
@@ -256,7 +259,7 @@ pub(super) fn check_room(
     Ok(())
 }
 
-pub(super) fn upload_id(text: &str) -> Result<UploadId, Failure> {
+pub(crate) fn upload_id(text: &str) -> Result<UploadId, Failure> {
     text.parse().map_err(|_| invalid(format!("`{text}` is not an upload's id")))
 }
 

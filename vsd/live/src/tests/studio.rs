@@ -103,7 +103,7 @@ impl Studio {
             video: self.video.to_string(),
             action: action.into(),
             key_sha256: key_of("new").0.into(),
-            dry_run: false,
+            ..Default::default()
         };
         self.live.control(call, request).await
     }

@@ -71,7 +71,7 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recorded_ms: Option<u64>,
 
-    // The others need command version 19.
+    // These need command version 19.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<VideoKind>,
     /// Empty for a video that only looks like an edition.
@@ -91,6 +91,15 @@ pub struct VideoFacts {
     /// They count if the file has none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<Chapter>,
+
+    // These need command version 20.
+    /// The wall time at which the video was last trimmed or got another file. It tells a restore which
+    /// content a backup has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaced_ms: Option<u64>,
+    /// The most viewers that it has had at one time as a stream. It is set when that ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub peak_viewers: Option<u64>,
 }
 
 impl VideoFacts {
@@ -156,6 +165,27 @@ impl VideoFacts {
         Err(Failure::new(ErrorCode::Invalid, what))
     }
 
+    /// Whether it has a fact that needs [`CHANNELS_VERSION`](crate::limit::CHANNELS_VERSION).
+    #[must_use]
+    pub fn needs_channels(&self) -> bool {
+        self.replaced_ms.or(self.peak_viewers).is_some()
+    }
+
+    /// The same without such facts.
+    #[must_use]
+    pub fn before_channels(self) -> Self {
+        Self { replaced_ms: None, peak_viewers: None, ..self }
+    }
+
+    /// Keeps a video a clip that gets its first file name, which might look like that of an episode or
+    /// a film.
+    pub fn ignore_new_file_name(&mut self) {
+        let is_episode = self.series.is_some() || self.season.or(self.episode).is_some();
+        if !is_episode {
+            self.kind.get_or_insert(VideoKind::Clip);
+        }
+    }
+
     /// Notes the folder that a video leaves, which may have told its show.
     pub fn remember_folder(&mut self, left: FolderPath) {
         if !left.is_top() {
@@ -181,6 +211,8 @@ impl VideoFacts {
             about: self.about.or(others.about),
             about_series: self.about_series.or(others.about_series),
             chapters: if self.chapters.is_empty() { others.chapters } else { self.chapters },
+            replaced_ms: self.replaced_ms.or(others.replaced_ms),
+            peak_viewers: self.peak_viewers.or(others.peak_viewers),
         }
     }
 }

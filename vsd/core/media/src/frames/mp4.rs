@@ -14,13 +14,13 @@ const AUDIO_TRACK: u32 = 2;
 pub(crate) const VIDEO_TIMESCALE: u32 = 90_000;
 
 /// 1.0 with 16 bits on each side of the point.
-const ONE: u32 = 1 << 16;
-const FULL_VOLUME: u32 = 1 << 24;
-const IDENTITY_MATRIX: [u32; 9] = [ONE, 0, 0, 0, ONE, 0, 0, 0, 1 << 30];
-const VERSION_1: u32 = 1 << 24;
+pub(crate) const ONE: u32 = 1 << 16;
+pub(crate) const FULL_VOLUME: u32 = 1 << 24;
+pub(crate) const IDENTITY_MATRIX: [u32; 9] = [ONE, 0, 0, 0, ONE, 0, 0, 0, 1 << 30];
+pub(crate) const VERSION_1: u32 = 1 << 24;
 /// The first field of every `trun`: it has the offset of its data, and all four columns.
 pub(super) const RUN_FORMAT: u32 = VERSION_1 | 0xf01;
-pub(super) const BOX_HEADER_BYTES: usize = 8;
+pub(crate) const BOX_HEADER_BYTES: usize = 8;
 
 /// The nearest tick to a time.
 pub fn to_ticks(time_us: u64, timescale: u32) -> u64 {
@@ -278,7 +278,7 @@ fn write_fragment(
     [moof(moof(0).len() + BOX_HEADER_BYTES), boxed(b"mdat", &samples)].concat()
 }
 
-pub(super) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
+pub(crate) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
     let length = BOX_HEADER_BYTES + parts.iter().map(|part| part.len()).sum::<usize>();
     let mut whole = Vec::with_capacity(length);
     whole.put_u32(word(length));
@@ -288,15 +288,15 @@ pub(super) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
 }
 
 /// A box of 32-bit fields, of which the first has its version and its flags.
-pub(super) fn table(kind: &[u8; 4], fields: &[u32]) -> Vec<u8> {
+pub(crate) fn table(kind: &[u8; 4], fields: &[u32]) -> Vec<u8> {
     boxed(kind, &[&words(fields)])
 }
 
-pub(super) fn words(fields: &[u32]) -> Vec<u8> {
+pub(crate) fn words(fields: &[u32]) -> Vec<u8> {
     fields.iter().flat_map(|field| field.to_be_bytes()).collect()
 }
 
 /// The limits of a stream keep lengths and durations far below 32 bits.
-pub(super) fn word(number: impl TryInto<u32>) -> u32 {
+pub(crate) fn word(number: impl TryInto<u32>) -> u32 {
     number.try_into().unwrap_or(u32::MAX)
 }

@@ -7,7 +7,9 @@ use vs_core::id::VideoId;
 use super::{caller::TokenHolder, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{AccountRecord, FolderRules, Grant, Placed, TokenRecord, verdict::Verdict},
+    table::{
+        AccountRecord, ChannelRecord, FolderRules, Grant, Placed, TokenRecord, verdict::Verdict,
+    },
 };
 
 /// What decides who sees videos in one state. It is read once, and can then be asked about many
@@ -18,7 +20,8 @@ pub struct Audiences {
     accounts: Vec<AccountRecord>,
     /// A plan can change them, to find out what that would do.
     pub rules: FolderRules,
-    folder_links: Vec<Visibility>,
+    /// The links to folders and channels.
+    wider_links: Vec<Visibility>,
     video_links: HashMap<VideoId, Vec<TokenRecord>>,
 }
 
@@ -41,7 +44,7 @@ impl Audiences {
         let mut audiences = Self {
             accounts,
             rules: view.folder_rules()?,
-            folder_links: Vec::new(),
+            wider_links: Vec::new(),
             video_links: HashMap::new(),
         };
 
@@ -51,8 +54,8 @@ impl Audiences {
                     audiences.video_links.entry(video).or_default().push(link);
                 }
                 _ => {
-                    let reach = audiences.reach_of(&link);
-                    audiences.folder_links.extend(reach);
+                    let reach = audiences.reach_of(&link, view.channel_of(&link.grant)?.as_ref());
+                    audiences.wider_links.extend(reach);
                 }
             }
         }
@@ -75,15 +78,16 @@ impl Audiences {
     #[must_use]
     pub fn links_to(&self, video: Placed<'_>) -> usize {
         let own = self.video_links.get(&video.id).into_iter().flatten();
-        let own = own.filter_map(|link| self.reach_of(link)).filter(|it| it.sees_placed(video));
-        own.count() + self.folder_links.iter().filter(|link| link.sees_placed(video)).count()
+        let own =
+            own.filter_map(|link| self.reach_of(link, None)).filter(|it| it.sees_placed(video));
+        own.count() + self.wider_links.iter().filter(|link| link.sees_placed(video)).count()
     }
 
     /// `None` if the account of the link was removed.
-    fn reach_of(&self, link: &TokenRecord) -> Option<Visibility> {
+    fn reach_of(&self, link: &TokenRecord, channel: Option<&ChannelRecord>) -> Option<Visibility> {
         let account = self.accounts.iter().find(|account| Some(account.id) == link.account)?;
         let link = TokenHolder { token: link.clone(), account: account.clone() };
-        Some(Visibility::of_link(&link, &self.rules))
+        Some(Visibility::of_any_link(&link, &self.rules, channel))
     }
 }
 

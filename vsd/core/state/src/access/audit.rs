@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use super::limits::RateLimit;
 use crate::meta::{
-    ChatCommand, Command, LibraryCommand, StreamCommand,
+    ChannelCommand, ChatCommand, Command, LibraryCommand, StreamCommand,
     table::{AuditEntry, AuditFacts},
 };
 
@@ -86,6 +86,7 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::BackupDone => "backup".to_owned(),
         Command::Stream { video, command } => format!("{video} {}", stream_change(command)?),
         Command::Chat { video, command } => format!("{video} {}", chat_change(command)?),
+        Command::Channel { channel, command } => format!("{channel} {}", channel_change(command)?),
         _ => return None,
     })
 }
@@ -96,7 +97,20 @@ fn stream_change(command: &StreamCommand) -> Option<&'static str> {
         StreamCommand::SetKey { .. } => Some("new key"),
         StreamCommand::End => Some("end"),
         StreamCommand::Remove => Some("remove"),
+        StreamCommand::SetTimes { .. } => Some("times"),
+        StreamCommand::Break { .. } => Some("break"),
+        StreamCommand::Resume => Some("resume"),
         _ => None,
+    }
+}
+
+fn channel_change(command: &ChannelCommand) -> Option<&'static str> {
+    match command {
+        ChannelCommand::Add(_) => Some("add"),
+        ChannelCommand::Set { .. } => Some("set"),
+        ChannelCommand::SetKey { .. } => Some("new key"),
+        ChannelCommand::Remove => Some("remove"),
+        ChannelCommand::Begin { .. } => None,
     }
 }
 
@@ -109,6 +123,7 @@ fn chat_change(command: &ChatCommand) -> Option<String> {
         ChatCommand::Mute { author, is_muted: true } => format!("mute {author}"),
         ChatCommand::Mute { author, is_muted: false } => format!("unmute {author}"),
         ChatCommand::Restore { .. } => "restore".to_owned(),
+        ChatCommand::CopyFrom { uncut, .. } => format!("copy from {uncut}"),
     })
 }
 

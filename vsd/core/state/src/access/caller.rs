@@ -122,6 +122,7 @@ impl Caller {
                     Grant::Join { .. }
                     | Grant::Link { .. }
                     | Grant::FolderLink { .. }
+                    | Grant::ChannelLink { .. }
                     | Grant::Invitation => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
@@ -165,6 +166,9 @@ impl Caller {
             }
             (Grant::FolderLink { .. }, _) => {
                 return Err(denied("the link is only for watching its folder".to_owned()));
+            }
+            (Grant::ChannelLink { .. }, _) => {
+                return Err(denied("the link is only for watching its channel".to_owned()));
             }
             (Grant::Join { .. }, _) => {
                 return Err(

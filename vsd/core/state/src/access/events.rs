@@ -20,7 +20,11 @@ pub fn may_follow(
         About::Account { .. } | About::Group { .. } => return Ok(caller.has(Scope::Admin)),
         _ if caller.has(Scope::Operate) => return Ok(true),
         About::Video(video) | About::Track { video, .. } => video,
-        About::Cluster | About::Folder(_) | About::Node { .. } | About::Job { .. } => {
+        About::Cluster
+        | About::Folder(_)
+        | About::Channel { .. }
+        | About::Node { .. }
+        | About::Job { .. } => {
             return Ok(false);
         }
     };

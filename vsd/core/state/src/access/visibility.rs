@@ -3,10 +3,11 @@
 //! Invariants:
 //! - What an account sees is decided by [`AccountRecord::verdict`] alone.
 //! - A link reaches only what its account could share now. A link to a folder reaches no video that
-//!   has viewers of its own, or that is in a subfolder with viewers.
+//!   has viewers of its own, or that is in a subfolder with viewers. A link to a channel reaches no
+//!   video in another folder with viewers, and none that has viewers unless the channel has too.
 
 use vs_core::{
-    id::{AccountId, VideoId},
+    id::{AccountId, ChannelId, VideoId},
     library::folder::FolderPath,
 };
 
@@ -17,7 +18,8 @@ use super::{
 use crate::meta::{
     TableError, View,
     table::{
-        AccountRecord, AccountRole, FolderRule, FolderRules, Grant, Placed, Scope, VideoRecord,
+        AccountRecord, AccountRole, ChannelRecord, FolderRule, FolderRules, Grant, Placed, Scope,
+        VideoRecord,
     },
 };
 
@@ -50,6 +52,7 @@ enum Shareable {
 enum LinkTarget {
     Video(VideoId),
     Folder(FolderPath),
+    Channel { id: ChannelId, videos: Vec<VideoId>, is_private: bool },
 }
 
 impl Visibility {
@@ -69,7 +72,12 @@ impl Visibility {
         let rules = view.folder_rules()?;
         if token.grant.is_link() {
             let token = view.token(token.hash)?.unwrap_or_else(|| token.clone());
-            return Ok(Self::of_link(&TokenHolder { token, account }, &rules));
+            let channel = view.channel_of(&token.grant)?;
+            return Ok(Self::of_any_link(
+                &TokenHolder { token, account },
+                &rules,
+                channel.as_ref(),
+            ));
         }
 
         // A token sees no more than its scopes allow, whatever the role of its account is.
@@ -87,9 +95,19 @@ impl Visibility {
         Self { barriers: Barriers::new(barriers), reach: Reach::Account(Box::new(account)) }
     }
 
-    /// What a link reaches under these rules.
+    /// What a link to a video or a folder reaches under these rules.
     #[must_use]
-    pub fn of_link(TokenHolder { token, account }: &TokenHolder, rules: &FolderRules) -> Self {
+    pub fn of_link(link: &TokenHolder, rules: &FolderRules) -> Self {
+        Self::of_any_link(link, rules, None)
+    }
+
+    /// The same for a link that may be for this channel.
+    #[must_use]
+    pub fn of_any_link(
+        TokenHolder { token, account }: &TokenHolder,
+        rules: &FolderRules,
+        channel: Option<&ChannelRecord>,
+    ) -> Self {
         let shareable = match account.role {
             AccountRole::Viewer => return Self::without_barriers(Reach::Nothing),
             AccountRole::Uploader => Shareable::OwnedBy(account.id),
@@ -98,16 +116,26 @@ impl Visibility {
             }
         };
 
+        // Whoever shares a folder that has viewers means to, as with a private video. What another
+        // uploader has said of their own videos still holds.
+        let barriers_beside = |shared: &FolderPath| {
+            let is_overridden = |rule: &FolderRule| rule.covers(shared, Some(account.id));
+            Barriers::new(rules.rules.iter().filter(|rule| !is_overridden(rule)))
+        };
+
         let reach = |target| Reach::Link { target, shareable };
         match &token.grant {
             Grant::Link { video, .. } => Self::without_barriers(reach(LinkTarget::Video(*video))),
-            Grant::FolderLink { folder, .. } => {
-                // Whoever shares a folder that has viewers means to, as with a private video. What
-                // another uploader has said of their own videos still holds.
-                let is_overridden = |rule: &FolderRule| rule.covers(folder, Some(account.id));
-                let barriers = rules.rules.iter().filter(|rule| !is_overridden(rule));
-                let reach = reach(LinkTarget::Folder(folder.clone()));
-                Self { reach, barriers: Barriers::new(barriers) }
+            Grant::FolderLink { folder, .. } => Self {
+                reach: reach(LinkTarget::Folder(folder.clone())),
+                barriers: barriers_beside(folder),
+            },
+            Grant::ChannelLink { .. } if let Some(channel) = channel => {
+                let videos =
+                    channel.open_streams.iter().copied().chain(channel.last_recording).collect();
+                let is_private = channel.access.viewers.is_some();
+                let reach = reach(LinkTarget::Channel { id: channel.id, videos, is_private });
+                Self { reach, barriers: barriers_beside(&channel.folder) }
             }
             _ => Self::without_barriers(Reach::Nothing),
         }
@@ -155,6 +183,18 @@ impl Visibility {
         }
     }
 
+    /// Whether the caller may see a channel. Each of its videos is judged by itself.
+    #[must_use]
+    pub fn sees_channel(&self, channel: &ChannelRecord) -> bool {
+        match &self.reach {
+            Reach::Link { target, shareable } => {
+                matches!(target, LinkTarget::Channel { id, .. } if *id == channel.id)
+                    && shareable.includes(channel.as_video())
+            }
+            _ => self.sees_placed(channel.as_video()),
+        }
+    }
+
     /// Whether the caller may rename this folder and set its viewers for the videos of all
     /// accounts. An editor may if nothing keeps it out of the folder, so that it gains no video by
     /// doing so.
@@ -186,6 +226,9 @@ impl LinkTarget {
         match self {
             Self::Video(shared) => *shared == video.id,
             Self::Folder(shared) => video.access.viewers.is_none() && shared.contains(video.folder),
+            Self::Channel { videos, is_private, .. } => {
+                videos.contains(&video.id) && (*is_private || video.access.viewers.is_none())
+            }
         }
     }
 }

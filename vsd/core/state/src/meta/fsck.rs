@@ -16,6 +16,7 @@ use super::{
         alarms::Alarms,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
         audit::Audit,
+        channels::{Channels, RemovedChannels},
         chats::{Chats, Messages},
         clients::Clients,
         clock::Clocks,
@@ -68,7 +69,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 50] = [
+const TABLES: [(u8, CheckRecord); 52] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -119,6 +120,8 @@ const TABLES: [(u8, CheckRecord); 50] = [
     table_check::<OpenStreams>(),
     table_check::<Chats>(),
     table_check::<Messages>(),
+    table_check::<Channels>(),
+    table_check::<RemovedChannels>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

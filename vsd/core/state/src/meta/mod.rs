@@ -79,6 +79,8 @@
 //! | `81` | [`table::streams`], open ones | video | - |
 //! | `82` | [`table::chats`] | video | [`ChatRecord`](table::chats::ChatRecord) |
 //! | `83` | [`table::chats`], messages | video, number | [`MessageRecord`](table::chats::MessageRecord) |
+//! | `84` | [`table::channels`] | channel | [`ChannelRecord`](table::ChannelRecord) |
+//! | `85` | [`table::channels`], removed ones | channel | - |
 
 pub mod apply;
 mod asset_changes;
@@ -100,8 +102,9 @@ pub(crate) mod view;
 pub use crate::meta::command::access::{
     AccessCommand, AccountChanges, ExternalProfile, MemberChanges, NewLimit,
 };
+pub use crate::meta::command::channel::ChannelCommand;
 pub use crate::meta::command::events::EventsCommand;
-pub use crate::meta::command::library::LibraryCommand;
+pub use crate::meta::command::library::{ContentReplacement, LibraryCommand};
 pub use crate::meta::command::live::{
     ChatCommand, NewStream, StoredSlice, StreamCommand, TrackSlice,
 };

@@ -1,6 +1,6 @@
 // The script of a video's page. It joins the stream, the controls and what is remembered.
 
-import { need } from '../dom.js';
+import { IS_EMBEDDED, need } from '../dom.js';
 import { noteWatching } from '../remote/pages.js';
 import { Chat } from '../streams/chat.js';
 import { removeChoices } from './choice.js';
@@ -88,7 +88,9 @@ function show(player) {
     play(video);
   });
   shareWithTime();
-  new Chat(info.base, new Gateways(info.gateways), video, signal).follow(COMMENTS_POLL_MS);
+  if (document.querySelector('#chat')) {
+    new Chat(info.base, new Gateways(info.gateways), video, signal).follow(COMMENTS_POLL_MS);
+  }
 }
 
 /** After a reload, the remembered position counts, and not a time in the address. */
@@ -118,14 +120,15 @@ if (Hls.isSupported()) {
 
   // On a TV the picture is all that should be seen while it plays.
   const once = !matchMedia('(min-width: 110rem)').matches;
-  video.addEventListener('play', () => controller.scrollIntoView({ block: 'nearest' }), { once });
+  const showWhole = () => controller.scrollIntoView({ block: 'nearest' });
+  if (!IS_EMBEDDED) video.addEventListener('play', showWhole, { once });
 } else {
   // Older iPhones play HLS only by themselves, and choose tracks in their own controls.
   controller.replaceWith(video, need('#trouble', HTMLElement), upNext);
 }
 show(controller);
 
-video.addEventListener('playing', noteWatching);
+if (!IS_EMBEDDED) video.addEventListener('playing', noteWatching);
 
 // Whoever comes by a card, by Play or by a match of a search has asked to see it.
 if (location.hash === '#autoplay') {

@@ -1,19 +1,14 @@
 // The messages beside a video. Asking for them also tells how its stream is doing.
 
-import { need, sleep } from '../dom.js';
+import { clock, need, sleep } from '../dom.js';
 import { Refusal, reasonOf } from '../player/gateways.js';
+import { VIEWER } from './status.js';
 
 /** @import { Gateways } from '../player/gateways.js' */
+/** @import { StreamStatus } from './status.js' */
 
 /**
  * @typedef {{number: number, author: string, text: string, position_ms: number}} Message
- *
- * @typedef {object} StreamStatus
- * @property {'scheduled' | 'live' | 'ended'} state
- * @property {boolean} reconnecting
- * @property {number} viewers
- * @property {number} takes
- * @property {string | null} trouble
  *
  * @typedef {object} ChatPage
  * @property {Message[]} items
@@ -25,9 +20,6 @@ import { Refusal, reasonOf } from '../player/gateways.js';
  * @property {boolean} may_moderate
  * @property {StreamStatus | null} stream
  */
-
-/** All requests of this page count as one viewer. */
-export const VIEWER = crypto.getRandomValues(new Uint32Array(1))[0];
 
 /** So many messages are shown on each side of the position. */
 const SHOWN_MAX = 150;
@@ -233,11 +225,4 @@ function storage() {
   } catch {
     return undefined;
   }
-}
-
-/** @param {number} ms */
-function clock(ms) {
-  const hours = Math.floor(ms / 3_600_000);
-  const rest = new Date(ms).toISOString().slice(14, 19);
-  return hours > 0 ? `${hours}:${rest}` : rest.replace(/^0/, '');
 }

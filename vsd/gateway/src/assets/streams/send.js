@@ -6,7 +6,7 @@ import { Chat } from './chat.js';
 import { Source } from './source.js';
 import { negotiate } from './webrtc.js';
 
-/** @import { StreamStatus } from './chat.js' */
+/** @import { StreamStatus } from './status.js' */
 
 const POLL_MS = 1000;
 const CONFLICT = 409;
@@ -140,8 +140,10 @@ function whyUnable() {
 }
 
 /** @param {StreamStatus} stream */
-function describe({ state, reconnecting, viewers, trouble }) {
+function describe({ state, reconnecting, on_break, viewers, trouble }) {
   if (state === 'ended') return 'The stream has ended.';
+  if (on_break && !reconnecting) return 'Viewers are told of a break, but still see what is sent.';
+  if (on_break && !onAir) return 'Viewers are told of a break. It ends when you send again.';
   if (state === 'live' && !reconnecting) return `Live, with ${counted(viewers, 'viewer')}.`;
   if (trouble) return `Not sending: ${trouble}.`;
   if (onAir) return 'Connecting…';
@@ -149,6 +151,27 @@ function describe({ state, reconnecting, viewers, trouble }) {
   return source.media
     ? 'Only you see this. Nothing is being sent yet.'
     : 'Nothing is being sent yet.';
+}
+
+/**
+ * Calls a break, or ends it. Returns whether that has worked.
+ *
+ * @param {'break' | 'resume'} action
+ * @param {{length_ms?: number}} body
+ */
+async function control(action, body) {
+  const options = { method: 'POST', body: JSON.stringify(body) };
+  const refusal = await gateways
+    .fetch(`/streams/${id}/${action}`, options)
+    .then(() => '', reasonOf);
+  need('#break-trouble', HTMLElement).textContent = refusal;
+  return refusal === '';
+}
+
+/** The camera stays on if there is no break, or the stream would end while its owner is away. */
+async function takeBreak() {
+  const length_ms = Number(need('#breaks select', HTMLSelectElement).value);
+  if ((await control('break', { length_ms })) && onAir) stop();
 }
 
 async function keepReporting() {
@@ -163,6 +186,9 @@ async function keepReporting() {
       onAir = null;
       location.assign(`/watch/${id}`);
     }
+
+    need('#breaks', HTMLElement).hidden = stream?.state !== 'live' || !!stream.on_break;
+    need('#resume', HTMLElement).hidden = !stream?.on_break || stream.reconnecting;
 
     const text = problem || (stream ? describe(stream) : 'The library does not answer.');
     const line = need('#sending', HTMLElement);
@@ -183,6 +209,8 @@ if (!problem) {
   need('#stop', HTMLElement).addEventListener('click', stop);
   need('#controls', HTMLElement).addEventListener('submit', stop);
 }
+need('#call-break', HTMLElement).addEventListener('click', takeBreak);
+need('#resume', HTMLElement).addEventListener('click', () => control('resume', {}));
 window.addEventListener('beforeunload', (event) => onAir && event.preventDefault());
 
 source.onEnded = stop;

@@ -1,19 +1,21 @@
 // The script of a stream's page. HLS begins at once, and WebRTC takes over as soon as it has a
 // picture. Whenever that ends, HLS is back.
 
-import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { counted, IS_EMBEDDED, need, RETRY_MS, sleep } from '../dom.js';
 import { Choice } from '../player/choice.js';
 import { Gateways, Refusal, reasonOf } from '../player/gateways.js';
 import { listenToKeys, listenToTaps } from '../player/input.js';
 import { countPlayedTime } from '../player/memory.js';
 import { play, showTrouble } from '../player/stream.js';
-import { Chat, VIEWER } from './chat.js';
+import { Chat } from './chat.js';
 import { playOverHls } from './hls.js';
+import { countdownOf, StatusFollower, VIEWER, wordsFor } from './status.js';
 import { watchOverWebRtc } from './webrtc.js';
 
-/** @import { StreamStatus } from './chat.js' */
+/** @import { StreamStatus } from './status.js' */
 
 const POLL_MS = 1000;
+const COUNTDOWN_MS = 250;
 /** A viewer who is further behind has rewound or paused, and is left there. */
 const EDGE_SECONDS = 8;
 const WEBRTC_RETRY_MS = 30_000;
@@ -22,7 +24,7 @@ const controller = need('#player', HTMLElement);
 const video = need('video', HTMLVideoElement);
 const base = controller.dataset.base ?? '';
 const gateways = new Gateways(JSON.parse(controller.dataset.gateways ?? '[]'));
-const chat = new Chat(base, gateways, video);
+const follower = IS_EMBEDDED ? new StatusFollower(base, gateways) : new Chat(base, gateways, video);
 
 const asked = new URLSearchParams(location.search);
 const quality = offer('Quality', 'quality', { source: 'Best', low: 'Low, 360p' });
@@ -66,7 +68,7 @@ const isBehind = () => !video.srcObject && video.duration - video.currentTime > 
 function begin(start) {
   current.abort();
   current = new AbortController();
-  chat.isAtLiveEdge = start === undefined;
+  follower.isAtLiveEdge = start === undefined;
   if (!stream?.takes) return;
 
   useHls(start);
@@ -84,7 +86,7 @@ function useHls(start) {
     await sleep(RETRY_MS);
     if (stopHls !== stop) return;
     if (isUndecodable) quality.value = 'low';
-    useHls(chat.isAtLiveEdge || isUndecodable ? undefined : video.currentTime);
+    useHls(follower.isAtLiveEdge || isUndecodable ? undefined : video.currentTime);
   });
   stopHls = stop;
 }
@@ -123,33 +125,35 @@ async function autoplay() {
 /** @param {StreamStatus | null} status It is null once the stream was removed. */
 function follow(status) {
   const before = stream;
-  stream = status ?? { state: 'ended', reconnecting: false, viewers: 0, takes: 0, trouble: null };
-  const { state, reconnecting, viewers, takes } = stream;
+  stream = status ?? { state: 'ended', reconnecting: false, viewers: 0, takes: 0 };
+  const { state, viewers, takes } = stream;
 
   // WebRTC lasts through a short pause between two takes. HLS has to find the live edge again.
   const isNewTake = state === 'live' && takes !== before?.takes;
-  if (isNewTake && chat.isAtLiveEdge && !hasWebRtcPicture()) begin();
+  if (isNewTake && follower.isAtLiveEdge && !hasWebRtcPicture()) begin();
 
-  const [badge, notice] = {
-    scheduled: ['Scheduled', 'The stream has not begun yet. It starts here by itself.'],
-    live: reconnecting ? ['Reconnecting', 'The stream is reconnecting…'] : ['Live', ''],
-    ended: ['Ended', 'The stream has ended.'],
-  }[state];
-  showTrouble(chat.isAtLiveEdge ? notice : '');
+  const [badge, notice] = wordsFor(stream);
+  showTrouble(follower.isAtLiveEdge ? notice : '');
   const className = `badge ${state}`;
   Object.assign(need('#on-air', HTMLElement), { textContent: badge, className, hidden: false });
+  showCountdown();
 
   const audience = state === 'ended' ? '' : counted(Math.max(viewers, 1), 'viewer');
   need('#viewers', HTMLElement).textContent = audience;
   need('#rewind', HTMLElement).hidden = state !== 'live';
-  need('#catch-up', HTMLElement).hidden = state !== 'live' || (chat.isAtLiveEdge && !isBehind());
+  need('#catch-up', HTMLElement).hidden =
+    state !== 'live' || (follower.isAtLiveEdge && !isBehind());
   need('#recording', HTMLElement).hidden = state !== 'ended';
+}
+
+function showCountdown() {
+  if (stream) need('#countdown', HTMLElement).textContent = countdownOf(stream);
 }
 
 /** WebRTC and a new take must not pull such a viewer back to the present. */
 function stayIfRewound() {
-  if (!chat.isAtLiveEdge || !isBehind() || video.played.length === 0) return;
-  chat.isAtLiveEdge = false;
+  if (!follower.isAtLiveEdge || !isBehind() || video.played.length === 0) return;
+  follower.isAtLiveEdge = false;
   current.abort();
 }
 
@@ -177,9 +181,10 @@ need('#unmute', HTMLElement).addEventListener('click', () => {
   video.muted = false;
 });
 
-Object.assign(chat, { isAtLiveEdge: true, seek: begin, onStream: follow });
-chat.onError = (/** @type {unknown} */ error) => {
+Object.assign(follower, { isAtLiveEdge: true, seek: begin, onStream: follow });
+follower.onError = (/** @type {unknown} */ error) => {
   const isFinal = error instanceof Refusal && error.isFinal;
   showTrouble(isFinal ? `You cannot watch on: ${reasonOf(error)}.` : 'The page is reconnecting…');
 };
-chat.follow(POLL_MS);
+follower.follow(POLL_MS);
+setInterval(showCountdown, COUNTDOWN_MS);

@@ -14,7 +14,10 @@ use vs_core::{
     unit::{human_bytes, parse_bytes},
 };
 use vs_wire::v1::{self, create_token_request::Grant};
-use vsd_access::accounts::{self, AccountAction};
+use vsd_access::{
+    accounts::{self, AccountAction},
+    service::NewToken,
+};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
@@ -202,8 +205,9 @@ async fn invite(
     warnings: &[String],
 ) -> Result<Response, Failure> {
     let grant = Grant::Invitation(v1::InvitationGrant { account: name.to_owned() });
-    let (_, secret) =
-        gateway.access.issue(call, grant, Some(INVITATION_LIFETIME), String::new()).await?;
+    let lifetime = Some(INVITATION_LIFETIME);
+    let new = NewToken { grant, lifetime, label: String::new(), frame_sites: Vec::new() };
+    let (_, secret) = gateway.access.issue(call, new).await?;
 
     let base = gateway.access.link_base(call);
     let content = html! {

@@ -1,8 +1,9 @@
-//! The pages that change and share videos.
+//! The pages that change, trim and share videos.
 
 mod audience;
 pub(super) mod edit;
 pub(super) mod folder;
 pub(super) mod selection;
 pub(super) mod share;
+pub(super) mod trim;
 mod view_chart;

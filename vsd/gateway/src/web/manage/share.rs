@@ -1,4 +1,4 @@
-//! The pages that make links to videos and folders, and that list and end them.
+//! The pages that make links to videos, folders and channels, and that list and end them.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::tokens;
+use vsd_access::{service::NewToken, tokens};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
@@ -32,7 +32,7 @@ use crate::{
     web::parts::{
         forms::{Fields, Question, buttons},
         frame::Frame,
-        share_link::{caveat_note, link_box},
+        share_link::{caveat_note, embed_box, link_box},
         urls,
         words::{DAY, date},
     },
@@ -53,13 +53,16 @@ const LIFETIMES: [(u32, &str); 5] = [
 pub(crate) struct ShareForm {
     /// At most 20 ids. Each gets a link of its own.
     video: Vec<String>,
-    /// In place of videos.
+    /// One of these two can be in place of videos.
     folder: String,
+    channel: String,
     /// 7 by default; with 0 the link does not expire.
     days: Option<u32>,
     download: bool,
     /// Whom it is for, to tell links apart.
     whom: String,
+    /// The only sites that may frame the player, with commas or blanks between them.
+    sites: String,
     /// The second at which the video starts.
     t: u32,
     /// Any text that is new for each form. With the same one, the same links are shown again.
@@ -78,11 +81,13 @@ struct Target {
     title: String,
     /// Its page for those who need no link.
     page: String,
+    /// The page with only its player, for the same people. A folder has none.
+    player: Option<String>,
     grant: Grant,
 }
 
 impl ShareForm {
-    /// What the form shares: a folder, or at least one video.
+    /// What the form shares: a folder, a channel, or at least one video.
     async fn targets(&self, gateway: &Gateway, call: &Call) -> Result<Vec<Target>, Failure> {
         let download = self.download;
         if !self.folder.is_empty() {
@@ -91,7 +96,18 @@ impl ShareForm {
             return Ok(vec![Target {
                 title: self.folder.clone(),
                 page: urls::folder_page(&self.folder),
+                player: None,
                 grant,
+            }]);
+        }
+        if !self.channel.is_empty() {
+            let v1::Channel { id, name, .. } =
+                gateway.node.live.channel(call, &self.channel).await?;
+            return Ok(vec![Target {
+                title: name,
+                page: urls::channel_page(&id),
+                player: Some(urls::embedded_channel(call, &id)),
+                grant: Grant::ChannelLink(v1::ChannelLinkGrant { channel: id, download }),
             }]);
         }
         if !(1..=VIDEOS_MAX).contains(&self.video.len()) {
@@ -106,6 +122,7 @@ impl ShareForm {
             targets.push(Target {
                 title,
                 page,
+                player: Some(urls::embedded_video(call, &id)),
                 grant: Grant::Link(v1::LinkGrant { video: id, download }),
             });
         }
@@ -158,6 +175,9 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
             (caveat_note(call, &base))
             @for target in &targets {
                 (link_box(&target.title, &format!("{}{}", base.url, target.page)))
+                @if let Some(player) = &target.player {
+                    (embed_box(&target.title, &format!("{}{player}", base.url), &[]))
+                }
             }
         }
     };
@@ -165,12 +185,18 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
 }
 
 fn options(form: &ShareForm, back: &str) -> Markup {
+    // The address of a channel is meant to last.
+    let usual_days = if form.channel.is_empty() { DEFAULT_DAYS } else { 0 };
+
     html! {
         p {
             "Whoever has the link can watch, without an account."
             @if !form.folder.is_empty() {
                 " It also shows videos that are added later, but none that is marked as private "
                 "itself."
+            }
+            @if !form.channel.is_empty() {
+                " It shows what is live or comes next, and the last recording."
             }
             @if form.video.len() > 1 {
                 " Each video gets its own link. For one link, move them into a folder and share "
@@ -180,12 +206,13 @@ fn options(form: &ShareForm, back: &str) -> Markup {
         form.fields method="post" action="/share" {
             @for video in &form.video { input type="hidden" name="video" value=(video); }
             input type="hidden" name="folder" value=(form.folder);
+            input type="hidden" name="channel" value=(form.channel);
             input type="hidden" name="nonce" value=(format!("{:032x}", rand::random::<u128>()));
             label {
                 "The link works"
                 select name="days" {
                     @for (days, label) in LIFETIMES {
-                        option value=(days) selected[days == DEFAULT_DAYS] { (label) }
+                        option value=(days) selected[days == usual_days] { (label) }
                     }
                 }
             }
@@ -198,6 +225,12 @@ fn options(form: &ShareForm, back: &str) -> Markup {
                 label.row {
                     input type="checkbox" name="t" value=(form.t);
                     "Start at " (format_length(u64::from(form.t) * 1_000))
+                }
+            }
+            @if form.folder.is_empty() {
+                label {
+                    "Web sites that may show its player"
+                    input name="sites" placeholder="All, or for example school.example" autocapitalize="none";
                 }
             }
             (buttons("Create link", back))
@@ -225,16 +258,26 @@ pub(crate) async fn create(
             "" => target.title.clone(),
             whom => format!("{:.150}, for {whom:.40}", target.title),
         };
-        let grant = target.grant.clone();
+        let frame_sites = vec![form.sites.clone()];
+        let new = NewToken { grant: target.grant.clone(), lifetime, label, frame_sites };
         let (link, secret) = match form.nonce.as_str() {
-            "" => gateway.access.issue(&call, grant, lifetime, label).await?,
-            nonce => gateway.access.issue_once(&call, nonce, grant, lifetime, label).await?,
+            "" => gateway.access.issue(&call, new).await?,
+            nonce => gateway.access.issue_once(&call, nonce, new).await?,
         };
         if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
             let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
             return Err(ended.hint("choose Share again for a new one").into());
         }
-        boxes.push(link_box(&target.title, &format!("{}/s/{}{start}", base.url, secret.reveal())));
+
+        let url = format!("{}/s/{}", base.url, secret.reveal());
+        boxes.push(link_box(&target.title, &format!("{url}{start}")));
+        if target.player.is_some() {
+            boxes.push(embed_box(
+                &target.title,
+                &format!("{url}/embed{start}"),
+                &notes_on_embedding(&link),
+            ));
+        }
     }
 
     let content = html! {
@@ -244,6 +287,22 @@ pub(crate) async fn create(
         p.row { a.button href=(targets[0].page) { "Done" } a href="/links" { "All shared links" } }
     };
     Ok(Frame::titled("Your link").narrow(&call, content))
+}
+
+/// What somebody should know who puts the player of a link into a site.
+fn notes_on_embedding(link: &v1::TokenInfo) -> Vec<String> {
+    let mut notes = vec![
+        "Whoever sees that site has the link, and so any chat that is open to guests.".to_owned(),
+    ];
+    if !link.frame_sites.is_empty() {
+        notes.push(format!("The player shows only in {}.", link.frame_sites.join(", ")));
+    }
+    if let Some(until) = link.expires_at_ms.and_then(|at_ms| date(at_ms, DAY)) {
+        notes.push(format!(
+            "It stops working on {until}. For a site, make a link that works until you end it."
+        ));
+    }
+    notes
 }
 
 pub(crate) async fn list(State(gateway): Shared, call: Call) -> Reply {
@@ -268,7 +327,13 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
             div {
                 strong dir="auto" { (link.label) }
                 p.muted {
-                    @if link.folder.is_empty() { "Video" } @else { "Folder " (link.folder) }
+                    @if !link.folder.is_empty() {
+                        "Folder " (link.folder)
+                    } @else if !link.channel.is_empty() {
+                        "Channel"
+                    } @else {
+                        "Video"
+                    }
                     " · by " (link.account) ", " (human_ago(age))
                     @if let Some(until) = until {
                         " · until " (until)
@@ -276,6 +341,7 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                         " · does not expire"
                     }
                     @if link.scopes == ["download"] { " · with downloads" }
+                    @if !link.frame_sites.is_empty() { " · in " (link.frame_sites.join(", ")) }
                     @if link.status() == TokenStatus::Suspended { " · does not work at present" }
                 }
             }

@@ -5,7 +5,7 @@ use vs_core::limit::MESSAGE_CHARS_MAX;
 use vs_wire::v1::{ChatMode, StreamState};
 use vsd_base::call::Call;
 
-const MODES: [(ChatMode, &str); 3] = [
+pub(crate) const MODES: [(ChatMode, &str); 3] = [
     (ChatMode::Everyone, "Everybody, also guests with a link"),
     (ChatMode::Accounts, "People with an account"),
     (ChatMode::Off, "Nobody"),

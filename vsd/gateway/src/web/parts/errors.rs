@@ -30,6 +30,7 @@ pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) 
     // A form cannot be sent again by a redirect.
     let asked = request.uri().path_and_query().filter(|_| request.method().is_safe());
     let asked = asked.map_or("/".to_owned(), ToString::to_string);
+    let is_embedded = request.uri().path().ends_with("/embed");
 
     let response = next.run(request).await;
     let Some(problem) = response.extensions().get::<Problem>() else {
@@ -40,7 +41,15 @@ pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) 
     if problem.1.code == ErrorCode::Unauthenticated && call.link.is_none() {
         return Redirect::to(&with_query("/login", &[("next", &asked)])).into_response();
     }
-    problem_page(&call, problem)
+    if is_embedded { embedded_problem(&call, problem) } else { problem_page(&call, problem) }
+}
+
+/// Stands in the frame of another site in place of a player, as when its link has expired.
+fn embedded_problem(call: &Call, Problem(status, failure): &Problem) -> Response {
+    let (what, _) = explain(failure);
+    let content = html! { .off-air { p.sentence { (what) "." } } };
+    (*status, Extension(failure.code), Frame::titled("Error").embedded(call, content))
+        .into_response()
 }
 
 pub(crate) fn problem_page(call: &Call, Problem(status, failure): &Problem) -> Response {

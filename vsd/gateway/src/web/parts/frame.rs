@@ -8,11 +8,11 @@ use maud::{DOCTYPE, Markup, html};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Scope;
 
-use super::assets::asset_url;
+use super::{assets::asset_url, urls::may_be_embedded};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
-                      media-src 'self' blob: data:; form-action 'self'; base-uri 'none'; \
-                      frame-ancestors 'none'";
+                      media-src 'self' blob: data:; form-action 'self'; base-uri 'none'";
+const NOT_IN_FRAMES: &str = "; frame-ancestors 'none'";
 /// The hashes of the style elements that the player's controls create, one on each line.
 const PLAYER_STYLES: &str = include_str!("../../assets/vendor/media-chrome.styles");
 
@@ -69,14 +69,23 @@ impl<'a> Frame<'a> {
 
     /// The whole page, with what this caller may use in its header.
     pub(crate) fn around(&self, call: &Call, content: Markup) -> Response {
-        let page = html! {
-            (DOCTYPE)
-            html lang="en" {
-                head { (self.head(call)) }
-                body { (self.header(call)) main #main { (content) } }
-            }
+        let body = html! { body { (self.header(call)) main #main { (content) } } };
+        self.answer(call, body, NOT_IN_FRAMES)
+    }
+
+    /// A page without a header, which other sites may put into a frame. It must have nothing that
+    /// changes the library, since those sites can lead a click to it.
+    pub(crate) fn embedded(&self, call: &Call, content: Markup) -> Response {
+        let body = html! {
+            body.embedded { link rel="stylesheet" href=(asset_url("embedded.css")); main { (content) } }
         };
-        ([(header::CONTENT_SECURITY_POLICY, self.policy())], Html(page.0)).into_response()
+        self.answer(call, body, &frame_ancestors(call))
+    }
+
+    fn answer(&self, call: &Call, body: Markup, ancestors: &str) -> Response {
+        let page = html! { (DOCTYPE) html lang="en" { head { (self.head(call)) } (body) } };
+        ([(header::CONTENT_SECURITY_POLICY, self.policy() + ancestors)], Html(page.0))
+            .into_response()
     }
 
     fn policy(&self) -> String {
@@ -150,4 +159,16 @@ impl<'a> Frame<'a> {
             }
         }
     }
+}
+
+/// The end of the policy of an embedded page. It is empty if any page may frame it, because `*` would
+/// leave out a file that somebody tries on their own machine.
+fn frame_ancestors(call: &Call) -> String {
+    if !may_be_embedded(call) {
+        return NOT_IN_FRAMES.to_owned();
+    }
+
+    let sites = call.caller.holder().into_iter().flat_map(|link| &link.token.frame_sites);
+    let sites: Vec<_> = sites.map(ToString::to_string).collect();
+    if sites.is_empty() { String::new() } else { format!("; frame-ancestors {}", sites.join(" ")) }
 }

@@ -10,5 +10,5 @@ pub(super) mod seen_by;
 pub(super) mod selection_bar;
 pub(super) mod share_link;
 pub(super) mod titles;
-pub(super) mod urls;
+pub(crate) mod urls;
 pub(super) mod words;

@@ -1,7 +1,8 @@
-//! A link as it is handed to somebody: to copy, to scan, and as messengers preview it.
+//! A link as it is handed to somebody: to copy, to scan, to embed, and as messengers preview it.
 
 use maud::{Markup, PreEscaped, html};
 use qrcode::{QrCode, render::svg};
+use vs_core::embed::{PlayerSize, iframe_html};
 use vsd_base::{
     call::Call,
     web_address::{Caveat, LinkBase},
@@ -25,6 +26,31 @@ pub(crate) fn link_box(title: &str, url: &str) -> Markup {
             }
         }
     }
+}
+
+/// The HTML that shows the player at this URL in another site, to copy.
+pub(crate) fn embed_box(title: &str, url: &str, notes: &[String]) -> Markup {
+    html! {
+        details.panel.embed-code {
+            summary { "Put " bdi { (title) } " into a web site" }
+            .fields {
+                label { "HTML for that site" input readonly value=(iframe_html(url, title, PlayerSize::USUAL)); }
+                @for note in notes { p.muted { (note) } }
+                .row { button data-copy hidden aria-live="polite" { "Copy the HTML" } }
+            }
+        }
+    }
+}
+
+/// Tells whoever reads the page of a player at this path where oEmbed describes it.
+pub(crate) fn oembed_link(call: &Call, base: &LinkBase, path: &str) -> Markup {
+    if !urls::may_be_embedded(call) {
+        return Markup::default();
+    }
+
+    let link = call.link.as_deref().unwrap_or_default();
+    let query = urls::with_query("/oembed", &[("url", &format!("{}{path}", base.url))]);
+    html! { link rel="alternate" type="application/json+oembed" href={ (base.url) (link) (query) }; }
 }
 
 pub(crate) fn qr_code(url: &str) -> Markup {

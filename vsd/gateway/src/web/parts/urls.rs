@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::library::{artwork::PictureRole, folder::FolderPath};
 use vsd_base::call::Call;
-use vsd_core_state::meta::table::Grant;
+use vsd_core_state::{access::caller::Caller, meta::table::Grant};
 
 /// Among which others a clip is played. It is the query string of the page of a video.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, JsonSchema)]
@@ -82,6 +82,41 @@ pub(crate) fn video_files(call: &Call, id: &str) -> String {
         Some(Grant::Link { .. }) => link,
         _ => format!("{link}/videos/{id}"),
     }
+}
+
+/// Whether other sites may show the players of this call. They may if it has no log-in, and reaches no
+/// more than the link to a video or a channel does, or the library has no accounts.
+pub(crate) fn may_be_embedded(call: &Call) -> bool {
+    match call.caller.holder() {
+        Some(holder) => holder.token.grant.may_be_embedded(),
+        None => call.link.is_some() || matches!(call.caller, Caller::Anybody),
+    }
+}
+
+/// The page that has only the player of a video.
+pub(crate) fn embedded_video(call: &Call, id: &str) -> String {
+    format!("{}/embed", video_files(call, id))
+}
+
+/// The JSON of a channel.
+pub(crate) fn channel_status(call: &Call, id: &str) -> String {
+    format!("{}/channels/{id}", call.link.as_deref().unwrap_or_default())
+}
+
+/// The page that has only the player of a channel.
+pub(crate) fn embedded_channel(call: &Call, id: &str) -> String {
+    match &call.link {
+        Some(link) => format!("{link}/embed"),
+        None => format!("/channels/{id}/embed"),
+    }
+}
+
+pub(crate) fn channel_page(id: &str) -> String {
+    format!("/channel/{id}")
+}
+
+pub(crate) fn channel_settings(id: &str) -> String {
+    format!("/channel/{id}/settings")
 }
 
 pub(crate) fn thumbnail(call: &Call, id: &str) -> String {

@@ -47,6 +47,12 @@ pub(super) struct Around {
     pub(super) list: ClipList,
 }
 
+impl Around {
+    pub(super) fn nothing(list: ClipList) -> Self {
+        Self { neighbours: v1::Neighbours::default(), sequel: Sequel::Offered, list }
+    }
+}
+
 pub(super) struct About<'a> {
     pub(super) video: &'a v1::Video,
     pub(super) detail: &'a v1::VideoDetail,
@@ -147,6 +153,9 @@ impl About<'_> {
                 }
                 a #share.button href={ "/share?video=" (id) } { "Share" }
                 a.button href={ "/edit/" (id) } { "Edit" }
+                @if self.video.status() == VideoStatus::Ready {
+                    a.button href={ "/trim/" (id) } { "Trim" }
+                }
             }
             @if let Some(bytes) = file_bytes.filter(|_| may_download) {
                 a.button href={ (urls::video_files(call, id)) "/stream" } title=(self.video.file_name) {

@@ -1,18 +1,21 @@
-//! The page of one video.
+//! The page of one video, and the other pages that play.
 
 mod about;
+pub(super) mod channel;
 mod player;
+pub(super) mod screen;
 mod stream;
 
 use axum::{
     extract::State,
     response::{IntoResponse, Redirect},
 };
-use maud::{Markup, html};
+use maud::html;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use uuid::Uuid;
 use vs_core::{error::Failure, library::naming::VideoKind, unit::format_length};
-use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
+use vs_wire::v1::{self, VideoStatus};
 use vsd_base::{
     call::Call,
     http::{
@@ -20,18 +23,17 @@ use vsd_base::{
         request::{InPath, Params},
     },
 };
-use vsd_core_state::meta::table::Role;
 use vsd_library::library::change::{Change, Edit};
-use vsd_meta::meta::cluster_view::addrs_with_role;
 
 use super::parts::{
-    chat, errors::for_people, forms::Fields, frame::Frame, share_link::preview, urls::ClipList,
+    forms::Fields,
+    frame::Frame,
+    share_link::{oembed_link, preview},
+    urls::{self, ClipList},
 };
 use crate::state::{Gateway, Shared};
-use about::{About, Around, Sequel};
-use player::Player;
-
-const OTHER_GATEWAYS_MAX: usize = 8;
+use about::{Around, Sequel};
+use screen::{Screen, Setting};
 
 pub(crate) async fn page(
     State(gateway): Shared,
@@ -39,52 +41,31 @@ pub(crate) async fn page(
     InPath(name): InPath,
     Params(list): Params<ClipList>,
 ) -> Reply {
-    let caller = &call.caller;
-    let library = gateway.library();
-    let state = library.freshest().await;
-    let mut detail = library.detail(caller, &name, Consistency::Stale).await?;
-    library.add_audience(caller, &mut detail)?;
-    let video = &detail.video.take().unwrap_or_default();
-    let may_change = state.may_change(caller, &video.id);
-
-    let mut around =
-        Around { neighbours: v1::Neighbours::default(), sequel: Sequel::Offered, list };
-    let mut media = None;
+    let screen = Screen::of(&gateway, &call, &name, Setting::Page).await?;
+    let video = &screen.video;
+    let mut around = Around::nothing(list);
     if video.status() == VideoStatus::Ready {
         around = videos_around(&gateway, &call, video, list).await?;
-        media = Some(gateway.open_in(state, caller, &video.id).await?);
     }
-    let presentation = media.as_ref().and_then(|media| media.playable().ok());
-
-    let gateways = &other_gateways(&gateway);
-    let is_stream = video.stream().is_open();
-    let screen = match presentation {
-        Some(presentation) => {
-            let languages = library.languages(caller)?;
-            Player { video, presentation, chapters: &detail.chapters, gateways, languages }
-                .markup(&call)
-        }
-        None if is_stream => stream::markup(&call, video, gateways),
-        None => why_not_playable(video, may_change),
-    };
-    let has_chat_beside = video.stream() != StreamState::None;
-    let recording_bytes =
-        media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
-    let about = About { video, recording_bytes, detail: &detail, around: &around, may_change };
-    let content = html! {
-        article.film.streaming[has_chat_beside] {
-            (screen)
-            #about { (about.markup(&call)) }
-            (chat::markup(&call, video.stream()))
-        }
-    };
 
     let summary = format!("{} {}", format_length(video.duration_ms), video.description);
     let base = gateway.access.link_base(&call);
-    let head = preview(&call, &base, &video.title, summary.trim_end(), Some(&video.id));
-    let player =
-        if is_stream { Some("streams/watch.js") } else { presentation.map(|_| "player/player.js") };
-    Ok(Frame { head, gateways, player, ..Frame::titled(&video.title) }.around(&call, content))
+    let head = html! {
+        (preview(&call, &base, &video.title, summary.trim_end(), Some(&video.id)))
+        (oembed_link(&call, &base, &urls::watch_page(&call, &video.id)))
+    };
+    Ok(Frame { head, ..screen.frame(&video.title) }.around(&call, screen.article(&call, &around)))
+}
+
+/// The page that has only the player. It takes no title and no part of an id, which another site could
+/// guess.
+pub(crate) async fn embedded(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath<Uuid>,
+) -> Reply {
+    let screen = Screen::of(&gateway, &call, &id.to_string(), Setting::Embedded).await?;
+    Ok(screen.frame(&screen.video.title).embedded(&call, screen.markup.clone()))
 }
 
 /// The episodes or parts around a video, or else the clips around it.
@@ -111,41 +92,6 @@ async fn videos_around(
     let neighbours = library.neighbours_of_clip(&call.caller, &video.id, in_folder).await?;
     let sequel = if list.all { Sequel::AtOnce } else { Sequel::Offered };
     Ok(Around { neighbours, sequel, list })
-}
-
-/// The origins at which the player goes on if this gateway dies.
-fn other_gateways(gateway: &Gateway) -> Vec<String> {
-    // A browser would send them no cookie.
-    if !gateway.node.meta.tls().is_open() {
-        return Vec::new();
-    }
-
-    // A Content-Security-Policy has no syntax for IPv6 addresses.
-    let fits_policy =
-        |addr: &str| addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c));
-    let mut cluster = gateway.node.meta.cluster_state();
-    cluster.nodes.retain(|other| other.id != gateway.node.id.0 && fits_policy(&other.addr));
-
-    let addrs = addrs_with_role(&cluster, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
-    addrs.map(|addr| format!("http://{addr}")).collect()
-}
-
-fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
-    match video.status() {
-        VideoStatus::Trashed => html! {
-            form.note method="post" {
-                "This video is in the trash. "
-                @if may_change { button name="action" value="restore" { "Restore" } }
-            }
-        },
-        VideoStatus::Failed => html! {
-            .note {
-                p { "This file cannot be played." }
-                @if let Some(why) = for_people(&video.note) { p.sentence { (why) } }
-            }
-        },
-        _ => html! { p.note data-reload { "This video is being prepared." } },
-    }
 }
 
 /// What the forms on the page of a video send.

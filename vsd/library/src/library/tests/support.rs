@@ -67,6 +67,7 @@ fn token(account: AccountId, grant: Grant) -> TokenRecord {
         revoked_ms: None,
         made_by: None,
         refreshes: None,
+        frame_sites: Vec::new(),
     }
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, AssetId, DirId, GroupId, JobId, NodeId, VideoId},
+    id::{AccountId, AssetId, ChannelId, DirId, GroupId, JobId, NodeId, VideoId},
     library::folder::FOLDER_TAG,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -18,6 +18,7 @@ use crate::meta::{
     table::{
         accounts::{AccountRecord, Accounts},
         assets::{AssetRecord, AssetState, Assets, IngestStatus},
+        channels::{ChannelRecord, Channels},
         chats::Chats,
         directory::Directory,
         dirs::Dirs,
@@ -48,6 +49,7 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             [Groups::TAG, ..] => found.group(id_of::<Groups>(key)?)?,
             [Folders::TAG, ..] => found.folder_rules()?,
             [Streams::TAG, ..] => found.stream(id_of::<Streams>(key)?)?,
+            [Channels::TAG, ..] => found.channel(id_of::<Channels>(key)?)?,
             [Chats::TAG, ..] => found.chat(id_of::<Chats>(key)?)?,
             _ => {}
         }
@@ -68,7 +70,10 @@ impl Comparison<'_> {
         match (self.before.video(id)?, self.after.video(id)?) {
             (None, Some(new)) => {
                 self.report(EventType::VideoAdded, about(&new));
-                if let Some(asset) = self.after.asset(new.asset)? {
+                // The former content of a video is added to the trash, and is no news to viewers.
+                if new.trashed.is_some() {
+                    self.report(EventType::VideoTrashed, about(&new));
+                } else if let Some(asset) = self.after.asset(new.asset)? {
                     self.report_status(&new, &asset.status);
                 }
             }
@@ -180,6 +185,16 @@ impl Comparison<'_> {
             return Ok(());
         };
 
+        if new.called_break.is_some() && new.called_break != old.called_break {
+            self.report(EventType::LiveBreak, about(&video));
+        }
+        let has_other_times = old.schedule != new.schedule;
+        self.report_differences(
+            EventType::VideoEdited,
+            about(&video),
+            &[(Changed::Details, has_other_times)],
+        );
+
         // A publisher of which nothing was recorded has neither come nor gone.
         let is_recording = |stream: &StreamRecord| stream.running_take().is_some();
         let kind = match (is_recording(&old), is_recording(&new)) {
@@ -189,6 +204,23 @@ impl Comparison<'_> {
             _ => return Ok(()),
         };
         self.report(kind, about(&video));
+        Ok(())
+    }
+
+    /// Its streams have events of their own.
+    fn channel(&mut self, id: ChannelId) -> Result<(), TableError> {
+        let without_streams =
+            |channel| ChannelRecord { open_streams: Vec::new(), last_recording: None, ..channel };
+        let old = self.before.channel(id)?.map(without_streams);
+        let new = self.after.channel(id)?.map(without_streams);
+
+        let (kind, ChannelRecord { name, folder, .. }) = match (old, new) {
+            (None, Some(new)) => (EventType::ChannelAdded, new),
+            (Some(old), Some(new)) if old != new => (EventType::ChannelChanged, new),
+            (Some(old), None) => (EventType::ChannelRemoved, old),
+            _ => return Ok(()),
+        };
+        self.report(kind, About::Channel { id, name, folder });
         Ok(())
     }
 
@@ -375,6 +407,7 @@ fn has_other_details(old: &VideoRecord, new: &VideoRecord) -> bool {
     // A new title also counts as set, and a move notes the first folder. Neither is a second change.
     let mut old_facts = old.facts.clone();
     old_facts.source_folder.clone_from(&new.facts.source_folder);
+    old_facts.peak_viewers = new.facts.peak_viewers;
     if old.title != new.title {
         old_facts.is_title_set = new.facts.is_title_set;
     }

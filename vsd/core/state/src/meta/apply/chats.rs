@@ -3,6 +3,7 @@
 use vs_core::{
     id::VideoId,
     limit::{MESSAGE_CHARS_MAX, PAGE_ITEMS_MAX},
+    media::kept_range::KeptRange,
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
@@ -45,6 +46,11 @@ impl ApplyContext<'_, '_> {
             ChatCommand::Mute { author, is_muted: false } => {
                 chat.muted.remove(&author.to_ascii_lowercase());
             }
+            ChatCommand::CopyFrom { .. } if chat.posted > 0 => {}
+            ChatCommand::CopyFrom { uncut, kept } => {
+                self.copy_chat(*uncut, video, Some(*kept))?;
+                return Ok(Response::Done);
+            }
             ChatCommand::Restore { after, .. } if *after != chat.posted => {}
             ChatCommand::Restore { messages, .. } => {
                 check_count(Subject::Messages, messages.len(), PAGE_ITEMS_MAX as usize)?;
@@ -71,6 +77,43 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<Messages>(&(video, chat.posted), message);
         let kept = usize::try_from(chat.posted - chat.deleted).unwrap_or(usize::MAX);
         check_count(Subject::Messages, kept, MESSAGES_MAX)
+    }
+
+    /// Gives a video without messages the rules of another, and its messages as far as they are `kept`.
+    pub(super) fn copy_chat(
+        &mut self,
+        from: VideoId,
+        to: VideoId,
+        kept: Option<KeptRange>,
+    ) -> Result<(), ApplyError> {
+        let Some(rules) = self.txn.load::<Chats>(&from)? else { return Ok(()) };
+        let mut chat = ChatRecord { posted: 0, deleted: 0, ..rules };
+
+        for (_, message) in self.view().messages(from, 0, MESSAGES_MAX)? {
+            let at_ms = message.position_ms;
+            if let Some(position_ms) = kept.map_or(Some(at_ms), |kept| kept.position_ms(at_ms)) {
+                self.add_message(to, &mut chat, &MessageRecord { position_ms, ..message })?;
+            }
+        }
+        self.txn.put::<Chats>(&to, &chat);
+        Ok(())
+    }
+
+    /// Moves the messages of a video that is trimmed, and deletes those of the parts that are cut away.
+    pub(super) fn trim_chat(&mut self, video: VideoId, kept: KeptRange) -> Result<(), ApplyError> {
+        let Some(mut chat) = self.txn.load::<Chats>(&video)? else { return Ok(()) };
+
+        for (number, message) in self.view().messages(video, 0, MESSAGES_MAX)? {
+            if let Some(position_ms) = kept.position_ms(message.position_ms) {
+                self.txn
+                    .put::<Messages>(&(video, number), &MessageRecord { position_ms, ..message });
+            } else {
+                self.txn.delete::<Messages>(&(video, number));
+                chat.deleted += 1;
+            }
+        }
+        self.txn.put::<Chats>(&video, &chat);
+        Ok(())
     }
 
     /// It writes nothing for a video without messages, like the builds that have none (CON-2).

@@ -135,7 +135,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn setting_reset(&mut self, name: SettingName) -> ApplyResult {
-        let value = name.default_value();
+        let value = self.view().default_of(name)?;
         if self.view().setting(name)? != value {
             self.event(EventKind::SettingChanged { name, value })?;
         }

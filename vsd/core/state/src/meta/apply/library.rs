@@ -57,6 +57,7 @@ impl ApplyContext<'_, '_> {
                 self.folder_viewers_set(folder, *owner, viewers.clone())?;
             }
             LibraryCommand::BackupListed { listed_ms } => return self.backup_listed(*listed_ms),
+            LibraryCommand::ContentReplace(new) => return self.replace_content(new),
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::LanguagesSet { viewer, languages } => {
@@ -138,6 +139,7 @@ impl ApplyContext<'_, '_> {
         }
 
         if is_last {
+            self.move_channels(rename)?;
             for mut token in self.view().tokens()? {
                 if rename.move_link(&mut token) {
                     self.txn.put::<Tokens>(&token.hash, &token);

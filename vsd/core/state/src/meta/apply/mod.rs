@@ -11,9 +11,11 @@
 mod access;
 mod accounts;
 mod changes;
+mod channels;
 mod chats;
 pub(crate) mod clients;
 pub(crate) mod cluster;
+mod content;
 pub(crate) mod context;
 mod daily_views;
 mod derived;
@@ -40,6 +42,7 @@ mod replacement;
 mod reprocess;
 mod restore;
 mod sinks;
+mod stream_times;
 mod stream_upkeep;
 mod streams;
 mod tiers;
@@ -262,6 +265,7 @@ impl ApplyContext<'_, '_> {
             Events(command) => self.events_command(command),
             Tier(command) => self.tier_command(command),
             Stream { video, command } => self.stream_command(*video, command),
+            Channel { channel, command } => self.channel_command(*channel, command),
             Chat { video, command } => self.chat_command(*video, command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),

@@ -71,6 +71,7 @@ impl ApplyContext<'_, '_> {
         stream.hashes = hashes;
         stream.last_active = self.now;
         stream.trouble = None;
+        stream.called_break.take_if(|called| slice.take.is_some() || called.until <= self.now);
         self.txn.put::<Streams>(&video, &stream);
         Ok(())
     }

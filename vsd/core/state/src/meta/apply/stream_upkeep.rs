@@ -4,13 +4,16 @@ use super::context::{ApplyContext, ApplyError};
 use crate::meta::{
     kv::TableError,
     table::{
-        SettingName,
         assets::Assets,
         layouts,
         streams::{PUBLISHER_SILENCE_MS, STREAM_US_MAX, StreamRecord, StreamState},
     },
     view::View,
 };
+
+/// How long an unplanned stream without a recording stays. Its owner may be setting a camera up, or want
+/// to read what went wrong.
+const UNPLANNED_KEEP_MS: u64 = 3_600_000;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Chore {
@@ -20,6 +23,8 @@ pub(super) enum Chore {
     Reschedule,
     /// It is scheduled and has no chunks, so it must not keep a node from being drained.
     Repin,
+    /// Its channel has made it for a publisher of which nothing was recorded.
+    Remove,
 }
 
 pub(super) fn next_chore(view: View<'_>) -> Result<Option<(Chore, StreamRecord)>, TableError> {
@@ -34,13 +39,19 @@ pub(super) fn next_chore(view: View<'_>) -> Result<Option<(Chore, StreamRecord)>
 fn chore_of(view: View<'_>, stream: &StreamRecord) -> Result<Option<Chore>, TableError> {
     let Some(asset) = view.asset(stream.asset)? else { return Ok(None) };
     if stream.state() == StreamState::Scheduled {
+        if stream.is_unplanned
+            && stream.last_active.plus_ms(UNPLANNED_KEEP_MS) <= view.cluster_time()?
+        {
+            return Ok(Some(Chore::Remove));
+        }
         return Ok((Some(asset.placement_epoch) < view.current_epoch()?).then_some(Chore::Repin));
     }
 
     // A node that dies does not say that its publisher has gone.
     let silence_ms = if stream.publisher.is_some() { PUBLISHER_SILENCE_MS } else { 0 };
-    let waits_until =
-        stream.last_active.plus_ms(silence_ms + view.setting(SettingName::LiveGrace)?);
+    let gone_at = stream.last_active.plus_ms(silence_ms);
+    let waits_from = stream.called_break.map_or(gone_at, |called| called.until.max(gone_at));
+    let waits_until = waits_from.plus_ms(view.grace_ms(&stream.schedule)?);
     let is_over =
         waits_until <= view.cluster_time()? || asset.duration_ms() >= STREAM_US_MAX / 1_000;
     Ok(is_over.then_some(if stream.takes.is_empty() { Chore::Reschedule } else { Chore::End }))
@@ -55,6 +66,7 @@ impl ApplyContext<'_, '_> {
         match chore {
             Chore::End => self.end_stream(stream)?,
             Chore::Reschedule => self.drop_publisher(&mut stream, false),
+            Chore::Remove => self.video_purge(stream.video).map(drop)?,
             Chore::Repin => {
                 let mut asset = self.require_live_asset(stream.asset)?;
                 let current = self.view().current_epoch()?.unwrap_or(asset.placement_epoch);

@@ -10,6 +10,7 @@ use vs_core::{
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
+    stream_times::check_grace,
     uploads::{check_tags, check_title},
 };
 use crate::meta::{
@@ -18,6 +19,7 @@ use crate::meta::{
         AssetRecord, AssetState, EventKind, IngestStatus, Reason, Response, Subject, VideoAccess,
         VideoRecord,
         assets::Assets,
+        channels::Channels,
         chats::{ChatMode, ChatRecord, Chats},
         counters::{self, Counter},
         layouts,
@@ -41,7 +43,13 @@ impl ApplyContext<'_, '_> {
         self.view().upgrade()?.require_live().map_err(ApplyError::Rejected)?;
         match command {
             Create(new) => self.stream_create(video, new)?,
-            SetKey { key } => self.stream_set_key(video, *key)?,
+            SetKey { key } => {
+                let stream = self.require_open_stream(video)?;
+                if stream.schedule.channel.is_some() {
+                    return reject(Reason::StreamOfChannel);
+                }
+                self.stream_set_key(stream, *key)?;
+            }
             Publish { key, node, connection, replaces } => {
                 self.publish(video, *key, *node, *connection, *replaces)?
             }
@@ -54,15 +62,31 @@ impl ApplyContext<'_, '_> {
             }
             End => self.end_stream(self.require_stream(video)?)?,
             Remove => self.stream_remove(video)?,
+            SetTimes { starts_ms, grace_ms } => self.set_times(video, *starts_ms, *grace_ms)?,
+            Break { length_ms } => self.call_break(video, *length_ms)?,
+            Resume => self.end_break(video)?,
+            NotePeak { viewers } => self.note_peak(video, *viewers)?,
         }
         Ok(Response::Done)
     }
 
-    fn stream_create(&mut self, video: VideoId, new: &NewStream) -> Result<(), ApplyError> {
-        if self.view().stream(video)?.is_some_and(|known| known.key == new.key) {
+    pub(super) fn stream_create(
+        &mut self,
+        video: VideoId,
+        new: &NewStream,
+    ) -> Result<(), ApplyError> {
+        let channel = new.schedule.channel.map(|id| self.require_channel(id)).transpose()?;
+        let key = channel.as_ref().map_or(new.key, |channel| channel.key_of_stream(video));
+        if self.view().stream(video)?.is_some_and(|known| known.key == key) {
             return Ok(());
         }
+
         self.check_new_stream(video, new)?;
+        let mode = channel.as_ref().map_or(ChatMode::Everyone, |channel| channel.chat);
+        if let Some(mut channel) = channel {
+            channel.open_streams.push(video);
+            self.txn.put::<Channels>(&channel.id, &channel);
+        }
         let Some(epoch) = self.view().current_epoch()? else {
             return reject(Reason::NotBootstrapped);
         };
@@ -81,7 +105,7 @@ impl ApplyContext<'_, '_> {
         let stream = StreamRecord {
             video,
             asset,
-            key: new.key,
+            key,
             publisher: None,
             last_active: self.now,
             takes: Vec::new(),
@@ -90,13 +114,14 @@ impl ApplyContext<'_, '_> {
             hashes: Vec::new(),
             trouble: None,
             ended_ms: None,
+            schedule: new.schedule,
+            is_unplanned: false,
+            called_break: None,
+            peak_viewers: 0,
         };
         self.txn.put::<Streams>(&video, &stream);
         self.txn.put::<OpenStreams>(&video, &());
-        self.txn.put::<Chats>(
-            &video,
-            &ChatRecord { mode: ChatMode::Everyone, ..ChatRecord::default() },
-        );
+        self.txn.put::<Chats>(&video, &ChatRecord { mode, ..ChatRecord::default() });
 
         self.add_video(&VideoRecord {
             id: video,
@@ -124,20 +149,26 @@ impl ApplyContext<'_, '_> {
         check_title(&new.title)?;
         check_text(Subject::Description, &new.description, DESCRIPTION_CHARS_MAX)?;
         check_tags(&new.tags)?;
+        check_grace(new.schedule.grace_ms)?;
 
         check_count(Subject::OpenStreams, self.view().open_streams()?.len() + 1, OPEN_STREAMS_MAX)?;
         self.check_unused_key(new.key)?;
         self.check_quota(&new.access, 1)
     }
 
-    /// A key finds its stream, so a second one with the same key could get another's publisher.
-    fn check_unused_key(&self, key: Hash) -> Result<(), ApplyError> {
-        let is_used = self.view().open_streams()?.iter().any(|other| other.key == key);
+    /// A key finds its stream or its channel, so a second one with the same key could get another's
+    /// publisher.
+    pub(super) fn check_unused_key(&self, key: Hash) -> Result<(), ApplyError> {
+        let is_used = self.view().open_streams()?.iter().any(|other| other.key == key)
+            || self.view().channels()?.iter().any(|other| other.key == key);
         if is_used { reject(Reason::TokenExists) } else { Ok(()) }
     }
 
-    fn stream_set_key(&mut self, video: VideoId, key: Hash) -> Result<(), ApplyError> {
-        let mut stream = self.require_open_stream(video)?;
+    pub(super) fn stream_set_key(
+        &mut self,
+        mut stream: StreamRecord,
+        key: Hash,
+    ) -> Result<(), ApplyError> {
         if stream.key != key {
             self.check_unused_key(key)?;
             stream.key = key;
@@ -203,8 +234,11 @@ impl ApplyContext<'_, '_> {
         let video = stream.video;
         stream.ended_ms = Some(self.wall_ms);
         stream.hashes.clear();
+        stream.called_break = None;
         self.drop_publisher(&mut stream, true);
         self.txn.delete::<OpenStreams>(&video);
+        self.leave_programme(&stream)?;
+        self.keep_peak(&stream)?;
 
         let mut asset = self.require_live_asset(stream.asset)?;
         if let Some(first) = stream.takes.first() {
@@ -228,7 +262,8 @@ impl ApplyContext<'_, '_> {
 
     /// It writes nothing for a video without a stream, like the builds that have none (CON-2).
     pub(super) fn forget_stream(&mut self, video: VideoId) -> Result<(), ApplyError> {
-        if self.view().stream(video)?.is_some() {
+        if let Some(stream) = self.view().stream(video)? {
+            self.leave_programme(&stream)?;
             self.txn.delete::<Streams>(&video);
             self.txn.delete::<OpenStreams>(&video);
         }
@@ -250,11 +285,11 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    fn require_stream(&self, video: VideoId) -> Result<StreamRecord, ApplyError> {
+    pub(super) fn require_stream(&self, video: VideoId) -> Result<StreamRecord, ApplyError> {
         self.view().stream(video)?.map_or_else(|| reject(Reason::NoStream), Ok)
     }
 
-    fn require_open_stream(&self, video: VideoId) -> Result<StreamRecord, ApplyError> {
+    pub(super) fn require_open_stream(&self, video: VideoId) -> Result<StreamRecord, ApplyError> {
         let stream = self.view().stream(video)?.filter(StreamRecord::is_open);
         stream.map_or_else(|| reject(Reason::StreamEnded), Ok)
     }

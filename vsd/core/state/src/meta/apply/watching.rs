@@ -1,6 +1,9 @@
 //! Positions and languages of viewers. They are no events, and change no revision.
 
-use vs_core::{id::VideoId, library::watching::Languages, limit::CAPTION_CHARS_MAX};
+use vs_core::{
+    id::VideoId, library::watching::Languages, limit::CAPTION_CHARS_MAX,
+    media::kept_range::KeptRange,
+};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
@@ -56,6 +59,22 @@ impl ApplyContext<'_, '_> {
         }
 
         self.txn.put::<ViewerLanguages>(&viewer, languages);
+        Ok(())
+    }
+
+    /// Moves everybody's positions in a video that is trimmed. One that was cut away becomes its start.
+    pub(super) fn move_positions(
+        &mut self,
+        video: VideoId,
+        kept: KeptRange,
+    ) -> Result<(), ApplyError> {
+        let prefix = key::<ProgressByVideo>(&video);
+        for ((_, viewer), ()) in page::<ProgressByVideo>(self.txn, &prefix, None, FORGOTTEN_MAX)? {
+            if let Some(progress) = self.view().progress(viewer, video)? {
+                let position_ms = kept.position_ms(progress.position_ms).unwrap_or(0);
+                self.txn.put::<Progresses>(&(viewer, video), &Progress { position_ms, ..progress });
+            }
+        }
         Ok(())
     }
 

@@ -138,8 +138,8 @@ impl AccessCommand {
             Self::TokenAdd(token) if token.refreshes.is_some() => 14,
             Self::InvitationAccept { .. } => 10,
             Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
-            Self::TokenAdd(token) if token.made_by.is_some() => token.grant.version().max(9),
-            Self::TokenAdd(token) => token.grant.version(),
+            Self::TokenAdd(token) if token.made_by.is_some() => token.version().max(9),
+            Self::TokenAdd(token) => token.version(),
             Self::Secure { .. }
             | Self::StageReached { .. }
             | Self::AdminToken { .. }

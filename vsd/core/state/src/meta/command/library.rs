@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, UploadId, VideoId},
     library::{folder::FolderPath, naming::VideoFacts, watching::Languages},
+    media::kept_range::KeptRange,
 };
 
 use crate::meta::table::{
@@ -69,12 +70,34 @@ pub enum LibraryCommand {
     BackupListed {
         listed_ms: u64,
     },
+    ContentReplace(Box<ContentReplacement>),
+}
+
+/// Gives a video the content of another one. It keeps its id, and so its links.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContentReplacement {
+    pub video: VideoId,
+    /// The revision that the file name and the facts were made from.
+    pub expected_revision: u64,
+    /// The video that has the new content. It is removed.
+    pub source: VideoId,
+    /// Drawn by the proposer: the id under which the former content goes to the trash.
+    pub former: VideoId,
+    /// Its names there. They differ from those of the video, which would otherwise name two.
+    pub former_title: String,
+    pub former_file_name: String,
+    pub file_name: String,
+    pub facts: VideoFacts,
+    /// Set if the new content was cut from the former. Messages and positions then move along.
+    pub kept: Option<KeptRange>,
 }
 
 impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::ContentReplace(_) => 20,
+            Self::VideoEdit { facts, .. } if facts.needs_channels() => 20,
             Self::VideoEdit { facts, .. } if facts.needs_kinds() => 19,
             Self::WatchTimeAdd { .. } => 18,
             Self::VideoEdit { basis: Some(_), .. } => 17,

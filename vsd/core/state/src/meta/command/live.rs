@@ -6,16 +6,16 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{Ballot, NodeId},
+    id::{Ballot, NodeId, VideoId},
     manifest::{MisplacedReplica, Segment, Track},
-    media::index::FragmentRef,
+    media::{index::FragmentRef, kept_range::KeptRange},
     running_hash::RunningHash,
 };
 
 use crate::meta::table::{
     VideoAccess,
     chats::{ChatMode, MessageRecord},
-    streams::Take,
+    streams::{Schedule, Take},
 };
 
 /// A change of the stream of one video.
@@ -47,12 +47,29 @@ pub enum StreamCommand {
     End,
     /// Ends the stream and forgets it. Its video stays, unless it is empty.
     Remove,
+    /// What is `None` stays as it is, and 0 removes it.
+    SetTimes {
+        starts_ms: Option<u64>,
+        grace_ms: Option<u64>,
+    },
+    /// Calls a break, or gives one another length. `None` is a length that is not known.
+    Break {
+        length_ms: Option<u64>,
+    },
+    /// Ends a break.
+    Resume,
+    /// So many are watching. It counts if they are more than ever before.
+    NotePeak {
+        viewers: u64,
+    },
 }
 
 impl StreamCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::Create(new) if !new.schedule.is_default() => 20,
+            Self::SetTimes { .. } | Self::Break { .. } | Self::Resume | Self::NotePeak { .. } => 20,
             Self::Create(_)
             | Self::SetKey { .. }
             | Self::Publish { .. }
@@ -71,6 +88,9 @@ pub struct NewStream {
     pub description: String,
     pub tags: BTreeMap<String, String>,
     pub access: VideoAccess,
+    /// If it names a channel, the stream takes that channel's key and not its own.
+    #[serde(default, skip_serializing_if = "Schedule::is_default")]
+    pub schedule: Schedule,
 }
 
 /// About two seconds of every track, whose chunks are on a quorum.
@@ -114,12 +134,19 @@ pub enum ChatCommand {
         after: u64,
         messages: Vec<MessageRecord>,
     },
+    /// Gives a clip the rules and the messages of the video that it was cut from, unless it has had
+    /// messages.
+    CopyFrom {
+        uncut: VideoId,
+        kept: KeptRange,
+    },
 }
 
 impl ChatCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::CopyFrom { .. } => 20,
             Self::Post(_)
             | Self::Delete { .. }
             | Self::SetMode { .. }

@@ -6,6 +6,7 @@
 //! meaning (`golden/`).
 
 pub(crate) mod access;
+pub(crate) mod channel;
 pub(crate) mod events;
 pub(crate) mod library;
 pub(crate) mod live;
@@ -19,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{AssetId, Ballot, ChannelId, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, Scheme},
     library::{artwork::Artwork, naming::VideoFacts},
     manifest::{Track, TrackKind},
@@ -33,6 +34,7 @@ use vs_core::{
 use super::{
     command::{
         access::AccessCommand,
+        channel::ChannelCommand,
         events::EventsCommand,
         library::LibraryCommand,
         live::{ChatCommand, StreamCommand},
@@ -448,6 +450,10 @@ pub enum Command {
         video: VideoId,
         command: Box<StreamCommand>,
     },
+    Channel {
+        channel: ChannelId,
+        command: Box<ChannelCommand>,
+    },
     Chat {
         video: VideoId,
         command: ChatCommand,
@@ -479,6 +485,10 @@ impl Command {
         Self::Stream { video, command: Box::new(command) }
     }
 
+    pub fn channel(channel: ChannelId, command: ChannelCommand) -> Self {
+        Self::Channel { channel, command: Box::new(command) }
+    }
+
     pub fn piece(rendition: &RenditionKey, command: PieceCommand) -> Self {
         Self::Piece { rendition: rendition.clone(), command: Box::new(command) }
     }
@@ -488,6 +498,8 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
+            Self::Channel { .. } => 20,
+            Self::UploadBegin(begin) if begin.facts.needs_channels() => 20,
             _ if self.needs_kinds() => 19,
 
             Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Show => 16,

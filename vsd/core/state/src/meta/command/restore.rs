@@ -43,7 +43,7 @@ impl RestoreCommand {
     pub fn version(&self) -> u32 {
         match self {
             Self::Video(video) if !video.days.is_empty() => 18,
-            Self::Link(link) => link.grant.version().max(9),
+            Self::Link(link) => link.version().max(9),
             Self::Account { changes, .. } if changes.version() == 16 => 16,
             Self::Account { external_id: Some(_), .. } => 14,
             Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,

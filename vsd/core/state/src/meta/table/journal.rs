@@ -8,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, GroupId, INCARNATION_BIT, JobId, NodeId, VideoId},
+    id::{AccountId, ChannelId, GroupId, INCARNATION_BIT, JobId, NodeId, VideoId},
     library::{folder::FolderPath, naming::VideoFacts},
     manifest::TrackKind,
 };
@@ -92,6 +92,7 @@ pub enum About {
     Job { id: JobId, kind: JobKind, node: Option<NodeId>, video: Option<VideoId> },
     Account { id: AccountId, name: String, role: AccountRole },
     Group { id: GroupId, name: String },
+    Channel { id: ChannelId, name: String, folder: FolderPath },
 }
 
 /// Enough of a video to name it and to tell who saw it, even after it is purged.

@@ -5,6 +5,7 @@ pub mod aging;
 pub mod alarms;
 pub mod assets;
 pub mod audit;
+pub mod channels;
 pub mod chats;
 pub mod clients;
 pub mod clock;
@@ -45,6 +46,7 @@ pub use assets::{
     AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream,
 };
 pub use audit::{AuditEntry, AuditFacts};
+pub use channels::ChannelRecord;
 pub use clients::{ClientId, ClientRecord};
 pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};
 pub use cluster::ClusterRecord;

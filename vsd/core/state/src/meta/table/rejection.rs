@@ -106,6 +106,12 @@ reasons! {
     StreamHasPublisher = Conflict, "the stream already has a publisher";
     PublisherReplaced = Fenced, "the stream has another publisher or another key now";
     SliceMismatch = Invalid, "the slice does not continue the recording";
+    StreamNotLive = Conflict, "the stream has not begun, so it cannot have a break";
+    StreamOfChannel = Conflict, "the stream has no key of its own";
+    GraceOutOfRange = Invalid, "a stream waits for its publisher for between 1 s and 1 h";
+    BreakOutOfRange = Invalid, "a break lasts between 1 s and 2 h";
+    NoChannel = NotFound, "the channel does not exist";
+    ChannelExists { name: String } = Conflict, "its owner has a channel `{name}`";
     ChatOff = Denied, "messages are turned off for this video";
     AuthorMuted = Denied, "the owner of this video has muted you";
     NoMessage { number: u64 } = NotFound, "the video has no message {number}";
@@ -256,6 +262,8 @@ reasons! {
     VideoTrashed = Conflict, "the video is in the trash";
     OtherRevision { revision: u64, expected: u64 } = Conflict,
         "the video was changed meanwhile: it is at revision {revision}, not {expected}";
+    SameContent = Conflict, "the video has this content already";
+    NotReplaceable = Conflict, "a video is replaced only when it is complete, and by one that plays";
     FoldersNested = Invalid, "a folder cannot be renamed to one that is inside or around it";
     SharedTooOften { limit: u32 } = Conflict,
         "too many videos share this content: the limit is {limit}";
@@ -352,6 +360,10 @@ impl Reason {
             Self::StreamEnded => {
                 ("each stream becomes one video".to_owned(), "vsctl live create TITLE".to_owned())
             }
+            Self::StreamOfChannel => (
+                "the key of its channel sends to it".to_owned(),
+                "vsctl live channel rotate-key NAME".to_owned(),
+            ),
             Self::NoTier { .. } => {
                 ("it was never added, or was removed".to_owned(), "vsctl tier ls".to_owned())
             }
@@ -432,6 +444,8 @@ subjects! {
     Leases = "runs of ffmpeg for one rendition";
     OpenStreams = "streams that are scheduled or live";
     Takes = "connections of a publisher in one stream";
+    Channels = "channels";
+    ChannelName = "name of the channel";
     Message = "message";
     Messages = "messages beside one video";
     Author = "name";

@@ -21,6 +21,8 @@ const MIB: u64 = 1 << 20;
 const TIB: u64 = 1 << 40;
 /// More views than anything has.
 const VIEWS_MAX: u64 = 1_000_000_000_000;
+/// The default of `live.grace` before command version 20.
+const EARLIER_LIVE_GRACE: u64 = 60 * SECOND;
 
 /// The unit of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,7 +146,7 @@ settings! {
         "how often all objects of a tier are read and checked, which a store may charge for";
     TierScrubRate = "tier.scrub_rate", BytesPerSecond, default 4 * MIB, 64 * KIB => TIB,
         "how much is read a second for that, at most";
-    LiveGrace = "live.grace", Milliseconds, default 60 * SECOND, SECOND => HOUR,
+    LiveGrace = "live.grace", Milliseconds, default 300 * SECOND, SECOND => HOUR,
         "how long a live stream waits for its publisher to come back before it ends";
     RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
         "whether the renditions that browsers need are made whole, and not only where they are watched";
@@ -198,7 +200,8 @@ impl TableDef for Settings {
 }
 
 pub(crate) fn value(tables: &dyn KvStore, name: SettingName) -> Result<u64, TableError> {
-    Ok(load::<Settings>(tables, &name.as_str().to_owned())?.unwrap_or(name.default_value()))
+    load::<Settings>(tables, &name.as_str().to_owned())?
+        .map_or_else(|| View { tables }.default_of(name), Ok)
 }
 
 /// A setting and whether somebody set it.
@@ -206,6 +209,7 @@ pub(crate) fn value(tables: &dyn KvStore, name: SettingName) -> Result<u64, Tabl
 pub struct SettingValue {
     pub name: SettingName,
     pub value: u64,
+    pub default: u64,
     pub is_set: bool,
 }
 
@@ -213,6 +217,13 @@ impl View<'_> {
     /// The value of a setting, or its default if it is not set.
     pub fn setting(&self, name: SettingName) -> Read<u64> {
         value(self.tables, name)
+    }
+
+    /// The value that a setting has while it is not set. `apply` reads settings, so a default changes
+    /// only with the cluster's version (CON-2).
+    pub fn default_of(&self, name: SettingName) -> Read<u64> {
+        let has_earlier_grace = name == SettingName::LiveGrace && !self.upgrade()?.has_channels();
+        Ok(if has_earlier_grace { EARLIER_LIVE_GRACE } else { name.default_value() })
     }
 
     /// The scheme with as many replicas as `redundancy.copies` says.
@@ -228,11 +239,8 @@ impl View<'_> {
     pub fn settings(&self) -> Read<Vec<SettingValue>> {
         let setting = |&name: &SettingName| {
             let set = load::<Settings>(self.tables, &name.as_str().to_owned())?;
-            Ok(SettingValue {
-                name,
-                value: set.unwrap_or(name.default_value()),
-                is_set: set.is_some(),
-            })
+            let default = self.default_of(name)?;
+            Ok(SettingValue { name, value: set.unwrap_or(default), default, is_set: set.is_some() })
         };
         SettingName::ALL.iter().map(setting).collect()
     }

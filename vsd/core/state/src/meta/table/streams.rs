@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, NodeId, VideoId},
+    id::{AssetId, Ballot, ChannelId, NodeId, VideoId},
     limit::PAGE_ITEMS_MAX,
     running_hash::RunningHash,
 };
 
-use super::clock::ClusterTime;
+use super::{clock::ClusterTime, jobs::is_zero, settings::SettingName};
 use crate::{
     meta::{
         table_def::{TableDef, load, page},
@@ -26,6 +26,9 @@ pub const TAKES_MAX: usize = 500;
 pub const STREAM_US_MAX: u64 = 48 * 3_600_000_000;
 /// A publisher of which nothing was recorded for this long counts as gone.
 pub const PUBLISHER_SILENCE_MS: u64 = 8_000;
+/// The longest break, and the length of one for which its owner has named none.
+pub const BREAK_MS_MAX: u64 = 2 * 3_600_000;
+pub const OPEN_BREAK_MS: u64 = 3_600_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StreamState {
@@ -55,6 +58,44 @@ pub struct StreamRecord {
     pub trouble: Option<String>,
     /// Wall time, for display.
     pub ended_ms: Option<u64>,
+
+    // The others need command version 20.
+    #[serde(default, skip_serializing_if = "Schedule::is_default")]
+    pub schedule: Schedule,
+    /// It was made because somebody began to send to its channel. It is removed if nothing is recorded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unplanned: bool,
+    /// It ends with a new take, with a slice that comes after its time, or when its owner says so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub called_break: Option<Break>,
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub peak_viewers: u64,
+}
+
+/// When and where a stream is to be sent.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Schedule {
+    /// Wall time. It is what viewers are told, and keeps no publisher out.
+    pub starts_ms: Option<u64>,
+    /// How long it waits for its publisher. See [`View::grace_ms`].
+    pub grace_ms: Option<u64>,
+    pub channel: Option<ChannelId>,
+}
+
+impl Schedule {
+    #[must_use]
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// A pause that the owner of a stream has announced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Break {
+    /// The stream begins to wait for its publisher only then.
+    pub until: ClusterTime,
+    /// The same in wall time, if the owner has said how long it is.
+    pub ends_ms: Option<u64>,
 }
 
 impl StreamRecord {
@@ -123,6 +164,13 @@ impl TableDef for OpenStreams {
 impl View<'_> {
     pub fn stream(&self, video: VideoId) -> Read<Option<StreamRecord>> {
         load::<Streams>(self.tables, &video)
+    }
+
+    /// How long a stream waits for its publisher: as it says, or else its channel, or else the setting.
+    pub fn grace_ms(&self, schedule: &Schedule) -> Read<u64> {
+        let channel = schedule.channel.map(|id| self.channel(id)).transpose()?.flatten();
+        let chosen = schedule.grace_ms.or(channel.and_then(|channel| channel.grace_ms));
+        chosen.map_or_else(|| self.setting(SettingName::LiveGrace), Ok)
     }
 
     /// A page of all streams, in the order of their videos' ids.

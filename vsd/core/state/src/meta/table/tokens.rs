@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
+    embed::FrameSite,
     hash::Hash,
-    id::{AccountId, VideoId},
+    id::{AccountId, ChannelId, VideoId},
     library::folder::FolderPath,
 };
 
@@ -37,6 +38,8 @@ pub enum Grant {
     Link { video: VideoId, may_download: bool },
     /// Lets its holder list and play the videos in a folder and below it.
     FolderLink { folder: FolderPath, may_download: bool },
+    /// Lets its holder play the open streams of a channel, and its last recording.
+    ChannelLink { channel: ChannelId, may_download: bool },
     /// Lets its holder choose the password of its account, once.
     Invitation,
 }
@@ -44,20 +47,29 @@ pub enum Grant {
 impl Grant {
     #[must_use]
     pub fn is_link(&self) -> bool {
-        matches!(self, Self::Link { .. } | Self::FolderLink { .. })
+        matches!(self, Self::Link { .. } | Self::FolderLink { .. } | Self::ChannelLink { .. })
+    }
+
+    /// A link to a folder may not, since the page around one video would publish all of them.
+    #[must_use]
+    pub fn may_be_embedded(&self) -> bool {
+        matches!(self, Self::Link { .. } | Self::ChannelLink { .. })
     }
 
     #[must_use]
     pub fn is_link_with_downloads(&self) -> bool {
         matches!(
             self,
-            Self::Link { may_download: true, .. } | Self::FolderLink { may_download: true, .. }
+            Self::Link { may_download: true, .. }
+                | Self::FolderLink { may_download: true, .. }
+                | Self::ChannelLink { may_download: true, .. }
         )
     }
 
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::ChannelLink { .. } => 20,
             Self::Api { scopes } if scopes.contains(&Scope::Edit) => 16,
             Self::FolderLink { .. } | Self::Invitation => 10,
             Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
@@ -83,6 +95,9 @@ pub struct TokenRecord {
     /// number is valid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refreshes: Option<u64>,
+    /// For a link: the only sites that may frame its player. Without any, all may.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub frame_sites: Vec<FrameSite>,
 }
 
 impl TokenRecord {
@@ -98,7 +113,14 @@ impl TokenRecord {
             revoked_ms: None,
             made_by: None,
             refreshes: None,
+            frame_sites: Vec::new(),
         }
+    }
+
+    /// The command version that a node needs to decode its grant and its sites.
+    #[must_use]
+    pub fn version(&self) -> u32 {
+        if self.frame_sites.is_empty() { self.grant.version() } else { 20 }
     }
 
     /// Whether it is a link that still plays its video.

@@ -22,8 +22,8 @@ use vs_core::{
 };
 
 use super::{
-    access, daily_views, derived, edit_basis, events, groups, kinds, library, live, pieces,
-    recovery, restore, tiers,
+    access, channels, content, daily_views, derived, edit_basis, events, groups, kinds, library,
+    live, pieces, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -376,6 +376,8 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&edit_basis::entries(), include_bytes!("../golden/commands-v17.bin"));
     assert_written_as(&daily_views::entries(), include_bytes!("../golden/commands-v18.bin"));
     assert_written_as(&kinds::entries(), include_bytes!("../golden/commands-v19.bin"));
+    let version_20 = [channels::entries(), content::entries()].concat();
+    assert_written_as(&version_20, include_bytes!("../golden/commands-v20.bin"));
 }
 
 #[test]

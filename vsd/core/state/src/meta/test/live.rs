@@ -29,17 +29,18 @@ const KEY: Hash = Hash([1; 32]);
 
 const INIT: &[u8] = b"init";
 
-fn create() -> StreamCommand {
+pub(super) fn create() -> StreamCommand {
     StreamCommand::Create(NewStream {
         key: KEY,
         title: "Wedding".to_owned(),
         description: "In the garden".to_owned(),
         tags: BTreeMap::new(),
         access: Default::default(),
+        schedule: Default::default(),
     })
 }
 
-fn publish(connection: u128, replaces: Option<Ballot>) -> StreamCommand {
+pub(super) fn publish(connection: u128, replaces: Option<Ballot>) -> StreamCommand {
     StreamCommand::Publish {
         key: KEY,
         node: NodeId(1),
@@ -53,7 +54,7 @@ fn content(slices: u64) -> Vec<u8> {
     INIT.iter().copied().chain((0..slices).flat_map(u64::to_be_bytes)).collect()
 }
 
-fn append(ballot: Ballot, no: u64) -> StreamCommand {
+pub(super) fn append(ballot: Ballot, no: u64) -> StreamCommand {
     let empty =
         Track { init: INIT.into(), bytes: 4, ballot, ..Track::new("v0", TrackKind::Video, "h264") };
     let chunks = vec![ChunkRef { hash: Hash::of(&no.to_be_bytes()), bytes: 8 }];
@@ -78,18 +79,18 @@ fn append(ballot: Ballot, no: u64) -> StreamCommand {
 }
 
 impl TestMeta {
-    fn with_publisher() -> (Self, Ballot) {
+    pub(super) fn with_publisher() -> (Self, Ballot) {
         let mut meta = upgraded();
         assert_eq!([create(), publish(1, None)].map(|command| meta.refusal_of(command)), [None; 2]);
         let ballot = meta.stream().ballot().expect("it has a publisher");
         (meta, ballot)
     }
 
-    fn refusal_of(&mut self, command: StreamCommand) -> Option<ErrorCode> {
+    pub(super) fn refusal_of(&mut self, command: StreamCommand) -> Option<ErrorCode> {
         code(&self.run(Command::stream(video_id(1), command)))
     }
 
-    fn stream(&self) -> StreamRecord {
+    pub(super) fn stream(&self) -> StreamRecord {
         self.view().stream(video_id(1)).expect("it is readable").expect("it exists")
     }
 }
@@ -103,7 +104,7 @@ fn a_recording_whose_node_has_died_becomes_a_whole_video_by_itself() {
         assert_eq!(meta.refusal_of(append(ballot, no)), None);
     }
 
-    meta.advance_ms(59_000);
+    meta.advance_ms(299_000);
     meta.housekeep(10);
     assert!(meta.stream().is_open());
     meta.advance_ms(1_000 + PUBLISHER_SILENCE_MS);
@@ -136,7 +137,7 @@ fn attempts_that_record_nothing_do_not_keep_a_stream_open() {
 
     for connection in 2..12 {
         meta.refusal_of(publish(connection, meta.stream().ballot()));
-        meta.advance_ms(10_000);
+        meta.advance_ms(40_000);
         meta.housekeep(10);
     }
     assert!(!meta.stream().is_open());

@@ -2,6 +2,8 @@
 //! what the leader decides, so they are in `vsd-core-cluster`.
 
 mod access;
+mod channels;
+mod content;
 mod daily_views;
 mod derived;
 mod edit_basis;

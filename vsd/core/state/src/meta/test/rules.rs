@@ -681,6 +681,7 @@ fn settings_have_ranges_and_return_to_their_default() {
     assert!(meta.view().settings().expect("readable").contains(&SettingValue {
         name,
         value: 5_000,
+        default: name.default_value(),
         is_set: true
     }));
     meta.run(Command::SettingReset { name });

@@ -1,4 +1,4 @@
-//! The list of streams, and the page on which their owner goes live.
+//! The page on which the owner of a stream goes live.
 
 use axum::{
     extract::State,
@@ -9,85 +9,41 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::counted,
     token::Secret,
-    unit::format_length,
 };
 use vs_wire::v1::{self, StreamAction, StreamState};
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::InPath},
 };
-use vsd_core_state::meta::table::Scope;
 
-use super::parts::{
-    assets::asset_url,
-    chat,
-    forms::{Fields, Question},
-    frame::Frame,
+use super::fields::encoder_settings;
+use crate::{
+    caching::NOT_STORED,
+    live::streams::NewStream,
+    state::Shared,
+    web::parts::{
+        assets::asset_url,
+        chat,
+        forms::{Fields, Question},
+        frame::Frame,
+        urls,
+    },
 };
-use crate::{caching::NOT_STORED, live::streams::NewStream, state::Shared};
 
-pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
-    let streams = gateway.node.live.list(&call).await?;
-    let library = gateway.library().local();
+/// The lengths of a break to choose from, in minutes.
+const BREAK_MINUTES: [u64; 6] = [5, 10, 15, 20, 30, 45];
 
-    let content = html! {
-        @if call.caller.has(Scope::Upload) { (new_stream_form(&call)) }
-        @if streams.is_empty() { p.empty { "Nothing is live or scheduled." } }
-        ul.lines {
-            @for stream in &streams {
-                li {
-                    div {
-                        a href={ "/watch/" (stream.video) } dir="auto" { (stream.title) }
-                        p.muted { (state_of(stream)) }
-                    }
-                    @if stream.state().is_open() && library.may_change(&call.caller, &stream.video) {
-                        a.button href={ "/live/" (stream.video) } { "Send or end" }
-                    }
-                }
-            }
-        }
-    };
-    Ok(Frame::titled("Live").narrow(&call, content))
-}
-
-fn new_stream_form(call: &Call) -> Markup {
-    html! {
-        form.panel.fields method="post" action="/live" {
-            label { "Title of a new stream" input name="title" required; }
-            @if call.caller.account().is_some() {
-                label.row {
-                    input type="checkbox" name="private" value="true";
-                    "Private: only for me, those who run the library, and whoever gets a link"
-                }
-            }
-            .row { button.primary { "Go live" } span.muted { "Nothing is sent yet." } }
-        }
-    }
-}
-
-fn state_of(stream: &v1::Stream) -> String {
-    match stream.state() {
-        StreamState::Live if stream.reconnecting => "Reconnecting".to_owned(),
-        StreamState::Live => format!("Live · {}", counted(stream.viewers, "viewer")),
-        StreamState::Scheduled => "Scheduled".to_owned(),
-        StreamState::Ended | StreamState::None => {
-            format!("Ended · {}", format_length(stream.duration_ms))
-        }
-    }
-}
-
-pub(super) async fn create(
+pub(crate) async fn create(
     State(gateway): Shared,
     call: Call,
     Fields(new): Fields<NewStream>,
 ) -> Reply {
-    let (stream, key) = gateway.create_stream(&call, new).await?;
+    let (stream, key) = gateway.create_stream(&call, new, String::new()).await?;
     Ok(studio_page(&call, &stream, Some(key)))
 }
 
-pub(super) async fn studio(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let stream = gateway.node.live.get(&call, &name).await?;
     if !gateway.library().local().may_change(&call.caller, &stream.video) {
         return Err(Failure::new(ErrorCode::Denied, "this is somebody else's stream").into());
@@ -109,13 +65,13 @@ enum StudioAction {
 }
 
 #[derive(Deserialize, Serialize, JsonSchema)]
-pub(super) struct StudioForm {
+pub(crate) struct StudioForm {
     action: StudioAction,
     #[serde(default)]
     confirmed: bool,
 }
 
-pub(super) async fn control(
+pub(crate) async fn control(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
@@ -170,6 +126,7 @@ fn studio_page(call: &Call, stream: &v1::Stream, key: Option<Secret>) -> Respons
                 button #stop hidden { "Stop sending" }
             }
             (device_controls())
+            (break_controls())
         }
         (chat::markup(call, stream.state()))
         form #controls.fields method="post" action={ "/live/" (id) } {
@@ -179,7 +136,14 @@ fn studio_page(call: &Call, stream: &v1::Stream, key: Option<Secret>) -> Respons
                 button name="action" value="end" { "End the stream" }
             }
             h2 { "Or send from OBS" }
-            (encoder_settings(stream, key))
+            @if stream.channel.is_empty() {
+                (encoder_settings(&stream.rtmp_servers, &stream.warnings, key))
+            } @else {
+                p {
+                    "OBS sends with the key of "
+                    a target="_blank" href=(urls::channel_settings(&stream.channel)) { "its channel" } "."
+                }
+            }
         }
     };
 
@@ -204,21 +168,17 @@ fn device_controls() -> Markup {
     }
 }
 
-fn encoder_settings(stream: &v1::Stream, key: Option<Secret>) -> Markup {
+/// `assets/streams/send.js` shows them while the stream is live.
+fn break_controls() -> Markup {
     html! {
-        p.muted { "In Settings › Stream, choose the service “Custom”." }
-        @if let Some(server) = stream.rtmp_servers.first() {
-            label { "Server" input readonly form="none" value=(server); }
-        }
-        @if let Some(key) = key {
-            // It is folded away, since this page may be on the screen that is being sent.
-            details #key {
-                summary { "Show the stream key, which is here only now" }
-                input readonly form="none" aria-label="Stream key" value=(key.reveal());
+        p #breaks.row hidden {
+            button #call-break { "Take a break" }
+            select aria-label="Length of the break" {
+                option value="0" { "of up to an hour" }
+                @for minutes in BREAK_MINUTES { option value=(minutes * 60_000) { "of " (minutes) " minutes" } }
             }
-        } @else {
-            .row { button name="action" value="new_key" { "Make a new key" } }
         }
-        @for warning in &stream.warnings { p.note.sentence { (warning) "." } }
+        p { button #resume hidden { "End the break" } }
+        p #break-trouble.sentence role="alert" {}
     }
 }

@@ -1,0 +1,299 @@
+//! `vsctl live channel …`: a key and an address that last from one stream to the next.
+
+use clap::{ArgGroup, Args, Subcommand};
+use vs_client::{cli::secret_output::restrict_stdout, rpc};
+use vs_core::{error::Failure, text::sanitize, token::Secret};
+use vs_json::{
+    live::{ChannelRow, KeyedChannelRow},
+    values::non_empty,
+};
+use vs_wire::v1::{self, ChannelAction, ChatMode, StreamState};
+
+use super::{
+    sections::{section, where_to_send},
+    times::{self, show_grace, show_moment},
+};
+use crate::{
+    app::App,
+    output::{self, style::Style},
+    tables::{
+        live::{CHANNELS, KEYED_CHANNELS},
+        video::short_id,
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel add \"Room 12\" --folder Lessons/Maths
+  vsctl live channel ls";
+const ADD_AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel add \"Room 12\" --folder Lessons/Maths
+  vsctl live channel add Chapel --private --grace 20m
+
+The key is shown only this once. Each time that somebody begins to send with it,
+a new video begins in the folder.";
+const SHOW_AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel show Chapel
+  vsctl live channel show 8f3c -o json";
+const SET_AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel set Chapel --folder Services/2027
+  vsctl live channel set Chapel --grace default";
+const ROTATE_KEY_AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel rotate-key Chapel
+  vsctl live channel rotate-key 8f3c -o json";
+const RM_AFTER_HELP: &str = "\
+Examples:
+  vsctl live channel rm Chapel
+  vsctl live channel rm 8f3c --yes";
+
+/// Keep one key and one address for many streams
+#[derive(Debug, Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) enum ChannelCommand {
+    /// Add a channel, and print where to send and where to watch
+    #[command(alias = "create", after_help = ADD_AFTER_HELP)]
+    Add(AddArgs),
+    /// List the channels
+    #[command(alias = "list")]
+    #[command(after_help = "Examples:\n  vsctl live channel ls\n  vsctl live channel ls -o json")]
+    Ls,
+    /// Show what is on or comes next, and its addresses
+    #[command(aliases = ["get", "describe"], after_help = SHOW_AFTER_HELP)]
+    Show(ChannelName),
+    /// Change it; the videos that it has made stay as they are
+    #[command(after_help = SET_AFTER_HELP, override_usage = "vsctl live channel set <OPTIONS> <NAME|ID>")]
+    Set(SetArgs),
+    /// Give it a new key, and disconnect its publisher
+    #[command(after_help = ROTATE_KEY_AFTER_HELP)]
+    RotateKey(ChannelName),
+    /// Remove it with its key and its links; its videos stay. Asks first
+    #[command(aliases = ["delete", "remove"], after_help = RM_AFTER_HELP)]
+    Rm(ChannelName),
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct AddArgs {
+    /// Its videos are called this, with date and time
+    name: String,
+    /// Shown below the picture
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+    /// Put its videos into this folder
+    #[arg(long, value_name = "PATH")]
+    folder: Option<String>,
+    /// Only for its owner, operators, and whoever gets a link
+    #[arg(long)]
+    private: bool,
+    /// End a stream after so long without a publisher
+    #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
+    grace: Option<u64>,
+    /// Who reads and writes messages: everyone, accounts or off
+    #[arg(long, value_name = "MODE", default_value = "everyone", value_parser = ChatMode::from_name)]
+    chat: ChatMode,
+}
+
+#[derive(Args, Debug)]
+#[command(group = ArgGroup::new("change").multiple(true).required(true))]
+pub(crate) struct SetArgs {
+    #[command(flatten)]
+    channel: ChannelName,
+    /// The new name
+    #[arg(long, group = "change")]
+    name: Option<String>,
+    /// The new description; empty removes it
+    #[arg(long, group = "change", value_name = "TEXT")]
+    description: Option<String>,
+    /// Put its new videos into this folder
+    #[arg(long, group = "change", value_name = "PATH")]
+    folder: Option<String>,
+    /// End a stream after so long without a publisher, or default
+    #[arg(long, group = "change", value_name = "TIME", value_parser = times::grace_ms)]
+    grace: Option<u64>,
+    /// Who reads and writes messages: everyone, accounts or off
+    #[arg(long, group = "change", value_name = "MODE", value_parser = ChatMode::from_name)]
+    chat: Option<ChatMode>,
+    /// Give it to this account; its key stays
+    #[arg(long, group = "change", value_name = "NAME")]
+    owner: Option<String>,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct ChannelName {
+    /// Its name, its id, or a unique prefix of that
+    #[arg(value_name = "NAME|ID")]
+    channel: String,
+}
+
+/// Runs a subcommand of `vsctl live channel`.
+pub(super) async fn run(command: ChannelCommand, app: &App) -> anyhow::Result<()> {
+    let shows_key = matches!(command, ChannelCommand::Add(_) | ChannelCommand::RotateKey(_));
+    if shows_key { &KEYED_CHANNELS } else { &CHANNELS }.check(&app.style)?;
+    app.require_channels_version("channels").await?;
+
+    match command {
+        ChannelCommand::Add(args) => add(args, app).await,
+        ChannelCommand::Ls => {
+            let channels = app.query(v1::ListChannelsRequest {}, rpc!(live.list_channels)).await?;
+            output::list(
+                &app.style,
+                &CHANNELS,
+                &Vec::from_iter(channels.items.iter().map(ChannelRow::new)),
+                None,
+            )
+        }
+        ChannelCommand::Show(name) => {
+            let channel = name.find(app).await?;
+            output::item(&app.style, &CHANNELS, &ChannelRow::new(&channel), |_, style| {
+                details(&channel, style)
+            })
+        }
+        ChannelCommand::Set(args) => set(args, app).await,
+        ChannelCommand::RotateKey(name) => rotate_key(&name.find(app).await?, app).await,
+        ChannelCommand::Rm(name) => remove(&name.find(app).await?, app).await,
+    }
+}
+
+impl ChannelName {
+    async fn find(self, app: &App) -> Result<v1::Channel, Failure> {
+        app.query(v1::GetChannelRequest { channel: self.channel }, rpc!(live.get_channel)).await
+    }
+}
+
+async fn add(args: AddArgs, app: &App) -> anyhow::Result<()> {
+    let key = Secret(rand::random());
+    let request = v1::AddChannelRequest {
+        name: args.name,
+        description: args.description.unwrap_or_default(),
+        folder: args.folder.unwrap_or_default(),
+        private: args.private,
+        grace_ms: args.grace.unwrap_or(0),
+        chat: Some(args.chat.into()),
+        key_sha256: key.hash().0.into(),
+        dry_run: app.dry_run,
+    };
+    let channel = app.mutate_long_running(request, rpc!(live.add_channel)).await?;
+
+    let name = sanitize(&channel.name);
+    let done =
+        format!("added the channel {name} ({}); its key is shown once", short_id(&channel.id));
+    app.print_change(&format!("add the channel {name}"), &done);
+    print_with_key(&channel, &key, app)
+}
+
+async fn set(args: SetArgs, app: &App) -> anyhow::Result<()> {
+    let SetArgs { channel, name, description, folder, grace, chat, owner } = args;
+    let plain = request_for(&channel.find(app).await?, ChannelAction::Set, app);
+    let chat = chat.map(Into::into);
+    let request = v1::ControlChannelRequest {
+        name,
+        description,
+        folder,
+        grace_ms: grace,
+        chat,
+        owner,
+        ..plain
+    };
+    let channel = app.mutate(request, rpc!(live.control_channel)).await?;
+
+    let name = sanitize(&channel.name);
+    app.print_change(&format!("change the channel {name}"), &format!("changed the channel {name}"));
+    output::data(&app.style, &CHANNELS, &ChannelRow::new(&channel))
+}
+
+async fn rotate_key(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
+    let key = Secret(rand::random());
+    let plain = request_for(channel, ChannelAction::SetKey, app);
+    let request = v1::ControlChannelRequest { key_sha256: key.hash().0.into(), ..plain };
+    let channel = app.mutate_long_running(request, rpc!(live.control_channel)).await?;
+
+    let name = sanitize(&channel.name);
+    app.print_change(
+        &format!("give {name} a new key"),
+        &format!("{name} has a new key, which is shown once"),
+    );
+    print_with_key(&channel, &key, app)
+}
+
+async fn remove(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
+    let name = sanitize(&channel.name);
+    let is_live =
+        channel.current.as_ref().is_some_and(|stream| stream.state() == StreamState::Live);
+    let ending = if is_live { ", and end its live stream" } else { "" };
+    let plan = format!("remove the channel {name} with its key and its links{ending}");
+    if !app.dry_run {
+        app.confirm(&format!("{plan}?")).await?;
+    }
+
+    let request = request_for(channel, ChannelAction::Remove, app);
+    let removed = app.mutate_long_running(request, rpc!(live.control_channel)).await?;
+    app.print_change(&plan, &format!("removed the channel {name}; its videos stay"));
+    output::data(&app.style, &CHANNELS, &ChannelRow::new(&removed))
+}
+
+fn request_for(
+    channel: &v1::Channel,
+    action: ChannelAction,
+    app: &App,
+) -> v1::ControlChannelRequest {
+    v1::ControlChannelRequest {
+        channel: channel.id.clone(),
+        action: action.into(),
+        dry_run: app.dry_run,
+        ..Default::default()
+    }
+}
+
+fn print_with_key(channel: &v1::Channel, key: &Secret, app: &App) -> anyhow::Result<()> {
+    if app.dry_run {
+        return output::data(&app.style, &CHANNELS, &ChannelRow::new(channel));
+    }
+    for warning in &channel.warnings {
+        app.print_message(&format!("! {}", sanitize(warning)));
+    }
+
+    let row = KeyedChannelRow::new(channel, key);
+    let page = format!("{}/settings", row.channel.watch_url);
+    restrict_stdout();
+    output::item(&app.style, &KEYED_CHANNELS, &row, |_, _| {
+        where_to_send(&channel.rtmp_servers, &row.key, &row.whip_url, page)
+            + &where_to_watch(channel)
+    })
+}
+
+fn details(channel: &v1::Channel, style: &Style) -> String {
+    let mut lines = vec![("id", channel.id.clone())];
+    lines.extend(non_empty(&channel.folder).map(|folder| ("folder", folder)));
+    lines.extend(non_empty(&channel.owner).map(|owner| ("owner", owner)));
+
+    match &channel.current {
+        None => lines.push(("state", "off the air".to_owned())),
+        Some(stream) => {
+            let name = if stream.state() == StreamState::Live { "live" } else { "next" };
+            lines.push((name, format!("{} ({})", stream.title, short_id(&stream.video))));
+            lines.extend(
+                (stream.starts_at_ms > 0)
+                    .then(|| ("start", show_moment(stream.starts_at_ms, style))),
+            );
+        }
+    }
+    lines.extend(non_empty(&short_id(&channel.last_recording)).map(|id| ("last video", id)));
+    lines.push(("waits", show_grace(channel.grace_ms)));
+    lines.push(("chat", channel.chat().name().to_owned()));
+
+    lines.extend(channel.rtmp_servers.iter().map(|server| ("send to", format!("{server}/KEY"))));
+    lines.extend(channel.warnings.iter().map(|warning| ("warning", warning.clone())));
+    section(&channel.name, &lines) + &where_to_watch(channel)
+}
+
+fn where_to_watch(channel: &v1::Channel) -> String {
+    let ChannelRow { watch_url, hls_url, .. } = ChannelRow::new(channel);
+    let mut lines = vec![("browser", watch_url), ("HLS", hls_url)];
+    if !channel.owner.is_empty() {
+        lines.push(("guests", format!("vsctl share --channel {}", short_id(&channel.id))));
+    }
+    section("Watch", &lines)
+}

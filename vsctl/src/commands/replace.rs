@@ -1,0 +1,185 @@
+//! `vsctl video replace`: gives a video a corrected file.
+//!
+//! The file is uploaded as a private video of its own, whose content the library then moves over.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use clap_complete::{ArgValueCompleter, PathCompleter};
+use vs_client::rpc;
+use vs_core::{
+    error::{Exit, Failure},
+    text::sanitize,
+};
+use vs_json::clips::ReplacementRow;
+use vs_wire::v1;
+
+use super::{
+    access::login::identity,
+    clip::print_former,
+    upload::{
+        files::Input,
+        find_cluster,
+        limits::RateLimiter,
+        one_file::{TransferOptions, upload_file},
+        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        sidecars::find::SidecarFinder,
+        source::FileSource,
+        turn::Turn,
+    },
+};
+use crate::{
+    app::App,
+    completion, output,
+    tables::{clip::REPLACEMENTS, video::short_id},
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl video replace \"Lecture 3\" lecture-3-corrected.mp4
+  vsctl video replace 8f3c2a1e new.mkv --dry-run
+
+It keeps its id, links, details and messages. The former file goes to the trash
+as a video of its own. Subtitles beside the file take the place of the old ones.";
+
+/// Give a video a corrected file
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct ReplaceArgs {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    id: String,
+    /// The new file
+    #[arg(add = ArgValueCompleter::new(PathCompleter::file()))]
+    file: PathBuf,
+}
+
+/// Runs `vsctl video replace`.
+pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> anyhow::Result<Exit> {
+    REPLACEMENTS.check(&app.style)?;
+    FileSource::open(&file)?;
+    app.require_channels_version("replaced videos").await?;
+
+    // A video that cannot get another file is refused before that is sent.
+    let request = v1::ReplaceContentRequest {
+        video: app.resolve_video(&id).await?,
+        source: String::new(),
+        dry_run: true,
+    };
+    let mut replacement = app.query(request, rpc!(clips.replace_content)).await?;
+    let video = replacement.video.clone().unwrap_or_default();
+    let named = format!("{} ({})", sanitize(&video.title), short_id(&video.id));
+    let file_name = sanitize(&file.to_string_lossy());
+
+    if !app.dry_run {
+        let source = Box::pin(upload_source(&video, file, app)).await?;
+        let request = v1::ReplaceContentRequest {
+            video: video.id.clone(),
+            source: source.clone(),
+            dry_run: false,
+        };
+        replacement = match app.mutate_until_done(request, rpc!(clips.replace_content)).await {
+            Ok(replacement) => replacement,
+            Err(failure) if failure.code.is_retryable() => {
+                return Err(undecided(failure, &video.id, &source).into());
+            }
+            Err(failure) => return Err(remove_source(source, failure, app).await.into()),
+        };
+    }
+
+    app.print_change(
+        &format!("give {named} the file {file_name}, and put its former file into the trash"),
+        &format!("{named} has the file {file_name} now"),
+    );
+    for notice in &replacement.notices {
+        app.print_message(&format!("note: {}", sanitize(notice)));
+    }
+    if !replacement.former.is_empty() {
+        print_former("the former file", &replacement.former, app).await;
+    }
+    output::data(&app.style, &REPLACEMENTS, &ReplacementRow::new(&replacement))?;
+    Ok(Exit::Ok)
+}
+
+/// Returns the id of the video that the file has become.
+async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<String, Failure> {
+    let transfer = TransferOptions {
+        options: options_for(video, app).await?,
+        wait: WaitUntil::Ready,
+        verifies_duplicates: false,
+        limiter: RateLimiter::new(None),
+        resumable: true,
+        cluster: find_cluster(app).await?,
+        roots: Vec::new(),
+        session: None,
+        encoding: None,
+    };
+    let sidecars = SidecarFinder::default().find(&file);
+    let reporter = app.progress_reporter();
+    let outcome =
+        upload_file(&Input::File(file, sidecars), &Turn::first(true), &transfer, &reporter, app)
+            .await;
+    drop(reporter);
+
+    for warning in &outcome.warnings {
+        app.print_message(&sanitize(&format!("! {}: {warning}", outcome.path)));
+    }
+    let source = outcome.session.map(|session| session.video).unwrap_or_default();
+    match outcome.failure {
+        None => Ok(source),
+        Some(failure) => {
+            Err(remove_source(source, failure.because("the video is as it was"), app).await)
+        }
+    }
+}
+
+/// The new file is stored as safely as the old one, and is seen by nobody else meanwhile.
+async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failure> {
+    let request =
+        v1::ListRedundancyRequest { video: video.id.clone(), limit: 1, ..Default::default() };
+    let listed = app.query(request, rpc!(meta.list_redundancy)).await?.items.pop();
+    let v1::RedundancyInfo { chosen, chosen_tier, .. } = listed.unwrap_or_default();
+    let redundancy = if chosen_tier.is_empty() {
+        chosen.parse().ok()
+    } else {
+        Some(Redundancy::Tier(chosen_tier))
+    };
+
+    Ok(VideoOptions {
+        title: Some(format!("{:.200} (new file)", video.title)),
+        description: String::new(),
+        tags: Vec::new(),
+        keep_original: true,
+        renditions: "none".to_owned(),
+        redundancy: redundancy.unwrap_or(Redundancy::Auto),
+        on_duplicate: OnDuplicate::New,
+        private: !identity(app).await?.authority.is_empty(),
+        base_folder: video.folder(),
+        facts: Default::default(),
+        is_watched: false,
+        restored: Default::default(),
+    })
+}
+
+/// The failure of a call that may have taken effect.
+fn undecided(failure: Failure, video: &str, source: &str) -> Failure {
+    failure
+        .because(format!(
+            "unless the video has got the file, that is a private video of its own, {}",
+            short_id(source)
+        ))
+        .hint(format!("see which file it has: `vsctl show {}`", short_id(video)))
+}
+
+/// Removes the upload of a replacement that has failed. The user still has its file.
+async fn remove_source(source: String, failure: Failure, app: &App) -> Failure {
+    if source.is_empty() {
+        return failure;
+    }
+
+    let left = format!("the upload may be left as video {}", short_id(&source));
+    match app.mutate(v1::VideoRef { video: source, dry_run: false }, rpc!(meta.purge_video)).await {
+        Ok(_) => failure,
+        Err(_) => failure.because(left),
+    }
+}

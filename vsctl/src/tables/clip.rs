@@ -1,0 +1,27 @@
+//! Clips, and videos that have got another file.
+
+use vs_json::clips::{ClipRow, ReplacementRow};
+
+use crate::output::schema::{Column, Schema, keys};
+
+pub(crate) static CLIPS: Schema = Schema {
+    id: "video_id",
+    keys: keys::<ClipRow>,
+    columns: &[
+        Column::text("video_id", "ID"),
+        Column::text("title", "TITLE"),
+        Column::duration("start_ms", "FROM"),
+        Column::duration("end_ms", "TO"),
+        Column::text("uncut_id", "UNCUT"),
+    ],
+};
+
+pub(crate) static REPLACEMENTS: Schema = Schema {
+    id: "video_id",
+    keys: keys::<ReplacementRow>,
+    columns: &[
+        Column::text("video_id", "ID"),
+        Column::text("title", "TITLE"),
+        Column::text("former_id", "FORMER"),
+    ],
+};

@@ -1,0 +1,101 @@
+//! Decides where a clip begins and ends, and which bytes of the tracks it needs.
+
+use std::ops::Range;
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    manifest::Track,
+    media::{index::FragmentStart, kept_range::KeptRange},
+    unit::format_position,
+};
+
+use crate::playlists::presentation::{Audience, Presentation, Stream};
+
+/// Times are named in milliseconds, so a keyframe that is earlier by less than one is at the start.
+const ROUNDING_US: u64 = 999;
+/// A shorter clip might have no frame of its audio.
+const LENGTH_US_MIN: u64 = 100_000;
+
+#[derive(Clone, Debug)]
+pub struct ClipPlan {
+    pub kept: KeptRange,
+    /// The video first, and then the audio with its default first.
+    pub tracks: Vec<PlannedTrack>,
+}
+
+#[derive(Clone, Debug)]
+pub struct PlannedTrack {
+    pub track: Track,
+    /// Whole fragments, counted from the end of the init segment.
+    pub bytes: Range<u64>,
+}
+
+impl ClipPlan {
+    /// Plans the clip between two marks. An end behind the video stands for the end of the video.
+    pub fn new(
+        presentation: &Presentation,
+        from_us: u64,
+        to_us: Option<u64>,
+    ) -> Result<Self, Failure> {
+        let duration_us = presentation.duration_us();
+        let end_us = to_us.map_or(duration_us, |to_us| to_us.min(duration_us));
+        if from_us >= duration_us {
+            let length = format_position(duration_us / 1_000);
+            return Err(
+                invalid("the start is not in the video").because(format!("that ends at {length}"))
+            );
+        }
+        if end_us < from_us + LENGTH_US_MIN {
+            return Err(invalid("the end has to be at least 0.1 s after the start"));
+        }
+
+        let picture = presentation.picture();
+        let start_us = match picture {
+            Some(picture) => first_start_us(picture, from_us..end_us)?,
+            None => from_us,
+        };
+        let kept = KeptRange { start_us, end_us };
+
+        let streams = picture.into_iter().chain(presentation.audio(Audience::Source));
+        let planned = |stream: &Stream| PlannedTrack {
+            track: stream.track.clone(),
+            bytes: fragments_in(stream, kept),
+        };
+        Ok(Self { kept, tracks: streams.map(planned).collect() })
+    }
+}
+
+/// The first time in a range at which the picture can begin.
+fn first_start_us(picture: &Stream, range: Range<u64>) -> Result<u64, Failure> {
+    // The last boundary is the end of the track.
+    let fragments = &picture.boundaries[..picture.boundaries.len() - 1];
+    if fragments.first().is_none_or(|first| range.start <= first.time_us) {
+        return Ok(range.start);
+    }
+
+    // A track with few IDR pictures is cut at its recovery points, as it is for playlists.
+    let least =
+        if picture.is_independent { FragmentStart::Key } else { FragmentStart::RecoveryPoint };
+    let keys_us = fragments.iter().filter(|at| at.start >= least).map(|at| at.time_us);
+    let (earlier, later): (Vec<_>, Vec<_>) = keys_us.partition(|us| us + ROUNDING_US < range.start);
+
+    let next_us = later.first().filter(|us| **us + LENGTH_US_MIN <= range.end);
+    next_us.copied().ok_or_else(|| {
+        let before = format_position(earlier.last().map_or(0, |us| us / 1_000));
+        invalid("there is no keyframe between the two marks")
+            .because("a clip begins with one, so that nothing has to be encoded again")
+            .hint(format!("start at {before}, where the one before is, or choose a later end"))
+    })
+}
+
+/// The bytes of all fragments that may have frames in a range.
+fn fragments_in(stream: &Stream, kept: KeptRange) -> Range<u64> {
+    let fragments = &stream.boundaries;
+    let first = fragments.partition_point(|at| at.time_us <= kept.start_us).saturating_sub(1);
+    let end = fragments.partition_point(|at| at.time_us < kept.end_us).min(fragments.len() - 1);
+    fragments[first].offset..fragments[end.max(first)].offset
+}
+
+fn invalid(what: &str) -> Failure {
+    Failure::new(ErrorCode::Invalid, what)
+}

@@ -1,0 +1,69 @@
+//! Clips and replaced content, as JSON.
+
+use axum::extract::State;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use uuid::Uuid;
+use vs_json::clips::{ClipRow, ReplacementRow};
+use vs_wire::v1;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::Reply,
+        request::{InPath, JsonBody, NoParams},
+        response::json,
+    },
+};
+
+use crate::state::Shared;
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct NewClip {
+    /// The clip begins at the first keyframe from here on.
+    from_ms: u64,
+    /// It goes to the end by default.
+    to_ms: Option<u64>,
+    /// Of a new video.
+    title: String,
+    /// The clip takes the place of the video's content, which goes to the trash under a new id.
+    replace: bool,
+    /// It is refused if the video has another revision. So a request that is sent twice trims only once.
+    if_revision: u64,
+    /// It only says what would be kept.
+    dry_run: bool,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewContent {
+    /// The id of a ready video of the caller. That video is removed, and its content lives on here.
+    source: String,
+    #[serde(default)]
+    dry_run: bool,
+}
+
+pub(crate) async fn make(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(video): InPath,
+    JsonBody(new): JsonBody<NewClip>,
+) -> Reply {
+    let NewClip { from_ms, to_ms, title, replace, if_revision, dry_run } = new;
+    let upload = Uuid::new_v4().to_string();
+    let request =
+        v1::MakeClipRequest { video, from_ms, to_ms, title, replace, upload, if_revision, dry_run };
+    Ok(json(&ClipRow::new(&gateway.node.clipper.clone().make_clip(&call, request).await?)))
+}
+
+pub(crate) async fn replace(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(video): InPath,
+    JsonBody(NewContent { source, dry_run }): JsonBody<NewContent>,
+) -> Reply {
+    let request = v1::ReplaceContentRequest { video, source, dry_run };
+    Ok(json(&ReplacementRow::new(&gateway.node.clipper.replace_content(&call, request).await?)))
+}

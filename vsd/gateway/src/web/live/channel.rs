@@ -1,0 +1,235 @@
+//! The page on which the owner of a channel gets its key, schedules its streams and changes it.
+
+use std::time::Duration;
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect, Response},
+};
+use jiff::tz::TimeZone;
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    token::Secret,
+};
+use vs_wire::v1::{self, ChannelAction};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::InPath},
+};
+
+use super::{fields, list::state_of_channel};
+use crate::{
+    caching::NOT_STORED,
+    live::{
+        channels::{ChannelEdit, NewChannel},
+        streams::NewStream,
+    },
+    state::{Gateway, Shared},
+    web::parts::{
+        chat,
+        forms::{Fields, Question},
+        frame::Frame,
+        urls,
+        words::span,
+    },
+};
+
+/// The waits for a publisher to choose from, in minutes.
+const GRACE_MINUTES: [u64; 6] = [1, 2, 5, 10, 30, 60];
+
+#[derive(Clone, Copy, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+enum Action {
+    /// Opens the page that sends camera or screen.
+    GoLive,
+    Schedule,
+    Save,
+    NewKey,
+    Remove,
+}
+
+#[derive(Deserialize, Serialize, JsonSchema)]
+pub(crate) struct ChannelForm {
+    action: Action,
+    /// Without it, `new_key` and `remove` ask first.
+    #[serde(default)]
+    confirmed: bool,
+    /// The title of the stream to schedule.
+    #[serde(default)]
+    title: String,
+    #[serde(default)]
+    starts_at: String,
+    /// The name to save.
+    #[serde(default)]
+    name: String,
+    #[serde(default)]
+    description: String,
+    #[serde(default)]
+    folder: String,
+    /// The wait for a publisher to save. It stays as it is if this is empty.
+    grace_ms: Option<u64>,
+    chat: Option<String>,
+}
+
+pub(crate) async fn add(
+    State(gateway): Shared,
+    call: Call,
+    Fields(new): Fields<NewChannel>,
+) -> Reply {
+    let (channel, key) = gateway.add_channel(&call, new).await?;
+    Ok(show(&gateway, &call, &channel, Some(key)))
+}
+
+pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let channel = own_channel(&gateway, &call, &name).await?;
+    Ok(show(&gateway, &call, &channel, None))
+}
+
+pub(crate) async fn control(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<ChannelForm>,
+) -> Reply {
+    let id = own_channel(&gateway, &call, &name).await?.id;
+    let back = urls::channel_settings(&id);
+    if let Some((title, consequence)) = form.action.question().filter(|_| !form.confirmed) {
+        let question = Question { title, consequence, yes: title, back: &back };
+        return Ok(question.ask(&call, &ChannelForm { confirmed: true, ..form }));
+    }
+
+    let ChannelForm { action, title, starts_at, name, description, folder, grace_ms, chat, .. } =
+        form;
+    let next = match action {
+        Action::GoLive => format!("/live/{}", gateway.node.live.due_stream(&call, &id).await?),
+        Action::Schedule => {
+            gateway
+                .create_stream(&call, NewStream { title, starts_at, ..NewStream::default() }, id)
+                .await?;
+            "/live".to_owned()
+        }
+        Action::Save => {
+            // Browsers send the lines of a text area with CRLF.
+            let description = Some(description.replace("\r\n", "\n"));
+            let edit = ChannelEdit {
+                name: Some(name),
+                description,
+                folder: Some(folder),
+                grace_ms,
+                chat,
+                owner: None,
+            };
+            gateway.control_channel(&call, id, ChannelAction::Set, edit).await?;
+            back
+        }
+        Action::NewKey => {
+            let (channel, key) = gateway
+                .control_channel(&call, id, ChannelAction::SetKey, ChannelEdit::default())
+                .await?;
+            return Ok(show(&gateway, &call, &channel, Some(key)));
+        }
+        Action::Remove => {
+            gateway
+                .control_channel(&call, id, ChannelAction::Remove, ChannelEdit::default())
+                .await?;
+            "/live".to_owned()
+        }
+    };
+    Ok(Redirect::to(&next).into_response())
+}
+
+impl Action {
+    /// Its title and its consequence, if it cannot be undone.
+    fn question(self) -> Option<(&'static str, &'static str)> {
+        match self {
+            Self::NewKey => Some((
+                "Make a new key",
+                "The old key stops working, and whoever is sending is disconnected",
+            )),
+            Self::Remove => Some((
+                "Remove the channel",
+                "Its key, its address and its links stop working, and its live stream ends. Its videos stay",
+            )),
+            Self::GoLive | Self::Schedule | Self::Save => None,
+        }
+    }
+}
+
+async fn own_channel(gateway: &Gateway, call: &Call, name: &str) -> Result<v1::Channel, Failure> {
+    let channel = gateway.node.live.channel(call, name).await?;
+    if !channel.may_change {
+        return Err(Failure::new(ErrorCode::Denied, "this is somebody else's channel"));
+    }
+    Ok(channel)
+}
+
+fn show(gateway: &Gateway, call: &Call, channel: &v1::Channel, key: Option<Secret>) -> Response {
+    let zone = gateway.time_zone();
+    let action = urls::channel_settings(&channel.id);
+
+    let content = html! {
+        p.muted { (state_of_channel(channel, &zone)) }
+        form.fields method="post" action=(action) data-address=(action) {
+            .row {
+                button.primary name="action" value="go_live" { "Go live from this browser" }
+                a.button target="_blank" href=(urls::channel_page(&channel.id)) { "Watch" }
+                a.button target="_blank" href={ "/share?channel=" (channel.id) } { "Share" }
+            }
+            h2 { "Send from OBS" }
+            p { "Set it up once. Each time that you begin to send, a new video begins." }
+            (fields::encoder_settings(&channel.rtmp_servers, &channel.warnings, key))
+        }
+        (schedule_form(&action, &zone))
+        (settings_form(&action, channel))
+    };
+    (NOT_STORED, Frame::titled(&channel.name).narrow(call, content)).into_response()
+}
+
+fn schedule_form(action: &str, zone: &TimeZone) -> Markup {
+    html! {
+        form.fields method="post" action=(action) data-once {
+            h2 { "Schedule a stream" }
+            label { "Title" input name="title" required; }
+            (fields::start(zone, true))
+            .row { button name="action" value="schedule" { "Schedule" } }
+        }
+    }
+}
+
+fn settings_form(action: &str, channel: &v1::Channel) -> Markup {
+    let in_words = |ms| span(Duration::from_millis(ms));
+    let others = GRACE_MINUTES
+        .map(|minutes| minutes * 60_000)
+        .into_iter()
+        .filter(|ms| *ms != channel.grace_ms);
+
+    html! {
+        form.fields method="post" action=(action) {
+            h2 { "Settings" }
+            label { "Name" input name="name" value=(channel.name) required; }
+            label { "Description" textarea name="description" dir="auto" { (channel.description) } }
+            label { "Folder for its new videos" input name="folder" value=(channel.folder); }
+            label {
+                "A stream ends when nothing was sent for"
+                select name="grace_ms" {
+                    option value="" { (in_words(channel.grace_ms)) }
+                    @for ms in others { option value=(ms) { (in_words(ms)) } }
+                }
+            }
+            label {
+                "Who reads and writes messages"
+                select name="chat" {
+                    @for (mode, label) in chat::MODES { option value=(mode.name()) selected[mode == channel.chat()] { (label) } }
+                }
+            }
+            .row {
+                button name="action" value="save" { "Save" }
+                button name="action" value="remove" formnovalidate { "Remove the channel" }
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! The page that lists channels and streams, and has the forms for new ones.
+
+use axum::extract::State;
+use jiff::tz::TimeZone;
+use maud::{Markup, html};
+use vs_core::{text::counted, unit::format_length};
+use vs_wire::v1::{self, StreamState};
+use vsd_base::{call::Call, http::problem::Reply};
+use vsd_core_state::meta::table::Scope;
+
+use super::fields;
+use crate::{
+    state::Shared,
+    web::parts::{frame::Frame, urls, words::moment},
+};
+
+pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
+    let streams = gateway.node.live.list(&call).await?;
+    let channels = gateway.node.live.list_channels(&call).await?;
+    let library = gateway.library().local();
+    let zone = gateway.time_zone();
+
+    let content = html! {
+        @if call.caller.has(Scope::Upload) { (new_stream_form(&call, &zone)) (new_channel_form(&call)) }
+        @if !channels.is_empty() {
+            h2 { "Channels" }
+            ul.lines { @for channel in &channels { (line_of_channel(channel, &zone)) } }
+            h2 { "Streams" }
+        }
+        @if streams.is_empty() { p.empty { "Nothing is live or scheduled." } }
+        ul.lines {
+            @for stream in &streams {
+                li {
+                    div {
+                        a href={ "/watch/" (stream.video) } dir="auto" { (stream.title) }
+                        p.muted { (state_of(stream, &zone)) }
+                    }
+                    @if stream.state().is_open() && library.may_change(&call.caller, &stream.video) {
+                        a.button href={ "/live/" (stream.video) } { "Send or end" }
+                    }
+                }
+            }
+        }
+    };
+    Ok(Frame::titled("Live").narrow(&call, content))
+}
+
+fn new_stream_form(call: &Call, zone: &TimeZone) -> Markup {
+    html! {
+        form.panel.fields method="post" action="/live" {
+            label { "Title of a new stream" input name="title" required; }
+            (fields::start(zone, false))
+            (fields::private(call))
+            .row { button.primary { "Go live" } span.muted { "Nothing is sent yet." } }
+        }
+    }
+}
+
+fn new_channel_form(call: &Call) -> Markup {
+    html! {
+        details.panel {
+            summary { "Add a channel, whose key and address last" }
+            form.fields method="post" action="/channel" {
+                label { "Name of the channel" input name="name" required; }
+                label { "Folder for its videos" input name="folder" placeholder="Optional"; }
+                (fields::private(call))
+                .row { button.primary { "Add the channel" } }
+            }
+        }
+    }
+}
+
+fn line_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Markup {
+    html! {
+        li {
+            div {
+                a href=(urls::channel_page(&channel.id)) dir="auto" { (channel.name) }
+                p.muted { (state_of_channel(channel, zone)) }
+            }
+            @if channel.may_change { a.button href=(urls::channel_settings(&channel.id)) { "Settings" } }
+        }
+    }
+}
+
+pub(super) fn state_of_channel(channel: &v1::Channel, zone: &TimeZone) -> Markup {
+    html! {
+        @if let Some(stream) = &channel.current {
+            bdi { (stream.title) } " · " (state_of(stream, zone))
+        } @else {
+            "Off the air"
+        }
+    }
+}
+
+fn state_of(stream: &v1::Stream, zone: &TimeZone) -> String {
+    match stream.state() {
+        StreamState::Live if stream.on_break => "Break".to_owned(),
+        StreamState::Live if stream.reconnecting => "Reconnecting".to_owned(),
+        StreamState::Live => format!("Live · {}", counted(stream.viewers, "viewer")),
+        StreamState::Scheduled => match moment(stream.starts_at_ms, zone) {
+            Some(start) => format!("Scheduled for {start}"),
+            None => "Scheduled".to_owned(),
+        },
+        StreamState::Ended | StreamState::None => {
+            let ended = format!("Ended · {}", format_length(stream.duration_ms));
+            match stream.peak_viewers {
+                0 => ended,
+                peak => format!("{ended} · at most {} at a time", counted(peak, "viewer")),
+            }
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//! The page that sets the two marks of a clip, and cuts it.
+
+use std::time::Duration;
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect, Response},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::TITLE_CHARS_MAX,
+    unit::{format_position, parse_position},
+};
+use vs_wire::v1;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
+    system::as_millis,
+};
+use vsd_core_state::meta::table::SettingName;
+
+use super::edit::own_video;
+use crate::{
+    state::{Gateway, Shared},
+    web::{
+        parts::{
+            assets::asset_url,
+            errors::form_again,
+            forms::{Fields, Question, buttons},
+            frame::Frame,
+            urls,
+            words::span,
+        },
+        watch::screen::{Screen, Setting},
+    },
+};
+
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct TrimForm {
+    /// A position such as `1:30`. Empty stands for the start.
+    from: String,
+    /// Empty stands for the end.
+    to: String,
+    /// The clip takes the place of the video's content.
+    replace: bool,
+    /// Of a new video.
+    title: String,
+    /// The revision of the video that the marks were set in.
+    revision: u64,
+    /// A UUID that the question has drawn. Without it, the question is asked.
+    confirmed: String,
+}
+
+impl TrimForm {
+    fn request(&self, video: &str) -> Result<v1::MakeClipRequest, Failure> {
+        let position_ms = |text: &str| match text.trim() {
+            "" => Ok(None),
+            text => parse_position(text).map(|at| Some(as_millis(at))).map_err(invalid),
+        };
+        Ok(v1::MakeClipRequest {
+            video: video.to_owned(),
+            from_ms: position_ms(&self.from)?.unwrap_or(0),
+            to_ms: position_ms(&self.to)?,
+            title: if self.replace { String::new() } else { self.title.clone() },
+            replace: self.replace,
+            upload: self.confirmed.clone(),
+            if_revision: self.revision,
+            dry_run: self.confirmed.is_empty(),
+        })
+    }
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<TrimForm>,
+) -> Reply {
+    let screen = own_screen(&gateway, &call, &name).await?;
+    let has_other_content = ![0, screen.video.revision].contains(&form.revision);
+    let form = if has_other_content { TrimForm::default() } else { form };
+    Ok(show(&call, &screen, &form, Markup::default()))
+}
+
+pub(crate) async fn cut(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<TrimForm>,
+) -> Reply {
+    let clip = async { gateway.node.clipper.clone().make_clip(&call, form.request(&name)?).await };
+    match clip.await {
+        Ok(plan) if form.confirmed.is_empty() => ask(&gateway, &call, &plan, form),
+        Ok(clip) => {
+            let id = clip.video.unwrap_or_default().id;
+            Ok(Redirect::to(&urls::watch_page(&call, &id)).into_response())
+        }
+        // The same marks must not be offered again for a video that they may have trimmed already.
+        Err(failure) if failure.code == ErrorCode::Conflict => Err(failure.into()),
+        Err(failure) => {
+            let screen = own_screen(&gateway, &call, &name).await?;
+            Ok(form_again(failure, |note| show(&call, &screen, &form, note)))
+        }
+    }
+}
+
+async fn own_screen(gateway: &Gateway, call: &Call, name: &str) -> Result<Screen, Failure> {
+    let video = own_video(gateway, call, name).await?;
+    Screen::of(gateway, call, &video.id, Setting::Trimming).await
+}
+
+fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response {
+    let video = &screen.video;
+    let title = format!("Trim “{}”", video.title);
+    let content = html! {
+        article.film {
+            (screen.markup)
+            h1 dir="auto" { (title) }
+            (note)
+            form #marks.fields method="post" action={ "/trim/" (video.id) } {
+                input type="hidden" name="revision" value=(video.revision);
+                .marks {
+                    (mark("from", "Keep from", &form.from, "0:00", "Start here"))
+                    (mark("to", "Until", &form.to, &format_position(video.duration_ms), "End here"))
+                }
+                label.row {
+                    input type="radio" name="replace" value="false" checked[!form.replace];
+                    "Make a new video, and leave this one as it is"
+                }
+                label #clip-title {
+                    "Title of the new video"
+                    input name="title" value=(form.title) maxlength=(TITLE_CHARS_MAX) placeholder="Optional";
+                }
+                label.row {
+                    input type="radio" name="replace" value="true" checked[form.replace];
+                    "Trim this video. It keeps its links, and the uncut video goes to the trash"
+                }
+                (buttons("Continue", &urls::watch_page(call, &video.id)))
+            }
+        }
+    };
+
+    let head = html! { script type="module" src=(asset_url("player/marks.js")) {} };
+    Frame { head, ..screen.frame(&title) }.around(call, content)
+}
+
+/// A field for a position, and the button that `assets/player/marks.js` fills it with.
+fn mark(name: &str, label: &str, value: &str, placeholder: &str, button: &str) -> Markup {
+    html! {
+        label { (label) input name=(name) value=(value) placeholder=(placeholder) autocomplete="off"; }
+        button type="button" data-mark=(name) hidden { (button) }
+    }
+}
+
+/// Says what would be kept, since that is not always what was asked for.
+fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply {
+    let mut sentences = vec![format!(
+        "It keeps {} to {}",
+        format_position(plan.start_ms),
+        format_position(plan.end_ms)
+    )];
+    if plan.start_moved_ms > 0 {
+        let seconds = plan.start_moved_ms as f64 / 1_000.0;
+        sentences.push(format!("That begins {seconds} s after your mark, at the next keyframe"));
+    }
+    sentences.extend(plan.warnings.iter().map(|warning| format!("Note that {warning}")));
+    if form.replace {
+        let kept_ms = gateway
+            .node
+            .meta
+            .local()
+            .view()
+            .setting(SettingName::TrashKeep)
+            .map_err(Failure::from)?;
+        let kept = span(Duration::from_millis(kept_ms));
+        sentences.push(format!(
+            "The uncut video goes to the trash, and is removed for good after {kept}"
+        ));
+    }
+
+    let id = plan.video.as_ref().map_or("", |video| &video.id);
+    let marks = serde_html_form::to_string(&form).unwrap_or_default();
+    let (title, yes) = if form.replace {
+        ("Trim the video?", "Trim")
+    } else {
+        ("Make the clip?", "Make the clip")
+    };
+    let question = Question {
+        title,
+        consequence: &sentences.join(". "),
+        yes,
+        back: &format!("/trim/{id}?{marks}"),
+    };
+    Ok(question.ask(call, &TrimForm { confirmed: Uuid::new_v4().to_string(), ..form }))
+}

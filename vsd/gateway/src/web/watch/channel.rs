@@ -1,0 +1,158 @@
+//! The pages of a channel, which show what is on or comes next. `assets/streams/channel.js` loads them again
+//! when that changes.
+
+use axum::extract::State;
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use uuid::Uuid;
+use vs_core::error::Failure;
+use vs_wire::v1::{self, StreamState};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::Reply,
+        request::{InPath, Params},
+    },
+};
+
+use super::{
+    about::Around,
+    screen::{Screen, Setting},
+};
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        assets::asset_url,
+        frame::Frame,
+        share_link::{oembed_link, preview},
+        urls::{self, ClipList},
+    },
+};
+
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Wanted {
+    /// The last recording is played, until a stream is live.
+    recording: bool,
+}
+
+/// A channel as a page shows it.
+struct Shown {
+    channel: v1::Channel,
+    /// `None` while it is off the air.
+    screen: Option<Screen>,
+    is_recording: bool,
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(wanted): Params<Wanted>,
+) -> Reply {
+    let shown = Shown::of(&gateway, &call, &name, wanted, Setting::Page).await?;
+    let channel = &shown.channel;
+
+    let content = html! {
+        .heading.channel {
+            h2 dir="auto" { (channel.name) }
+            @if shown.screen.is_some() { (shown.other_choice()) }
+            @if channel.may_change {
+                a.button href=(urls::channel_settings(&channel.id)) { "Settings and key" }
+            }
+        }
+        @if let Some(screen) = &shown.screen {
+            (screen.article(&call, &Around::nothing(ClipList::default())))
+        } @else {
+            .film { (shown.off_air()) p.description dir="auto" { (channel.description) } }
+        }
+    };
+
+    let base = gateway.access.link_base(&call);
+    let path = call.link.clone().unwrap_or_else(|| urls::channel_page(&channel.id));
+    let head = html! {
+        (preview(&call, &base, &channel.name, &channel.description, None))
+        (oembed_link(&call, &base, &path))
+        (shown.follower(&call))
+    };
+    Ok(Frame { head, ..shown.frame() }.around(&call, content))
+}
+
+/// The page that has only the player. It takes no name, which another site could guess.
+pub(crate) async fn embedded(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath<Uuid>,
+    Params(wanted): Params<Wanted>,
+) -> Reply {
+    let shown = Shown::of(&gateway, &call, &id.to_string(), wanted, Setting::Embedded).await?;
+    let content = match &shown.screen {
+        Some(screen) => html! { (screen.markup) .corner { (shown.other_choice()) } },
+        None => shown.off_air(),
+    };
+    Ok(Frame { head: shown.follower(&call), ..shown.frame() }.embedded(&call, content))
+}
+
+impl Shown {
+    async fn of(
+        gateway: &Gateway,
+        call: &Call,
+        name: &str,
+        wanted: Wanted,
+        setting: Setting,
+    ) -> Result<Self, Failure> {
+        let channel = gateway.node.live.channel(call, name).await?;
+        let is_recording = wanted.recording && offers_recording(&channel);
+        let current = channel.current.as_ref().map(|stream| &stream.video);
+
+        let screen = match if is_recording { Some(&channel.last_recording) } else { current } {
+            Some(video) => Some(Screen::of(gateway, call, video, setting).await?),
+            None => None,
+        };
+        Ok(Self { channel, screen, is_recording })
+    }
+
+    fn frame(&self) -> Frame<'_> {
+        match &self.screen {
+            Some(screen) => screen.frame(&self.channel.name),
+            None => Frame { is_live: true, ..Frame::titled(&self.channel.name) },
+        }
+    }
+
+    /// The script that follows the channel, with what the page shows.
+    fn follower(&self, call: &Call) -> Markup {
+        let current = self.channel.current.as_ref().map(|stream| &stream.video);
+        html! {
+            script #channel type="module" src=(asset_url("streams/channel.js"))
+                data-url=(urls::channel_status(call, &self.channel.id))
+                data-video=[current] data-recording[self.is_recording] {}
+        }
+    }
+
+    fn off_air(&self) -> Markup {
+        html! {
+            .off-air {
+                p { bdi { (self.channel.name) } " is off the air. The next stream starts here by itself." }
+                (self.other_choice())
+            }
+        }
+    }
+
+    /// The way to the last recording, or back from it.
+    fn other_choice(&self) -> Markup {
+        html! {
+            @if self.is_recording {
+                a #other-choice.button href="?" { "Back to the channel" }
+            } @else if offers_recording(&self.channel) {
+                a #other-choice.button href="?recording=true" { "Watch the last recording" }
+            }
+        }
+    }
+}
+
+fn offers_recording(channel: &v1::Channel) -> bool {
+    let is_live =
+        channel.current.as_ref().is_some_and(|stream| stream.state() == StreamState::Live);
+    !is_live && !channel.last_recording.is_empty()
+}

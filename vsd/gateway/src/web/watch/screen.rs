@@ -1,0 +1,143 @@
+//! What the pages that play a video have in common: a player, or the reason why there is none.
+
+use maud::{Markup, html};
+use vs_core::error::Failure;
+use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
+use vsd_base::call::Call;
+use vsd_core_state::meta::table::Role;
+use vsd_meta::meta::cluster_view::addrs_with_role;
+
+use super::{
+    about::{About, Around},
+    player::Player,
+    stream,
+};
+use crate::{
+    state::Gateway,
+    web::parts::{chat, errors::for_people, frame::Frame},
+};
+
+const OTHER_GATEWAYS_MAX: usize = 8;
+
+/// Where a player stands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Setting {
+    /// In a page of the library, which remembers where its viewer is.
+    Page,
+    /// In a frame of another site.
+    Embedded,
+    /// Above the marks of a clip.
+    Trimming,
+}
+
+/// A video as a page shows it.
+pub(crate) struct Screen {
+    pub(crate) video: v1::Video,
+    detail: v1::VideoDetail,
+    pub(crate) markup: Markup,
+    may_change: bool,
+    /// The size of its file, if it was a stream.
+    recording_bytes: Option<u64>,
+    script: Option<&'static str>,
+    gateways: Vec<String>,
+}
+
+impl Screen {
+    pub(crate) async fn of(
+        gateway: &Gateway,
+        call: &Call,
+        name: &str,
+        setting: Setting,
+    ) -> Result<Self, Failure> {
+        let caller = &call.caller;
+        let library = gateway.library();
+        let state = library.freshest().await;
+        let mut detail = library.detail(caller, name, Consistency::Stale).await?;
+        library.add_audience(caller, &mut detail)?;
+        let video = detail.video.take().unwrap_or_default();
+        let may_change = setting != Setting::Embedded && state.may_change(caller, &video.id);
+
+        let mut media = None;
+        if video.status() == VideoStatus::Ready {
+            media = Some(gateway.open_in(state, caller, &video.id).await?);
+        }
+        let recording_bytes =
+            media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
+
+        let gateways = other_gateways(gateway);
+        let (markup, script) = match media.as_ref().and_then(|media| media.playable().ok()) {
+            Some(presentation) => {
+                let languages = library.languages(caller)?.filter(|_| setting == Setting::Page);
+                let chapters = &detail.chapters;
+                let player = Player {
+                    video: &video,
+                    presentation,
+                    chapters,
+                    gateways: &gateways,
+                    languages,
+                };
+                (player.markup(call), Some("player/player.js"))
+            }
+            None if video.stream().is_open() => {
+                (stream::markup(call, &video, &gateways), Some("streams/watch.js"))
+            }
+            None => (why_not_playable(&video, may_change), None),
+        };
+        Ok(Self { video, detail, markup, may_change, recording_bytes, script, gateways })
+    }
+
+    /// The player, what is known of its video, and the messages.
+    pub(super) fn article(&self, call: &Call, around: &Around) -> Markup {
+        let &Self { ref video, ref detail, may_change, recording_bytes, .. } = self;
+        let about = About { video, detail, around, may_change, recording_bytes };
+        let has_chat_beside = video.stream() != StreamState::None;
+
+        html! {
+            article.film.streaming[has_chat_beside] {
+                (self.markup)
+                #about { (about.markup(call)) }
+                (chat::markup(call, video.stream()))
+            }
+        }
+    }
+
+    /// A frame that lets its player work.
+    pub(crate) fn frame<'a>(&'a self, title: &'a str) -> Frame<'a> {
+        Frame { gateways: &self.gateways, player: self.script, ..Frame::titled(title) }
+    }
+}
+
+/// The origins at which the player goes on if this gateway dies.
+fn other_gateways(gateway: &Gateway) -> Vec<String> {
+    // A browser would send them no cookie.
+    if !gateway.node.meta.tls().is_open() {
+        return Vec::new();
+    }
+
+    // A Content-Security-Policy has no syntax for IPv6 addresses.
+    let fits_policy =
+        |addr: &str| addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c));
+    let mut cluster = gateway.node.meta.cluster_state();
+    cluster.nodes.retain(|other| other.id != gateway.node.id.0 && fits_policy(&other.addr));
+
+    let addrs = addrs_with_role(&cluster, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
+    addrs.map(|addr| format!("http://{addr}")).collect()
+}
+
+fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
+    match video.status() {
+        VideoStatus::Trashed => html! {
+            form.note method="post" {
+                "This video is in the trash. "
+                @if may_change { button name="action" value="restore" { "Restore" } }
+            }
+        },
+        VideoStatus::Failed => html! {
+            .note {
+                p { "This file cannot be played." }
+                @if let Some(why) = for_people(&video.note) { p.sentence { (why) } }
+            }
+        },
+        _ => html! { p.note data-reload { "This video is being prepared." } },
+    }
+}

@@ -1,0 +1,195 @@
+//! What a clip takes over from the video that it is cut from, besides its frames.
+
+use vs_core::{
+    error::Failure,
+    library::{
+        artwork::Artwork,
+        file_names::portable_name,
+        folder::FOLDER_TAG,
+        naming::{VideoFacts, VideoKind},
+    },
+    limit::TITLE_CHARS_MAX,
+    manifest::{Track, TrackKind},
+    media::rendition::Rendition,
+    subtitles::webvtt,
+    unit::DAY_MS,
+};
+use vs_wire::v1;
+use vsd_core_state::{
+    meta::{
+        View,
+        table::{AssetRecord, Directory, Principals, Redundancy, VideoRecord},
+    },
+    recorded::{Recording, RecordingDates},
+};
+
+use super::service::{Clipper, Uncut};
+use crate::library::{describe::viewer_names, service::Library};
+
+/// All of the upload of a clip but its bytes.
+#[derive(Debug)]
+pub(super) struct ClipUpload {
+    pub(super) request: v1::BeginRequest,
+    pub(super) sidecars: Vec<v1::Sidecar>,
+}
+
+impl ClipUpload {
+    pub(super) async fn of(
+        clipper: &Clipper,
+        uncut: &Uncut,
+        asked: &v1::MakeClipRequest,
+    ) -> Result<Self, Failure> {
+        let Uncut { video, asset, media, plan } = uncut;
+        let mut sidecars = Vec::new();
+        for track in &media.tracks {
+            if track.kind == TrackKind::Subtitle {
+                let whole = media.read_whole(track).await?;
+                let cut = webvtt::cut(&String::from_utf8_lossy(&whole), plan.kept);
+                sidecars.extend(cut.contains("-->").then(|| as_sidecar(track, cut.into())));
+            } else if track.kind == TrackKind::Poster && asked.replace {
+                sidecars.push(as_sidecar(track, media.read_whole(track).await?.into()));
+            }
+        }
+
+        let facts = VideoFacts {
+            is_title_set: true,
+            kind: Some(VideoKind::Clip),
+            recorded_ms: date_to_keep(&clipper.library, video, asset),
+            chapters: plan.kept.chapters(&media.chapters),
+            ..VideoFacts::default()
+        };
+        let title = title_of(video, &asked.title);
+        let folder = video.tags.get(FOLDER_TAG).cloned();
+
+        let state = clipper.uploader.meta().local();
+        let view = state.view();
+        let viewers = viewers_of(&view, video, asked.replace)?;
+        let request = v1::BeginRequest {
+            upload: asked.upload.clone(),
+            file_name: portable_name(&title) + ".mp4",
+            title,
+            tags: Vec::from_iter(folder.map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value })),
+            renditions: sizes_of(asset),
+            redundancy: redundancy_of(&view, asset)?,
+            facts: Some(facts.into()),
+            owner: view.owner(&video.access)?.map(|owner| owner.name).unwrap_or_default(),
+            private: viewers.is_some(),
+            viewers: viewer_names(&view, &viewers.unwrap_or_default())?.names,
+            ..v1::BeginRequest::default()
+        };
+        Ok(Self { request, sidecars })
+    }
+}
+
+pub(super) fn as_sidecar(track: &Track, data: Vec<u8>) -> v1::Sidecar {
+    v1::Sidecar {
+        data,
+        language: track.language.clone().unwrap_or_default(),
+        details: Some((&track.details).into()),
+        artwork: Artwork::of_track(&track.name).map_or("", Artwork::track_name).to_owned(),
+    }
+}
+
+fn title_of(uncut: &VideoRecord, asked: &str) -> String {
+    if !asked.trim().is_empty() {
+        return asked.trim().to_owned();
+    }
+    with_suffix(&uncut.naming().title, " (clip)", TITLE_CHARS_MAX)
+}
+
+/// A name that is shortened as far as it has to be, to have a suffix within its limit.
+pub(super) fn with_suffix(name: &str, suffix: &str, chars_max: usize) -> String {
+    let kept: String =
+        name.chars().take(chars_max.saturating_sub(suffix.chars().count())).collect();
+    kept + suffix
+}
+
+/// Who may see a clip besides its owner. `None` means every account.
+fn viewers_of(
+    view: &View<'_>,
+    uncut: &VideoRecord,
+    replaces: bool,
+) -> Result<Option<Principals>, Failure> {
+    if replaces {
+        // It is a video of its own only for a moment.
+        return Ok(view.security()?.map(|_| Principals::new()));
+    }
+
+    // The rules that a removed owner has made for the folder would not cover the clip.
+    let access = &uncut.access;
+    if access.owner.is_some() && view.owner(access)?.is_none() {
+        return Ok(view.folder_rules()?.viewers(
+            view,
+            &Directory::default(),
+            &uncut.folder(),
+            access,
+        )?);
+    }
+    Ok(access.viewers.clone())
+}
+
+/// The renditions that were asked for. Those that browsers need are made without that.
+pub(super) fn sizes_of(asset: &AssetRecord) -> String {
+    let mut names: Vec<_> = asset.tracks.iter().map(|track| track.name.as_str()).collect();
+    names.retain(|name| matches!(Rendition::from_name(name), Some(Rendition::H264 { .. })));
+    names.retain(|name| Rendition::parse_list(name).is_ok());
+    names.join(",")
+}
+
+fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure> {
+    Ok(match asset.redundancy {
+        Redundancy::Auto => String::new(),
+        Redundancy::Replicate(copies) => format!("replicate:{copies}"),
+        Redundancy::Erasure => "erasure".to_owned(),
+        Redundancy::Tier(id) => {
+            view.tier_name(Some(id))?.map(|name| format!("tier:{name}")).unwrap_or_default()
+        }
+    })
+}
+
+/// The date of recording as a fact, since the new file does not have it. A fact has no offset and is
+/// shown in the library's time zone, so it is moved to show the same day and hour.
+pub(super) fn date_to_keep(
+    library: &Library,
+    video: &VideoRecord,
+    asset: &AssetRecord,
+) -> Option<u64> {
+    let recording = RecordingDates::of(video).best(Recording::of_container(asset))?;
+    let is_only_a_day = recording.at_ms.is_multiple_of(DAY_MS);
+    if is_only_a_day {
+        return Some(recording.at_ms);
+    }
+
+    let zone = |at_ms| library.zone_offset_minutes(at_ms);
+    Some(recording.local_ms(zone).saturating_add_signed(-i64::from(zone(recording.at_ms)) * 60_000))
+}
+
+/// What the uploaded file has, and a clip of its tracks does not.
+pub(super) fn losses(Uncut { asset, media, plan, .. }: &Uncut) -> Vec<String> {
+    let mut losses = Vec::new();
+    for track in plan.tracks.iter().map(|planned| &planned.track) {
+        if let Some(codec) = &track.transcoded_from {
+            let (kind, now) = (track.kind.as_str(), &track.codec);
+            losses.push(format!(
+                "it has the {kind} in {now}, as it is played, and not the {codec} of the file"
+            ));
+        }
+    }
+
+    let in_file = |kind: TrackKind| {
+        let streams = asset.source.iter().flat_map(|source| &source.streams);
+        streams.filter(|stream| stream.kind == kind.as_str()).count()
+    };
+    let of_kind = |kind: TrackKind| media.tracks.iter().filter(move |track| track.kind == kind);
+    let has_cover = of_kind(TrackKind::Poster).count() > 0;
+    let is_left_out = in_file(TrackKind::Video) > 1 + usize::from(has_cover)
+        || in_file(TrackKind::Subtitle) > of_kind(TrackKind::Subtitle).count()
+        || in_file(TrackKind::Audio)
+            > plan.tracks.iter().filter(|it| it.track.kind == TrackKind::Audio).count();
+    if is_left_out {
+        losses.push("it does not have the streams that are only in the file".to_owned());
+    }
+
+    losses.dedup();
+    losses
+}

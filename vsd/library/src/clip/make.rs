@@ -1,0 +1,158 @@
+//! The steps of a clip, from its plan to its place in the library.
+
+use std::sync::{Arc, atomic::Ordering::Relaxed};
+
+use tokio::task::block_in_place;
+use vs_client::span::Span;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    media::kept_range::KeptRange,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call};
+use vsd_core_media::clip::plan::ClipPlan;
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        ChatCommand, Command,
+        table::{IngestStatus, Reason, Rejection},
+    },
+};
+
+use super::{
+    details::{ClipUpload, losses},
+    service::{CLIPS_MAX, Clipper, Uncut},
+};
+use crate::{
+    library::{find::find_own_video, media::Media},
+    upload::begin::upload_id,
+};
+
+impl Clipper {
+    /// Returns when the clip is ready. It goes on if the caller leaves before that.
+    #[boxed]
+    pub async fn make_clip(
+        self: Arc<Self>,
+        call: &Call,
+        request: v1::MakeClipRequest,
+    ) -> Result<v1::Clip, Failure> {
+        if request.dry_run {
+            let uncut = self.plan(&call.caller, &request).await?;
+            let video = self.describe(&call.caller, uncut.video.id).await?;
+            return Ok(v1::Clip { video, ..outline(&uncut, &request) });
+        }
+
+        // A request that comes twice must not trim what it has just trimmed.
+        let upload = upload_id(&request.upload)?;
+        let is_known = self.uploader.meta().read().await?.view().upload(upload)?.is_some();
+        let Some(of_upload) = self.running_uploads.count(upload).filter(|_| !is_known) else {
+            return Err(Failure::new(ErrorCode::Conflict, "this clip was begun already")
+                .hint("it may be finished soon, so look at the video and at the newest ones before you cut again"));
+        };
+        let of_node = self.running.count(()).ok_or_else(|| {
+            Failure::new(ErrorCode::Busy, format!("this node is writing {CLIPS_MAX} other clips"))
+        })?;
+
+        let uncut = self.plan(&call.caller, &request).await?;
+        call.audit(uncut.video.id.to_string());
+
+        let call = call.clone();
+        let cutting = async move {
+            let clip = self.cut(&call, &uncut, &request).await;
+            drop((of_upload, of_node));
+            clip
+        };
+        let ended = tokio::spawn(Span::current().around(cutting)).await;
+        ended.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?
+    }
+
+    async fn plan(&self, caller: &Caller, request: &v1::MakeClipRequest) -> Result<Uncut, Failure> {
+        let state = self.uploader.meta().read().await?;
+        state.view().upgrade()?.require_channels()?;
+        let video = find_own_video(&state.view(), caller, &request.video)?;
+        if video.trashed.is_some() {
+            return Err(Rejection::from(Reason::VideoTrashed).into());
+        }
+        if ![0, video.revision].contains(&request.if_revision) {
+            let expected = request.if_revision;
+            return Err(Rejection::from(Reason::OtherRevision {
+                revision: video.revision,
+                expected,
+            })
+            .into());
+        }
+        if request.replace && !request.title.is_empty() {
+            let what = "a video that is trimmed keeps its title";
+            return Err(Failure::new(ErrorCode::Invalid, what).hint("rename it afterwards"));
+        }
+
+        let found = self.library.local().find_playable(caller, &video.id.to_string())?;
+        if found.asset.status != IngestStatus::Ready {
+            let why = if found.is_open_stream()? {
+                "its stream has not ended"
+            } else {
+                "it is not ready"
+            };
+            return Err(Failure::new(ErrorCode::Conflict, "the video cannot be cut").because(why));
+        }
+
+        let media = block_in_place(|| Media::open(&self.library, &self.reader, &found))?;
+        let in_us = |ms: u64| ms.saturating_mul(1_000).min(u64::MAX / 2);
+        let plan =
+            ClipPlan::new(media.playable()?, in_us(request.from_ms), request.to_ms.map(in_us))?;
+        Ok(Uncut { video: found.video, asset: found.asset, media, plan })
+    }
+
+    #[boxed]
+    async fn cut(
+        &self,
+        call: &Call,
+        uncut: &Uncut,
+        request: &v1::MakeClipRequest,
+    ) -> Result<v1::Clip, Failure> {
+        let mut clip = outline(uncut, request);
+        let upload = ClipUpload::of(self, uncut, request).await?;
+        let new = self.write(call, uncut, upload, &mut clip.warnings).await?;
+        self.clips_made.fetch_add(1, Relaxed);
+
+        let kept = uncut.plan.kept;
+        let result = if request.replace {
+            clip.uncut = self.take_place_of(call, uncut, new).await?.to_string();
+            uncut.video.id
+        } else {
+            let copied = self.copy_messages(uncut, new, kept).await;
+            clip.warnings.extend(copied.err().map(|why| format!("it has no messages: {why}")));
+            new
+        };
+        Ok(v1::Clip { video: self.describe(&call.caller, result).await?, ..clip })
+    }
+
+    async fn copy_messages(
+        &self,
+        uncut: &Uncut,
+        clip: VideoId,
+        kept: KeptRange,
+    ) -> Result<(), Failure> {
+        let meta = self.uploader.meta();
+        let now = meta.read().await?.view().video(uncut.video.id)?;
+        if now.is_none_or(|video| video.asset != uncut.asset.id) {
+            return Err(Failure::new(ErrorCode::Conflict, "the uncut video has changed meanwhile"));
+        }
+
+        let command = ChatCommand::CopyFrom { uncut: uncut.video.id, kept };
+        meta.change_as_node(Command::Chat { video: clip, command }).await.map(drop)
+    }
+}
+
+/// All that is known of a clip before it is made.
+fn outline(uncut: &Uncut, request: &v1::MakeClipRequest) -> v1::Clip {
+    let kept = uncut.plan.kept;
+    v1::Clip {
+        start_ms: kept.start_ms(),
+        end_ms: kept.end_ms(),
+        start_moved_ms: kept.start_ms().saturating_sub(request.from_ms),
+        warnings: losses(uncut),
+        ..v1::Clip::default()
+    }
+}

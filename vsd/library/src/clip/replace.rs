@@ -1,0 +1,281 @@
+//! Puts a clip or a corrected file in the place of a video's content.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use tokio::task::block_in_place;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    library::{file_names::portable_name, naming::VideoFacts},
+    limit::TITLE_CHARS_MAX,
+    manifest::{Track, TrackKind},
+    media::{details::TrackFlag, kept_range::KeptRange},
+    text::counted,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::previous_response};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        Command, ContentReplacement, LibraryCommand, View,
+        table::{
+            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord,
+            uploads::FILE_NAME_CHARS_MAX,
+        },
+    },
+};
+
+use super::{
+    details::{as_sidecar, date_to_keep, sizes_of, with_suffix},
+    service::{Clipper, Uncut},
+};
+use crate::library::{
+    find::{asset_of, find_own_video},
+    media::Media,
+};
+
+impl Clipper {
+    /// Has a clip take the place of what it was cut from. Returns the id of that in the trash.
+    pub(super) async fn take_place_of(
+        &self,
+        call: &Call,
+        uncut: &Uncut,
+        clip: VideoId,
+    ) -> Result<VideoId, Failure> {
+        let replacing = async {
+            // The caller may have lost the video while it was cut, or somebody may have trimmed it.
+            let state = self.uploader.meta().read().await?;
+            let video = find_own_video(&state.view(), &call.caller, &uncut.video.id.to_string())?;
+            if video.asset != uncut.asset.id {
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    "the video has got other content meanwhile",
+                ));
+            }
+
+            let source = state
+                .view()
+                .video(clip)?
+                .ok_or(Rejection::from(Reason::NoVideo { video: clip }))?;
+            let new = self.replacement(&state.view(), &video, &source, Some(uncut.plan.kept))?;
+            self.commit(&call.repeatable(), new).await
+        };
+        replacing.await.map_err(|failure| {
+            failure.because(format!("the clip is a private video of its own, {}", clip.short()))
+        })
+    }
+
+    /// Gives a video the content of one that the caller has uploaded for that.
+    #[boxed]
+    pub async fn replace_content(
+        &self,
+        call: &Call,
+        request: v1::ReplaceContentRequest,
+    ) -> Result<v1::Replacement, Failure> {
+        let state = self.uploader.meta().read().await?;
+        let view = state.view();
+        view.upgrade()?.require_channels()?;
+        let video = find_own_video(&view, &call.caller, &request.video)?;
+        if let Some(answered) = previous_response(&view, call)? {
+            answered.into_result()?;
+            return self.answer(&call.caller, video.id, None, Vec::new()).await;
+        }
+
+        check_has_content(&view, &video)?;
+        if request.dry_run && request.source.is_empty() {
+            return self.answer(&call.caller, video.id, None, Vec::new()).await;
+        }
+
+        let source = find_own_video(&view, &call.caller, &request.source)?;
+        check_is_expendable(&view, &call.caller, &source)?;
+        let new = self.replacement(&view, &video, &source, None)?;
+        self.uploader.meta().dry_run(command_of(new.clone())).await?.into_result()?;
+        if request.dry_run {
+            return self.answer(&call.caller, video.id, None, Vec::new()).await;
+        }
+
+        call.audit(video.id.to_string());
+        let notices = self.carry_tracks_over(call, &video, &source).await?;
+        let former = self.commit(call, new).await?;
+        self.answer(&call.caller, video.id, Some(former), notices).await
+    }
+
+    /// The video keeps all that names it and places it in lists, also what its file has said so far.
+    fn replacement(
+        &self,
+        view: &View<'_>,
+        video: &VideoRecord,
+        source: &VideoRecord,
+        kept: Option<KeptRange>,
+    ) -> Result<ContentReplacement, Failure> {
+        let asset = asset_of(view, video)?;
+        let whole =
+            KeptRange { start_us: 0, end_us: asset_of(view, source)?.duration_ms() * 1_000 };
+        let mut facts = VideoFacts {
+            recorded_ms: date_to_keep(&self.library, video, &asset),
+            chapters: kept.unwrap_or(whole).chapters(video.chapters(asset.chapters())),
+            ..video.facts.clone()
+        };
+
+        let stem = match video.file_names().next() {
+            Some(stem) => stem.to_owned(),
+            None => {
+                facts.ignore_new_file_name();
+                portable_name(&video.title)
+            }
+        };
+
+        let remark = if kept.is_some() { " (uncut)" } else { " (former file)" };
+        let former_file_name = match video.file_name.as_str() {
+            "" => String::new(),
+            name => {
+                with_suffix(&stem, &format!("{remark}{}", extension_of(name)), FILE_NAME_CHARS_MAX)
+            }
+        };
+
+        Ok(ContentReplacement {
+            video: video.id,
+            expected_revision: video.revision,
+            source: source.id,
+            former: VideoId::from_random(rand::random()),
+            former_title: with_suffix(&video.naming().title, remark, TITLE_CHARS_MAX),
+            former_file_name,
+            file_name: with_suffix(&stem, extension_of(&source.file_name), FILE_NAME_CHARS_MAX),
+            facts,
+            kept,
+        })
+    }
+
+    /// Returns the id of the former content.
+    async fn commit(&self, call: &Call, new: ContentReplacement) -> Result<VideoId, Failure> {
+        let former = new.former;
+        self.uploader.meta().change(call, command_of(new), false).await?;
+        self.contents_replaced.fetch_add(1, Relaxed);
+        Ok(former)
+    }
+
+    /// Adds to a corrected file the pictures, the subtitles and the renditions that were added to the
+    /// video, unless it has brought its own. Returns what the user should know of that.
+    async fn carry_tracks_over(
+        &self,
+        call: &Call,
+        video: &VideoRecord,
+        source: &VideoRecord,
+    ) -> Result<Vec<String>, Failure> {
+        let found = self.library.local().find_playable(&call.caller, &video.id.to_string())?;
+        let media = block_in_place(|| Media::open(&self.library, &self.reader, &found))?;
+        let new = asset_of(&self.uploader.meta().local().view(), source)?;
+        let add = async |request| {
+            let request = v1::AddTrackRequest { video: source.id.to_string(), ..request };
+            self.library.add_track(&call.repeatable(), request).await.map(drop)
+        };
+
+        let mut notices = Vec::new();
+        let mut subtitles = 0;
+        for track in media.tracks.iter().filter(|track| is_carried_over(track, &new)) {
+            let carried = async {
+                let sidecar = as_sidecar(track, media.read_whole(track).await?.into());
+                add(v1::AddTrackRequest { sidecar: Some(sidecar), ..Default::default() }).await
+            };
+            match carried.await {
+                Ok(()) => subtitles += usize::from(track.kind == TrackKind::Subtitle),
+                Err(why) => {
+                    notices.push(format!("track {} stays with the former file: {why}", track.name))
+                }
+            }
+        }
+
+        if subtitles > 0 {
+            let tracks = counted(subtitles, "subtitle track");
+            notices.push(format!(
+                "it keeps {tracks} unchanged, so check that the times and the words still fit"
+            ));
+        }
+        let is_left =
+            |track: &&Track| track.kind == TrackKind::Subtitle && !is_carried_over(track, &new);
+        if let left @ 1.. = media.tracks.iter().filter(is_left).count() {
+            notices.push(format!(
+                "it does not keep {} of the former file",
+                counted(left, "subtitle track")
+            ));
+        }
+
+        let renditions = sizes_of(&found.asset);
+        if !renditions.is_empty()
+            && let Err(why) = add(v1::AddTrackRequest { renditions, ..Default::default() }).await
+        {
+            notices.push(format!("its renditions are not made again: {why}"));
+        }
+        Ok(notices)
+    }
+
+    async fn answer(
+        &self,
+        caller: &Caller,
+        video: VideoId,
+        former: Option<VideoId>,
+        notices: Vec<String>,
+    ) -> Result<v1::Replacement, Failure> {
+        let former = former.map(|id| id.to_string()).unwrap_or_default();
+        Ok(v1::Replacement { video: self.describe(caller, video).await?, former, notices })
+    }
+}
+
+fn command_of(new: ContentReplacement) -> Command {
+    LibraryCommand::ContentReplace(Box::new(new)).into()
+}
+
+/// The source is removed for good. An editor may do that only to its own videos, and an id that was
+/// mixed up must not cost a video that is in use.
+fn check_is_expendable(
+    view: &View<'_>,
+    caller: &Caller,
+    source: &VideoRecord,
+) -> Result<(), Failure> {
+    if !caller.controls(&source.access) {
+        return Err(Failure::new(
+            ErrorCode::Denied,
+            "the new content is a video of another account",
+        ));
+    }
+
+    let is_its_link = |token: &TokenRecord| matches!(token.grant, Grant::Link { video, .. } if video == source.id);
+    let is_in_use = view.chat(source.id)?.posted > 0
+        || view.stream(source.id)?.is_some()
+        || view.tokens()?.iter().any(is_its_link);
+    if is_in_use {
+        return Err(Failure::new(ErrorCode::Conflict, "the source is a video that is in use")
+            .because("it would be removed for good, with its messages, its links and its stream")
+            .hint("upload the new file as a video of its own, and name that"));
+    }
+    Ok(())
+}
+
+/// With its dot. It is empty if the name has none.
+fn extension_of(file_name: &str) -> &str {
+    file_name.rfind('.').map_or("", |at| &file_name[at..])
+}
+
+/// Refuses a video that cannot get another file now, before that file is uploaded.
+fn check_has_content(view: &View<'_>, video: &VideoRecord) -> Result<(), Failure> {
+    if video.trashed.is_some() {
+        return Err(Rejection::from(Reason::VideoTrashed).into());
+    }
+    if !asset_of(view, video)?.is_finished() {
+        return Err(Failure::new(ErrorCode::Conflict, "the video cannot get another file yet")
+            .because("it is being processed, or its stream has not ended"));
+    }
+    Ok(())
+}
+
+/// A transcript and the subtitles in a file say what that file says, which may be what was corrected.
+fn is_carried_over(track: &Track, new: &AssetRecord) -> bool {
+    match track.kind {
+        TrackKind::Poster => new.track(&track.name).is_none(),
+        _ => track.may_be_added() && !track.has_flag(TrackFlag::Generated) && !has_subtitles(new),
+    }
+}
+
+fn has_subtitles(asset: &AssetRecord) -> bool {
+    asset.tracks.iter().any(|track| track.kind == TrackKind::Subtitle)
+}

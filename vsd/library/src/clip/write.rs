@@ -1,0 +1,131 @@
+//! Writes the file of a clip into an upload, and waits until it is a video.
+
+use bytes::Bytes;
+use futures::{Stream, StreamExt, stream};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    limit::APPEND_BYTES_MAX,
+    manifest::{Track, TrackKind},
+};
+use vs_wire::v1::{self, SessionState};
+use vsd_base::{boxed, call::Call};
+use vsd_core_media::clip::{movie::Movie, reader::ClipReader};
+use vsd_core_state::{access::caller::Caller, meta::Command};
+
+use super::{
+    details::ClipUpload,
+    service::{Clipper, Uncut},
+};
+use crate::library::{find::asset_of, media::ByteStream};
+
+impl Clipper {
+    /// Returns the new video. What it could not take over is added to `warnings`.
+    #[boxed]
+    pub(super) async fn write(
+        &self,
+        call: &Call,
+        uncut: &Uncut,
+        ClipUpload { request, sidecars }: ClipUpload,
+        warnings: &mut Vec<String>,
+    ) -> Result<VideoId, Failure> {
+        // A video that cannot be read fails here, before anything is begun.
+        let mut movie = Movie::new(&uncut.plan)?;
+        let mut reader = uncut.reader()?;
+        while let Some(run) = reader.next_run().await? {
+            movie.add(&run)?;
+        }
+
+        // With the id in it, a clip is no duplicate of an earlier one, whose subtitles it would get.
+        let header = Bytes::from(movie.header(request.upload.as_bytes())?);
+        let size = header.len() as u64 + movie.data_bytes();
+        let file = stream::iter([Ok(header)]).chain(frames_of(uncut.reader()?));
+
+        // The clip belongs to the owner of the video, whom an editor could not name.
+        let mut as_node = call.repeatable();
+        as_node.caller = Caller::Node(self.uploader.node());
+        let mut upload =
+            self.uploader.begin_handle(&as_node, v1::BeginRequest { size, ..request }).await?;
+
+        let sent = async {
+            upload.append(file).await?;
+            upload.finish(size, sidecars).await
+        };
+        if let Err(failure) = sent.await {
+            // Otherwise it expires.
+            let _ = upload.abort().await;
+            return Err(failure);
+        }
+
+        let video = self.until_ready(&as_node.caller, &upload.session.upload).await?;
+        if let Err(why) = self.describe_audio(video, movie.sources()).await {
+            warnings.push(format!("its audio tracks have lost their titles and flags: {why}"));
+        }
+        Ok(video)
+    }
+
+    async fn until_ready(&self, caller: &Caller, upload: &str) -> Result<VideoId, Failure> {
+        let mut session = v1::Session::default();
+        let mut changes = self.uploader.watch_upload(caller, upload).await?;
+        while let Some(changed) = changes.recv().await {
+            session = changed?;
+        }
+
+        match session.video.parse() {
+            Ok(video) if session.state() == SessionState::Ready => Ok(video),
+            _ => Err(session.failure.map(vs_wire::failure_from_wire).unwrap_or_else(|| {
+                Failure::new(
+                    ErrorCode::Conflict,
+                    "the clip was not finished, and the video is as it was",
+                )
+                .because("its upload was cancelled, or the node stops")
+                .hint("`vsctl session ls --all` shows what has become of it")
+            })),
+        }
+    }
+
+    /// Gives the audio tracks of a clip the details of their sources, for which MP4 has no place.
+    async fn describe_audio(
+        &self,
+        clip: VideoId,
+        sources: impl Iterator<Item = &Track>,
+    ) -> Result<(), Failure> {
+        let meta = self.uploader.meta();
+        let state = meta.read().await?;
+        let Some(video) = state.view().video(clip)? else { return Ok(()) };
+        let asset = asset_of(&state.view(), &video)?;
+
+        let is_audio = |track: &&Track| track.kind == TrackKind::Audio;
+        let sources = sources.filter(is_audio).map(|source| source.details.clone());
+        let pairs = Vec::from_iter(asset.tracks.iter().filter(is_audio).zip(sources));
+        for (track, details) in
+            pairs.into_iter().filter(|(track, details)| track.details != *details)
+        {
+            let describe =
+                Command::TrackDescribe { asset: asset.id, track: track.name.clone(), details };
+            meta.change_as_node(describe).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Uncut {
+    fn reader(&self) -> Result<ClipReader<ByteStream>, Failure> {
+        ClipReader::new(&self.plan, |planned| {
+            self.media.read(&planned.track, planned.bytes.clone())
+        })
+    }
+}
+
+/// The data of all frames, in blocks as large as an upload takes them.
+fn frames_of(reader: ClipReader<ByteStream>) -> impl Stream<Item = Result<Bytes, Failure>> {
+    stream::try_unfold(reader, async |mut reader| {
+        let mut block = Vec::new();
+        while block.len() < APPEND_BYTES_MAX
+            && let Some(run) = reader.next_run().await?
+        {
+            run.frames.iter().for_each(|frame| block.extend_from_slice(&frame.data));
+        }
+        Ok((!block.is_empty()).then(|| (block.into(), reader)))
+    })
+}
