@@ -153,11 +153,11 @@ pub fn human_ago(ago: Duration) -> String {
 
 /// Parses `90s`, `1:30` or `01:02:03.5`.
 pub fn parse_position(text: &str) -> Result<Duration, String> {
+    let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
     if !text.contains(':') {
-        return parse_seconds(text);
+        return parse_seconds(text).map_err(|_| malformed());
     }
 
-    let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
     let fields: Vec<_> = text.split(':').collect();
     let (last, whole) = fields.split_last().ok_or_else(malformed)?;
     if whole.len() > 2

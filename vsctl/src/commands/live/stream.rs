@@ -199,19 +199,21 @@ impl StreamName {
         // The titles of a channel's streams are made up, and nobody wants to type them.
         let is_unknown =
             |failure: &Failure| matches!(failure.code, ErrorCode::NotFound | ErrorCode::Ambiguous);
+        let as_channel = v1::GetChannelRequest { channel: self.name.clone() };
         if found.as_ref().is_err_and(is_unknown)
-            && let Some(live) = self.live_on_channel(app).await
+            && let Ok(channel) = app.query(as_channel, rpc!(live.get_channel)).await
         {
-            return get(live).await;
+            let live = channel.current.filter(|stream| stream.state() == StreamState::Live);
+            let live = live.ok_or_else(|| {
+                Failure::new(
+                    ErrorCode::NotFound,
+                    format!("nothing is live on the channel {}", channel.name),
+                )
+                .hint("vsctl live ls")
+            })?;
+            return get(live.video).await;
         }
         found
-    }
-
-    /// The id of the stream that is live on the channel of this name.
-    async fn live_on_channel(&self, app: &App) -> Option<String> {
-        let request = v1::GetChannelRequest { channel: self.name.clone() };
-        let stream = app.query(request, rpc!(live.get_channel)).await.ok()?.current?;
-        (stream.state() == StreamState::Live).then_some(stream.video)
     }
 }
 

@@ -48,7 +48,9 @@ impl Clipper {
         let is_known = self.uploader.meta().read().await?.view().upload(upload)?.is_some();
         let Some(of_upload) = self.running_uploads.count(upload).filter(|_| !is_known) else {
             return Err(Failure::new(ErrorCode::Conflict, "this clip was begun already")
-                .hint("it may be finished soon, so look at the video and at the newest ones before you cut again"));
+                .because("it may be finished soon, unless its node has stopped meanwhile")
+                .because("a trim that was stopped leaves the video as it was, and perhaps its clip beside it")
+                .hint("look at the video and at the newest ones before you cut again"));
         };
         let of_node = self.running.count(()).ok_or_else(|| {
             Failure::new(ErrorCode::Busy, format!("this node is writing {CLIPS_MAX} other clips"))

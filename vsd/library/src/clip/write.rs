@@ -7,6 +7,7 @@ use vs_core::{
     id::VideoId,
     limit::APPEND_BYTES_MAX,
     manifest::{Track, TrackKind},
+    unit::human_bytes,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{boxed, call::Call};
@@ -44,8 +45,14 @@ impl Clipper {
         // The clip belongs to the owner of the video, whom an editor could not name.
         let mut as_node = call.repeatable();
         as_node.caller = Caller::Node(self.uploader.node());
-        let mut upload =
-            self.uploader.begin_handle(&as_node, v1::BeginRequest { size, ..request }).await?;
+        let begun =
+            self.uploader.begin_handle(&as_node, v1::BeginRequest { size, ..request }).await;
+        let mut upload = begun.map_err(|failure| match failure.code {
+            ErrorCode::NoSpace => {
+                failure.because(format!("the clip is a new file of {}", human_bytes(size)))
+            }
+            _ => failure,
+        })?;
 
         let sent = async {
             upload.append(file).await?;

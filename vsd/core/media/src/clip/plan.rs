@@ -73,19 +73,40 @@ fn first_start_us(picture: &Stream, range: Range<u64>) -> Result<u64, Failure> {
         return Ok(range.start);
     }
 
-    // A track with few IDR pictures is cut at its recovery points, as it is for playlists.
-    let least =
-        if picture.is_independent { FragmentStart::Key } else { FragmentStart::RecoveryPoint };
-    let keys_us = fragments.iter().filter(|at| at.start >= least).map(|at| at.time_us);
-    let (earlier, later): (Vec<_>, Vec<_>) = keys_us.partition(|us| us + ROUNDING_US < range.start);
+    let is_in_range = |us: u64| us + ROUNDING_US >= range.start && us + LENGTH_US_MIN <= range.end;
+    let starts_us =
+        |least| fragments.iter().filter(move |at| at.start >= least).map(|at| at.time_us);
 
-    let next_us = later.first().filter(|us| **us + LENGTH_US_MIN <= range.end);
-    next_us.copied().ok_or_else(|| {
-        let before = format_position(earlier.last().map_or(0, |us| us / 1_000));
-        invalid("there is no keyframe between the two marks")
-            .because("a clip begins with one, so that nothing has to be encoded again")
-            .hint(format!("start at {before}, where the one before is, or choose a later end"))
+    // Browsers need a rendition of a clip that begins at a recovery point, so an IDR picture is better
+    // if the track has them regularly.
+    let key_us = starts_us(FragmentStart::Key)
+        .find(|us| is_in_range(*us))
+        .filter(|_| picture.is_independent);
+    let start_us =
+        key_us.or_else(|| starts_us(FragmentStart::RecoveryPoint).find(|us| is_in_range(*us)));
+    start_us.ok_or_else(|| {
+        no_keyframe(&Vec::from_iter(starts_us(FragmentStart::RecoveryPoint)), range.start)
     })
+}
+
+/// The refusal of a range without a keyframe, with the nearest ones.
+fn no_keyframe(keys_us: &[u64], from_us: u64) -> Failure {
+    let (earlier, later) =
+        keys_us.split_at(keys_us.partition_point(|us| us + ROUNDING_US < from_us));
+    let position = |us: &u64| format_position(us / 1_000);
+    let before = earlier.last().map_or(format_position(0), position);
+
+    let hint = match later.first() {
+        Some(next) => format!(
+            "start at {before}, where the one before is, or end after the next one at {}",
+            position(next)
+        ),
+        None if earlier.len() > 1 => format!("start at {before}, where the last one is"),
+        None => "it has one only at its start, so only its end can be cut off".to_owned(),
+    };
+    invalid("there is no keyframe between the two marks")
+        .because("a clip begins with one, so that nothing has to be encoded again")
+        .hint(hint)
 }
 
 /// The bytes of all fragments that may have frames in a range.

@@ -137,6 +137,17 @@ fn the_start_moves_forward_to_the_next_keyframe() {
 }
 
 #[test]
+fn a_recovery_point_is_the_start_only_if_no_idr_picture_is_between_the_marks() {
+    let mut video = Video::new(CLOSED_GOP);
+    for boundary in &mut video.presentation.streams[0].boundaries[1..4] {
+        boundary.start = FragmentStart::RecoveryPoint;
+    }
+
+    let start_ms = |to_ms| video.plan(500, to_ms).map(|plan| plan.kept.start_ms());
+    assert_eq!([6_000, 3_000].map(start_ms), [Ok(4_000), Ok(1_000)]);
+}
+
+#[test]
 fn marks_that_give_no_clip_are_refused_with_what_helps() {
     let video = Video::new(CLOSED_GOP);
     let refusal = |from_ms, to_ms| video.plan(from_ms, to_ms).expect_err("it gives no clip");

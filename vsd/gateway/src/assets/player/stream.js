@@ -366,7 +366,8 @@ export class Stream {
     } else if (response?.code === 404) {
       showTrouble('The video has changed. Load the page again.');
     } else if (response?.code === 401 || response?.code === 403) {
-      showTrouble('You were logged out, or the link has ended. Load the page again.');
+      const hasLink = location.pathname.startsWith('/s/');
+      showTrouble(hasLink ? 'The link has ended.' : 'You were logged out. Load the page again.');
     } else {
       showTrouble(response?.code === 503 ? NOT_MADE : NO_ANSWER);
       setTimeout(() => {

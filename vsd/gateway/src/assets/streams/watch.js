@@ -136,6 +136,7 @@ function follow(status) {
   showTrouble(follower.isAtLiveEdge ? notice : '');
   const className = `badge ${state}`;
   Object.assign(need('#on-air', HTMLElement), { textContent: badge, className, hidden: false });
+  controller.classList.toggle('waiting', state === 'scheduled');
   showCountdown();
 
   const audience = state === 'ended' ? '' : counted(Math.max(viewers, 1), 'viewer');

@@ -127,7 +127,7 @@ fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response
             (note)
             form #marks.fields method="post" action={ "/trim/" (video.id) } {
                 input type="hidden" name="revision" value=(video.revision);
-                .marks {
+                .times {
                     (mark("from", "Keep from", &form.from, "0:00", "Start here"))
                     (mark("to", "Until", &form.to, &format_position(video.duration_ms), "End here"))
                 }

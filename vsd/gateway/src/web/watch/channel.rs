@@ -88,7 +88,7 @@ pub(crate) async fn embedded(
 ) -> Reply {
     let shown = Shown::of(&gateway, &call, &id.to_string(), wanted, Setting::Embedded).await?;
     let content = match &shown.screen {
-        Some(screen) => html! { (screen.markup) .corner { (shown.other_choice()) } },
+        Some(screen) => html! { (screen.markup) .channel-choice { (shown.other_choice()) } },
         None => shown.off_air(),
     };
     Ok(Frame { head: shown.follower(&call), ..shown.frame() }.embedded(&call, content))

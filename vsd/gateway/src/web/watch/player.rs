@@ -69,6 +69,7 @@ impl Player<'_> {
 
     fn info(&self, call: &Call) -> VideoInfo<'_> {
         let &v1::Video { position_ms, duration_ms, .. } = self.video;
+        let resumes = self.languages.is_some() && is_begun(position_ms, duration_ms);
         let base = urls::video_files(call, &self.video.id);
         let chapter = |chapter: &v1::Chapter| Chapter {
             start_ms: chapter.start_ms,
@@ -86,7 +87,7 @@ impl Player<'_> {
             storyboard: smallest
                 .map(|track| format!("{base}/{}/storyboard.vtt", self.presentation.path_of(track))),
             chapters: self.chapters.iter().map(chapter).collect(),
-            position_ms: if is_begun(position_ms, duration_ms) { position_ms } else { 0 },
+            position_ms: if resumes { position_ms } else { 0 },
             duration_ms,
             lookup_ms_max: lookup_ms_max(duration_ms),
             is_clip: self.video.video_kind() == VideoKind::Clip,

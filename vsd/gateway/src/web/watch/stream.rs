@@ -21,6 +21,7 @@ pub(super) fn markup(call: &Call, video: &v1::Video, gateways: &[String]) -> Mar
             }
             p.row {
                 span #on-air.badge hidden {}
+                bdi #stream-title { (video.title) }
                 span #countdown role="timer" {}
                 span #viewers.muted {}
                 button #unmute.primary hidden { "Turn the audio on" }
