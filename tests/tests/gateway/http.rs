@@ -149,6 +149,7 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
             let end = format!("\r\n--{boundary}--\r\n");
             return Some([head.as_bytes(), &poster, end.as_bytes()].concat());
         }
+        (_, "/videos/{id}/clips") => r#"{"from_ms":0,"to_ms":500}"#,
         (_, "/folders/move") => r#"{"videos":["Film"],"folder":"Shows/New"}"#,
         (_, "/folders/rename") => r#"{"from":"Shows","to":"Series"}"#,
         ("PUT", _) => r#"{"position_ms":500}"#,
@@ -649,6 +650,10 @@ fn every_route_refuses_foreign_hosts_and_origins() {
             ("origin", "null"),
             ("origin", "http://127.0.0.1:1"),
         ] {
+            // The editors of other sites ask for this from their pages, with the link that they have.
+            if path == "/oembed" && header.0 == "origin" {
+                continue;
+            }
             let answer =
                 http::ask(node.addr(), &method, &path.replace(['{', '}'], ""), &[header, TUS], &[])
                     .expect("it answers");

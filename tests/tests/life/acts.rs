@@ -163,7 +163,8 @@ impl Owner {
     /// No restore brings a trimmed video back from an earlier state, so the owner saves the new one.
     fn trim(&mut self, id: &str) {
         let trimmed = self.json(&format!("clip {id} --from 2 --replace"));
-        let uncut = Video { position_ms: 0, is_trashed: true, ..self.videos[id].clone() };
+        let mut uncut = Video { position_ms: 0, is_trashed: true, ..self.videos[id].clone() };
+        uncut.details.title += " (uncut)";
         self.videos.insert(text(&trimmed["uncut_id"]).to_owned(), uncut);
 
         // Its messages were at its start, and its details have to stay.
