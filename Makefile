@@ -15,6 +15,7 @@
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
+#   make import                 imports with yt-dlp, which it installs, from pages and feeds on loopback
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
@@ -31,7 +32,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -98,7 +99,7 @@ install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
-	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service config/vsctl-import.{service,timer}
 
 # tests/runner/README.md has the flags for ARGS.
 test: need-tests
@@ -130,7 +131,7 @@ fix: need-lint
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
-	  --skip live::encoders:: --skip operations::soak::
+	  --skip live::encoders:: --skip library::import:: --skip operations::soak::
 	@$(CARGO) sim
 
 soak: test-build
@@ -163,6 +164,10 @@ speech: test-build
 	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install espeak-ng"; exit 1; }
 	@.dev/servers.sh install whisper.cpp && .dev/servers.sh install whisper-model
 	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
+
+import: test-build
+	@.dev/servers.sh install yt-dlp
+	@$(CARGO) $(BLACK_BOX) --ignored library::import::
 
 encoders: test-build
 	@.dev/need.sh encoders && .dev/servers.sh install ffmpeg

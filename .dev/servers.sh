@@ -2,7 +2,7 @@
 # Installs and runs the outside programs that tests and benchmarks need.
 # They come from conda-forge, Debian, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model or python; prints the folder
+#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model, yt-dlp or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
@@ -24,6 +24,8 @@ install_once() {
     if [ "$1" = python ]; then
       python3 -m venv "$prefix" &&
         "$prefix/bin/pip" install --quiet pika confluent-kafka standardwebhooks numpy safetensors huggingface_hub
+    elif [ "$1" = yt-dlp ]; then
+      python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet yt-dlp
     elif [ "$1" = whisper-model ]; then
       mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
     elif [ "$1" = nginx ]; then

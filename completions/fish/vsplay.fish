@@ -1,4 +1,5 @@
 complete -c vsplay -l folder -d 'Play the videos of an uploaded folder, by file name' -r
+complete -c vsplay -l playlist -d 'Play a playlist, such as favourites or watch-later' -r
 complete -c vsplay -s Q -l quality -d 'Video track, as `vsctl show` names it' -r
 complete -c vsplay -l start -d 'Start position, as in 90s or 1:30' -r
 complete -c vsplay -l end -d 'End position' -r

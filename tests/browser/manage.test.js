@@ -96,13 +96,14 @@ async function changeSeveral(page, node) {
 
   await withAll(page, 'Share');
   await inspect(page, 'Share 2 videos');
+  await page.getByLabel('They become a playlist').fill('Garden');
   await page.getByLabel('Allow downloads').check();
   await press(page, 'Create link');
-  const link = await page.getByLabel('Link for pond').inputValue();
-  assert.equal((await fetch(`${link}/stream`)).status, 200);
+  const link = await page.getByLabel('Link for Garden').inputValue();
+  for (const { id } of await listed('tag=green')) assert.equal((await fetch(`${link}/videos/${id}/stream`)).status, 200);
   await press(page, 'All shared links');
   await inspect(page, 'Shared links');
-  for (const step of ['End the link to pond', 'End']) await press(page, step);
+  for (const step of ['End the link to Garden', 'End']) await press(page, step);
   await page.goto(link);
   await inspect(page, 'The link was revoked');
 

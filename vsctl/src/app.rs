@@ -23,7 +23,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::{CHANNELS_VERSION, KINDS_VERSION, LIBRARY_VERSION},
+    limit::{CHANNELS_VERSION, KINDS_VERSION, LIBRARY_VERSION, PLAYLISTS_VERSION},
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
@@ -324,7 +324,16 @@ impl App {
 
     /// Fails before [`CHANNELS_VERSION`]. An earlier release would ignore `what`, and report success.
     pub(crate) async fn require_channels_version(&self, what: &str) -> Result<(), Failure> {
-        if self.stale_status().await?.cluster_version >= CHANNELS_VERSION {
+        self.require_version(CHANNELS_VERSION, what).await
+    }
+
+    /// The same for [`PLAYLISTS_VERSION`].
+    pub(crate) async fn require_playlists_version(&self, what: &str) -> Result<(), Failure> {
+        self.require_version(PLAYLISTS_VERSION, what).await
+    }
+
+    async fn require_version(&self, version: u32, what: &str) -> Result<(), Failure> {
+        if self.stale_status().await?.cluster_version >= version {
             return Ok(());
         }
         Err(Failure::new(ErrorCode::NotSupported, format!("this library has no {what} yet"))

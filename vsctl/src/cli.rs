@@ -12,8 +12,9 @@ use crate::{
         access::{audit, group, login, share, token, user},
         backup, chunk, clip, cluster, config, context, doctor, download,
         events::{sink, stream},
-        folder, job, layout, live, logs, ls, maintenance, node, rebalance, redundancy, repair,
-        search, series, settings, shortcuts, show, space, status, tier, top, track,
+        folder, import, job, layout, live, logs, ls, maintenance, node, playlist, rebalance,
+        redundancy, repair, search, series, settings, shortcuts, show, space, status, tier, top,
+        track,
         upload::{self, session},
         video,
     },
@@ -53,6 +54,7 @@ pub fn command() -> Command {
 pub(crate) enum Commands {
     #[command(alias = "create")]
     Upload(Box<upload::UploadArgs>),
+    Import(import::ImportArgs),
     #[command(alias = "list")]
     Ls(ls::LsArgs),
     /// Find videos by title, description, tags or file name
@@ -76,6 +78,8 @@ pub(crate) enum Commands {
     Folder(folder::FolderCommand),
     #[command(subcommand)]
     Series(series::SeriesCommand),
+    #[command(subcommand)]
+    Playlist(playlist::PlaylistCommand),
     #[command(subcommand)]
     Live(live::stream::LiveCommand),
     #[command(subcommand, alias = "comment")]
@@ -161,12 +165,16 @@ impl Commands {
     pub(crate) fn is_long_running(&self) -> bool {
         match self {
             Self::Upload(_)
+            | Self::Import(_)
             | Self::Download(_)
             | Self::Clip(_)
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             // These may wait for a person.
             Self::Mv(_)
+            | Self::Playlist(
+                playlist::PlaylistCommand::Add(_) | playlist::PlaylistCommand::Delete { .. },
+            )
             | Self::Folder(
                 folder::FolderCommand::Rename { .. } | folder::FolderCommand::Viewers(_),
             )
@@ -218,6 +226,7 @@ impl Commands {
     pub(crate) async fn run(self, app: &App) -> anyhow::Result<Exit> {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,
+            Self::Import(args) => Box::pin(import::run(args, app)).await,
             Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,
             Self::Search(args) => search::ranked::run(args, app).await,
             Self::SearchIndex(command) => search::index::run(command, app).await,
@@ -228,6 +237,7 @@ impl Commands {
             Self::Mv(args) => folder::mv(args, app).await,
             Self::Folder(command) => folder::run(command, app).await,
             Self::Series(command) => series::run(command, app).await,
+            Self::Playlist(command) => playlist::run(command, app).await,
             Self::Live(command) => live::stream::run(command, app).await,
             Self::Chat(command) => live::chat::run(command, app).await,
             Self::Clip(args) => clip::run(args, app).await,

@@ -47,6 +47,19 @@ pub(crate) fn all_videos(current: &OsStr) -> Vec<CompletionCandidate> {
     complete_videos(current, STATUSES.map(Into::into).to_vec())
 }
 
+/// Ids and names of playlists.
+pub(crate) fn playlists(current: &OsStr) -> Vec<CompletionCandidate> {
+    let ask = async |client: Client| {
+        let mut request = v1::BrowseRequest::of(v1::Shelf::Playlists, "", CANDIDATES_MAX);
+        request.set_consistency(v1::Consistency::Stale);
+        let listed = client.library().browse(request).await.ok()?.into_inner();
+        Some(Vec::from_iter(
+            listed.playlists().map(|playlist| (playlist.id.clone(), playlist.name.clone())),
+        ))
+    };
+    query_with_timeout(ask).map(|found| candidates(current, found.into_iter())).unwrap_or_default()
+}
+
 /// Names of contexts.
 pub(crate) fn contexts() -> Vec<CompletionCandidate> {
     let config = Config::load(Program::Vsctl).unwrap_or_default();

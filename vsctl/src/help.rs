@@ -18,31 +18,42 @@ const GROUPS: &[(&str, &[&str])] = &[
 ];
 /// Commands that the overview only names, by line.
 const MORE: &[&[&str]] = &[
+    &["import", "playlist", "purge", "chat", "edit", "clip", "video", "series", "track", "session"],
     &[
-        "purge", "chat", "edit", "clip", "video", "series", "track", "session", "logout", "token",
+        "logout",
+        "token",
         "audit",
-    ],
-    &[
         "events",
         "repair",
         "redundancy",
         "scrub",
         "rebalance",
         "compact",
+    ],
+    &[
         "chunk",
         "layout",
         "tier",
         "lab",
+        "logs",
+        "settings",
+        "find",
+        "search-index",
+        "sink",
+        "context",
     ],
-    &["logs", "settings", "find", "search-index", "sink", "context", "config", "bench"],
-    &["completions", "man", "version", "help"],
+    &["config", "bench", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view"], "vsplay ID"),
     (&["stream", "broadcast"], "vsctl live create TITLE"),
-    (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
+    (&["add", "put", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
     (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
+    (&["subscribe", "yt-dlp"], "vsctl import URL"),
+    (&["favourite", "favorite", "star", "like"], "vsctl playlist add favourites ID"),
+    (&["album", "queue"], "vsctl playlist create NAME"),
+    (&["mark", "skip"], "vsctl video mark ID"),
     (&["embed"], "vsctl share ID --embed"),
     (&["channel"], "vsctl live channel add NAME"),
     (&["replace"], "vsctl video replace ID FILE"),

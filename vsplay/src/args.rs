@@ -59,6 +59,9 @@ pub(crate) struct Args {
     /// Play the videos of an uploaded folder, by file name
     #[arg(long, value_name = "NAME", conflicts_with = "id")]
     folder: Option<String>,
+    /// Play a playlist, such as favourites or watch-later
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
+    playlist: Option<String>,
     #[command(flatten)]
     pub(crate) common: CommonArgs,
 
@@ -112,7 +115,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE|-", help_heading = OUTPUT)]
     report: Option<PathBuf>,
     /// Write the state as a JSON object every second
-    #[arg(long, value_name = "FILE|-", help_heading = OUTPUT)]
+    #[arg(long, value_name = "FILE|-", help_heading = OUTPUT, hide_short_help = true)]
+    #[arg(long_help = "Write the state as a JSON object every second")]
     status_json: Option<PathBuf>,
     /// Dashboard as a web page [default: 127.0.0.1:8888]
     ///
@@ -251,6 +255,7 @@ impl Args {
         Ok(Options {
             videos: self.id,
             folder: self.folder,
+            playlist: self.playlist,
             mode: self.video,
             player,
             has_start: self.start.is_some(),
@@ -276,7 +281,7 @@ impl Args {
     }
 
     fn check_combinations(&self, player: PlayerKind) -> Result<(), Failure> {
-        let is_list = self.id.len() > 1 || self.folder.is_some();
+        let is_list = self.id.len() > 1 || self.folder.is_some() || self.playlist.is_some();
         let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
 
         let conflicts = [

@@ -62,6 +62,7 @@ pub(crate) struct Options {
     /// Ids, prefixes or titles.
     pub(crate) videos: Vec<String>,
     pub(crate) folder: Option<String>,
+    pub(crate) playlist: Option<String>,
     pub(crate) mode: VideoMode,
     pub(crate) player: PlayerKind,
     /// Start at the saved position, if there is one.

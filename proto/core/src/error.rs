@@ -47,6 +47,8 @@ codes! {
     LocalFile = "0103", Failed, false;
     /// A benchmark missed a target, or got worse.
     TargetMissed = "0104", Failed, false;
+    /// yt-dlp could not fetch a video.
+    NotFetched = "0105", Failed, false;
     /// The request is invalid.
     Invalid = "0201", Usage, false;
     /// The configuration is wrong.

@@ -59,6 +59,9 @@ event_types! {
     MessagePosted = "message.posted", "a video or a stream has new messages";
     MessageDeleted = "message.deleted", "one of its messages was deleted";
     FolderChanged = "folder.changed", "the viewers of a folder have changed";
+    PlaylistAdded = "playlist.added", "a playlist was made; Favourites and Watch later have no events";
+    PlaylistChanged = "playlist.changed", "its name, its viewers, its videos or their order have changed";
+    PlaylistRemoved = "playlist.removed", "it was deleted";
 
     NodeJoined = "node.joined", "a node has joined the cluster";
     NodeChanged = "node.changed", "something of a node has changed, which `changed` names";

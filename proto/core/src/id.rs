@@ -125,6 +125,10 @@ uuid_id!(
     ChannelId
 );
 uuid_id!(
+    /// An ordered list of videos.
+    PlaylistId
+);
+uuid_id!(
     /// A group of accounts.
     GroupId
 );

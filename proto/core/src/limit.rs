@@ -79,6 +79,14 @@ pub const KINDS_VERSION: u32 = 19;
 /// The command version that has channels, the times and breaks of streams, the sites that may frame a
 /// link, and videos whose content is replaced.
 pub const CHANNELS_VERSION: u32 = 20;
+/// The command version that has playlists and marks to skip, and remembers the sources of purged videos.
+pub const PLAYLISTS_VERSION: u32 = 21;
+/// Most videos of one playlist.
+pub const PLAYLIST_VIDEOS_MAX: usize = 10_000;
+/// Longest name of a playlist, in characters.
+pub const PLAYLIST_NAME_CHARS_MAX: usize = 200;
+/// Most marks to skip in one video.
+pub const MARKS_MAX: usize = 100;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

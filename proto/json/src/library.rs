@@ -1,4 +1,4 @@
-//! Folders, series and positions.
+//! Folders, series, playlists and positions.
 
 use std::str::FromStr;
 
@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1::{self, Shelf};
 
-use super::values::{non_empty, row};
+use super::values::{Timestamp, non_empty, row, timestamp};
 
 /// A list of videos that is asked for by its name.
 #[derive(Clone, Copy, Debug)]
@@ -84,6 +84,26 @@ row! {
         cover_id: Option<String> = non_empty(&series.cover),
         /// The episode to play now. It is null once all are watched.
         next_id: Option<String> = non_empty(&series.next),
+    }
+}
+
+row! {
+    /// An ordered list. What it says of its videos is about those that the caller sees.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Playlist")]
+    pub struct PlaylistRow(playlist: &v1::Playlist) {
+        id: String = playlist.id.clone(),
+        name: String = playlist.name.clone(),
+        /// `named`, `favourites` or `watch-later`.
+        kind: &'static str = playlist.kind().name(),
+        owner: Option<String> = non_empty(&playlist.owner),
+        /// Null if every account sees it.
+        viewers: Option<Vec<String>> = playlist.viewers.clone().map(|viewers| viewers.names),
+        videos: u64 = playlist.videos,
+        duration_ms: u64 = playlist.duration_ms,
+        /// Its first video.
+        cover_id: Option<String> = non_empty(&playlist.cover),
+        changed_at: Option<Timestamp> = timestamp(playlist.changed_at_ms),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use vs_core::manifest::TrackKind;
+use vs_core::{library::marks::MarkKind, manifest::TrackKind};
 use vs_wire::v1::{self, SessionState, VideoStatus};
 
 use super::{
@@ -65,6 +65,20 @@ keyed_row! {
         kind: KindOfVideo = KindOfVideo::new(video),
         /// The day on which it was recorded, by the clocks of that place, such as `2024-07-14`.
         recorded_on: Option<String> = recorded_on(video),
+        owner: Option<String> = non_empty(&video.owner),
+        #[serde(flatten)]
+        liking: Liking = Liking::new(video),
+    }
+}
+
+keyed_row! {
+    /// Who has a video as a favourite.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct Liking(video: &v1::Video) {
+        /// How many accounts do.
+        favourites: u64 = video.favourites,
+        /// Whether the caller does.
+        favourite: bool = video.is_favourite,
     }
 }
 
@@ -224,6 +238,11 @@ row! {
         about_series: Option<AboutRow> = detail.about_series.as_ref().map(AboutRow::new),
         /// The most viewers that it has had at one time as a stream, for those who may change it.
         peak_viewers: Option<u64> = video.settings.as_ref().and_then(|it| it.facts.as_ref()?.peak_viewers),
+        #[serde(flatten)]
+        liking: Liking = Liking::new(&video),
+        /// Whether it is in the caller's Watch later.
+        watch_later: bool = detail.is_for_later,
+        marks: Vec<MarkRow> = detail.marks.iter().map(MarkRow::new).collect(),
     }
 }
 
@@ -262,6 +281,18 @@ row! {
     pub struct ChapterRow(chapter: &v1::Chapter) {
         title: String = chapter.title.clone(),
         start_ms: u64 = chapter.start_ms,
+    }
+}
+
+row! {
+    /// A part that players offer to skip.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Mark")]
+    pub struct MarkRow(mark: &v1::Mark) {
+        /// `intro`, `recap`, `credits` or `sponsor`.
+        kind: &'static str = MarkKind::from(mark.kind()).as_str(),
+        start_ms: u64 = mark.start_ms,
+        end_ms: u64 = mark.end_ms,
     }
 }
 

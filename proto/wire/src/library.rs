@@ -1,16 +1,17 @@
-//! Conversions for folders, the facts of videos and the languages of viewers.
+//! Conversions for folders, playlists, the facts of videos and the preferences of viewers.
 
 use vs_core::{
     library::{
         about::{About, Actor},
         folder::{FOLDER_TAG, FolderPath},
+        marks::{Mark, MarkKind, Skips},
         naming::{VideoFacts, VideoKind},
         watching::Languages,
     },
     text::counted,
 };
 
-use crate::v1::{self, entry::Item};
+use crate::v1::{self, change_playlist_request::Change, entry::Item};
 
 impl v1::Video {
     #[must_use]
@@ -70,6 +71,49 @@ impl v1::Series {
     }
 }
 
+impl v1::PlaylistKind {
+    /// As JSON has it. Those of the two personal kinds also name the caller's playlist of that kind.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Named => "named",
+            Self::Favourites => "favourites",
+            Self::WatchLater => "watch-later",
+        }
+    }
+}
+
+impl v1::CreatePlaylistRequest {
+    /// A private playlist for videos that are shared together. The same `nonce` gives the same playlist.
+    #[must_use]
+    pub fn for_selection(first_title: &str, videos: usize, nonce: u128) -> Self {
+        Self {
+            name: format!("{first_title:.150} and {} more", videos.saturating_sub(1)),
+            viewers: Some(v1::Viewers::default()),
+            source: format!("selection {nonce:032x}"),
+            dry_run: false,
+        }
+    }
+}
+
+impl v1::ChangePlaylistRequest {
+    #[must_use]
+    pub fn of(playlist: &str, change: Change) -> Self {
+        Self { playlist: playlist.to_owned(), change: Some(change), dry_run: false }
+    }
+
+    /// Adds videos at the end of a playlist, or takes them out of it.
+    #[must_use]
+    pub fn setting(playlist: &str, videos: Vec<String>, is_in: bool) -> Self {
+        let change = if is_in {
+            Change::Add(v1::PlaceVideos { videos, ..Default::default() })
+        } else {
+            Change::Remove(v1::RemoveVideos { videos })
+        };
+        Self::of(playlist, change)
+    }
+}
+
 impl v1::About {
     /// Such as `★ 7.4`.
     #[must_use]
@@ -95,21 +139,28 @@ impl v1::BrowseResponse {
     pub fn videos(&self) -> impl Iterator<Item = &v1::Video> {
         self.items().filter_map(|item| match item {
             Item::Video(video) => Some(video),
-            Item::Folder(_) | Item::Series(_) => None,
+            Item::Folder(_) | Item::Series(_) | Item::Playlist(_) => None,
         })
     }
 
     pub fn folders(&self) -> impl Iterator<Item = &v1::Folder> {
         self.items().filter_map(|item| match item {
             Item::Folder(folder) => Some(folder),
-            Item::Video(_) | Item::Series(_) => None,
+            Item::Video(_) | Item::Series(_) | Item::Playlist(_) => None,
         })
     }
 
     pub fn all_series(&self) -> impl Iterator<Item = &v1::Series> {
         self.items().filter_map(|item| match item {
             Item::Series(series) => Some(series),
-            Item::Video(_) | Item::Folder(_) => None,
+            Item::Video(_) | Item::Folder(_) | Item::Playlist(_) => None,
+        })
+    }
+
+    pub fn playlists(&self) -> impl Iterator<Item = &v1::Playlist> {
+        self.items().filter_map(|item| match item {
+            Item::Playlist(playlist) => Some(playlist),
+            Item::Video(_) | Item::Folder(_) | Item::Series(_) => None,
         })
     }
 
@@ -139,6 +190,7 @@ impl From<v1::VideoFacts> for VideoFacts {
             about_series: facts.about_series.map(|about| Box::new((*about).into())),
             chapters: facts.chapters.iter().map(Into::into).collect(),
             replaced_ms: facts.replaced_at_ms,
+            marks: facts.marks.map(|marks| marks.items.iter().map(Into::into).collect()),
             peak_viewers: facts.peak_viewers,
         }
     }
@@ -162,6 +214,9 @@ impl From<VideoFacts> for v1::VideoFacts {
             about_series: facts.about_series.map(|about| Box::new((*about).into())),
             chapters: facts.chapters.iter().map(Into::into).collect(),
             replaced_at_ms: facts.replaced_ms,
+            marks: facts
+                .marks
+                .map(|marks| v1::Marks { items: marks.into_iter().map(Into::into).collect() }),
             peak_viewers: facts.peak_viewers,
         }
     }
@@ -223,5 +278,51 @@ impl From<v1::Languages> for Languages {
 impl From<Languages> for v1::Languages {
     fn from(Languages { audio, subtitles }: Languages) -> Self {
         Self { audio, subtitles }
+    }
+}
+
+impl From<v1::MarkKind> for MarkKind {
+    fn from(kind: v1::MarkKind) -> Self {
+        match kind {
+            v1::MarkKind::Intro => Self::Intro,
+            v1::MarkKind::Recap => Self::Recap,
+            v1::MarkKind::Credits => Self::Credits,
+            v1::MarkKind::Sponsor => Self::Sponsor,
+        }
+    }
+}
+
+impl From<MarkKind> for v1::MarkKind {
+    fn from(kind: MarkKind) -> Self {
+        match kind {
+            MarkKind::Intro => Self::Intro,
+            MarkKind::Recap => Self::Recap,
+            MarkKind::Credits => Self::Credits,
+            MarkKind::Sponsor => Self::Sponsor,
+        }
+    }
+}
+
+impl From<&v1::Mark> for Mark {
+    fn from(mark: &v1::Mark) -> Self {
+        Self { kind: mark.kind().into(), start_ms: mark.start_ms, end_ms: mark.end_ms }
+    }
+}
+
+impl From<Mark> for v1::Mark {
+    fn from(Mark { kind, start_ms, end_ms }: Mark) -> Self {
+        Self { kind: v1::MarkKind::from(kind).into(), start_ms, end_ms }
+    }
+}
+
+impl From<v1::Skips> for Skips {
+    fn from(skips: v1::Skips) -> Self {
+        skips.kinds().map(Into::into).collect()
+    }
+}
+
+impl From<Skips> for v1::Skips {
+    fn from(skips: Skips) -> Self {
+        Self { kinds: skips.into_iter().map(|kind| v1::MarkKind::from(kind).into()).collect() }
     }
 }

@@ -21,9 +21,10 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         | ErrorCode::Config
         | ErrorCode::Ambiguous
         | ErrorCode::NotConfirmed => Grpc::InvalidArgument,
-        ErrorCode::LocalFile | ErrorCode::TargetMissed | ErrorCode::DataDir => {
-            Grpc::FailedPrecondition
-        }
+        ErrorCode::LocalFile
+        | ErrorCode::TargetMissed
+        | ErrorCode::NotFetched
+        | ErrorCode::DataDir => Grpc::FailedPrecondition,
         ErrorCode::Denied => Grpc::PermissionDenied,
         ErrorCode::Unauthenticated | ErrorCode::Untrusted => Grpc::Unauthenticated,
         ErrorCode::NotFound => Grpc::NotFound,

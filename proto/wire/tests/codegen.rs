@@ -11,6 +11,7 @@ fn generated_code_is_current() {
         "admin",
         "backup",
         "clips",
+        "playlists",
         "common",
         "events",
         "tiers",

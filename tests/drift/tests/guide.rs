@@ -129,6 +129,13 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl live channel add 'Room 12'",
         End::Succeeds,
     ),
+    ("vsctl import --from-file", "echo '# none yet' > file", End::Succeeds),
+    // Without yt-dlp on the PATH, it reaches no site. `make import` runs it with that.
+    (
+        "vsctl import",
+        "mkdir dir; ln -s $(command -v vsctl) $(command -v touch) dir; PATH=$PWD/dir",
+        End::Refused(13),
+    ),
     ("vsctl live break", "", End::Refused(6)),
     ("vsctl clip", "vsctl upload --on-duplicate new long.mp4", End::Succeeds),
     ("vsctl share --folder", "vsctl mv $ID Family", End::Succeeds),
@@ -416,6 +423,8 @@ test_pages! {
     contributing: "man/guide/contributing.md",
     decisions: "man/guide/decisions.md",
     embedding: "man/guide/embedding.md",
+    import: "man/guide/import.md",
+    playlists: "man/guide/playlists.md",
     events: "man/guide/events.md",
     failures: "man/guide/failures.md",
     formats: "man/guide/formats.md",

@@ -5,6 +5,7 @@ mod family;
 mod folder_access;
 mod folders;
 pub(crate) mod household;
+mod playlists;
 mod terminal;
 mod watch_folder;
 mod watching;

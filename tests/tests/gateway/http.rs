@@ -131,6 +131,12 @@ pub(super) fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
         (_, "/folders/viewers" | "/videos/{id}/viewers" | "/uploads/{id}/finish") => return None,
+        // These need a publisher, and answer like the other routes of a stream.
+        (_, "/streams/{id}/break" | "/streams/{id}/resume") => return None,
+        (_, "/videos/{id}/replace") => {
+            let corrected = node.tools().upload(&vs_tests::media::Clip::Short.path(), &[]).id;
+            return Some(format!(r#"{{"source":"{corrected}"}}"#).into());
+        }
         _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,
         // `admin.rs` compares these with the file, on a cluster with accounts.
         _ if ["/nodes/", "/jobs/", "/accounts", "/groups", "/shares"]
@@ -150,9 +156,14 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
             return Some([head.as_bytes(), &poster, end.as_bytes()].concat());
         }
         (_, "/videos/{id}/clips") => r#"{"from_ms":0,"to_ms":500}"#,
+        (_, "/videos/{id}/marks") => r#"{"items":[{"kind":"intro","start_ms":0,"end_ms":300}]}"#,
+        (_, "/skips") => r#"{"kinds":["intro"]}"#,
+        ("PATCH", "/playlists/{id}") => r#"{"viewers":null}"#,
+        (_, "/playlists/{id}/videos") => r#"{"videos":["Film"]}"#,
         (_, "/folders/move") => r#"{"videos":["Film"],"folder":"Shows/New"}"#,
         (_, "/folders/rename") => r#"{"from":"Shows","to":"Series"}"#,
         ("PUT", _) => r#"{"position_ms":500}"#,
+        ("PATCH", "/streams/{id}") => r#"{"grace_ms":60000}"#,
         ("PATCH", "/languages") => r#"{"audio":"de"}"#,
         ("PATCH", "/videos/{id}/messages") => r#"{"mute":"ben"}"#,
         ("PATCH", _) => r#"{"description":"new"}"#,
@@ -161,8 +172,23 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     Some(json.into())
 }
 
-/// Some routes end their stream, so each gets its own.
+/// One route deletes its playlist, so each gets its own.
+fn with_new_playlist(node: &Node, url: &str) -> String {
+    if !url.starts_with("/playlists/") {
+        return url.to_owned();
+    }
+    let name = node.tools().items(&["playlist", "ls"]).len().to_string();
+    node.tools().vsctl(&["playlist", "create", &name, "Film"]).ok();
+    url.replace("{id}", &name).replace("{name}", "Film")
+}
+
+/// Some routes end their stream or their channel, so each gets its own.
 fn with_new_stream(node: &Node, url: &str) -> String {
+    if url.starts_with("/channels") {
+        let name = format!("Room{}", node.tools().items(&["live", "channel", "ls"]).len());
+        node.tools().vsctl(&["live", "channel", "add", &name]).ok();
+        return url.replace("{id}", &name);
+    }
     if !url.starts_with("/streams") {
         return url.to_owned();
     }
@@ -196,6 +222,11 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
             expect(200, &node, "DELETE", &video, &[], &[]);
         }
         let Some(body) = sample_body(&node, &method, path) else { continue };
+        let url = url.replace(
+            "/oembed",
+            &format!("/oembed?url=http://{}{}", node.addr(), video.replace("videos", "watch")),
+        );
+        let url = with_new_playlist(&node, &url);
         let url = url.replace("/series/{name}", "/series/Coast").replace("{name}", "recent");
         let url = with_new_stream(&node, &url.replace("{number}", "1"));
         let headers = if path.ends_with("/tracks") { &[FORM][..] } else { &[] };
@@ -208,7 +239,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         if path.ends_with("/poster") {
             node.tools().vsctl(&["track", "rm", "Film", "poster", "--yes"]).ok();
         }
-        if method == "DELETE" {
+        if method == "DELETE" && !path.starts_with("/playlists") {
             expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);
         }
     }
@@ -225,6 +256,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         ("/videos", "ls"),
         (&video, "show Film"),
         ("/streams", "live ls"),
+        ("/playlists", "playlist ls"),
         ("/nodes", "node ls"),
         ("/cluster/status", "cluster status"),
         ("/redundancy", "redundancy ls"),
@@ -650,14 +682,18 @@ fn every_route_refuses_foreign_hosts_and_origins() {
             ("origin", "null"),
             ("origin", "http://127.0.0.1:1"),
         ] {
-            // The editors of other sites ask for this from their pages, with the link that they have.
-            if path == "/oembed" && header.0 == "origin" {
+            // A player in the sandboxed frame of another site needs the scripts, which tell of no video.
+            let is_asset = path.starts_with("/assets/");
+            if is_asset && header.0 == "origin" {
                 continue;
             }
             let answer =
                 http::ask(node.addr(), &method, &path.replace(['{', '}'], ""), &[header, TUS], &[])
                     .expect("it answers");
-            assert_eq!(answer.header("access-control-allow-origin"), None);
+            assert!(
+                is_asset || answer.header("access-control-allow-origin").is_none(),
+                "{path} {header:?}"
+            );
             open.extend(
                 (answer.status != 403)
                     .then(|| format!("{method} {path} {header:?}: {}", answer.status)),

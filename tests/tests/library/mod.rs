@@ -4,5 +4,6 @@ mod batches;
 mod clips;
 mod errors;
 mod everyday_use;
+mod import;
 mod names;
 mod video;

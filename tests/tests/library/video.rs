@@ -63,6 +63,9 @@ const LS_KEYS: &[&str] = &[
     "edition",
     "extra_of",
     "recorded_on",
+    "owner",
+    "favourites",
+    "favourite",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -34,6 +34,7 @@ pub(super) enum Act {
     Share,
     Comment,
     Watch,
+    Keep,
     ChangeScheme,
     MoveToTier,
     Trash,
@@ -68,6 +69,7 @@ impl Owner {
             (Act::Share, Some(id)) => self.share(&id),
             (Act::Comment, Some(id)) => self.comment(&id),
             (Act::Watch, Some(id)) => self.watch(&id),
+            (Act::Keep, Some(id)) => self.keep(&id),
             (Act::ChangeScheme, Some(id)) => self.change_scheme(&id),
             (Act::MoveToTier, Some(id)) => self.move_to_tier(&id),
             (Act::Trash, Some(id)) => self.set_trashed(&id, true),
@@ -120,6 +122,8 @@ impl Owner {
             messages: BTreeSet::new(),
             position_ms: 0,
             is_trashed: false,
+            is_in_playlist: false,
+            intro_ms: None,
         };
         self.videos.insert(id.to_owned(), video);
     }
@@ -163,7 +167,13 @@ impl Owner {
     /// No restore brings a trimmed video back from an earlier state, so the owner saves the new one.
     fn trim(&mut self, id: &str) {
         let trimmed = self.json(&format!("clip {id} --from 2 --replace"));
-        let mut uncut = Video { position_ms: 0, is_trashed: true, ..self.videos[id].clone() };
+        let mut uncut = Video {
+            position_ms: 0,
+            is_in_playlist: false,
+            intro_ms: None,
+            is_trashed: true,
+            ..self.videos[id].clone()
+        };
         uncut.details.title += " (uncut)";
         self.videos.insert(text(&trimmed["uncut_id"]).to_owned(), uncut);
 
@@ -173,6 +183,10 @@ impl Owner {
             sidecars: sidecars_in(&self.show(id)),
             messages: BTreeSet::new(),
             position_ms: self.videos[id].position_ms.saturating_sub(2_000),
+            intro_ms: self.videos[id]
+                .intro_ms
+                .and_then(|ms| ms.checked_sub(2_000))
+                .filter(|ms| *ms > 0),
             ..self.videos[id].clone()
         };
         self.videos.insert(id.to_owned(), after);
@@ -260,6 +274,20 @@ impl Owner {
             ask("GET", "/metrics", "").text().contains("\nvsd_positions_waiting 0").then_some(())
         });
         self.video_mut(id).position_ms = position_ms;
+    }
+
+    /// Adds a video to a playlist, and marks its intro.
+    fn keep(&mut self, id: &str) {
+        if self.ask("playlist show Kept").code != 0 {
+            self.command("playlist create Kept");
+        }
+        self.command(&format!("playlist add Kept {id}"));
+        self.command(&format!("video mark {id} intro --to 3"));
+
+        let duration_ms = self.show(id)["duration_ms"].as_u64();
+        let video = self.video_mut(id);
+        video.is_in_playlist = true;
+        video.intro_ms = duration_ms.min(Some(3_000));
     }
 
     fn change_scheme(&mut self, id: &str) {

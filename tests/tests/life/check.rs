@@ -64,6 +64,15 @@ impl Owner {
             }
             self.check_sidecars(&shown, &expected);
             self.check_messages(&id, &expected);
+            if expected.is_in_playlist {
+                assert!(
+                    self.items("playlist show Kept").iter().any(|video| video["id"] == *id),
+                    "{id} has left its playlist"
+                );
+            }
+            if let Some(end_ms) = expected.intro_ms {
+                assert_eq!(shown["marks"][0]["end_ms"], end_ms, "the intro of {id}");
+            }
             if expected.position_ms > 0 {
                 assert_eq!(shown["position_ms"], expected.position_ms, "the position in {id}");
             }

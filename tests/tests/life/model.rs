@@ -16,6 +16,10 @@ pub(super) struct Video {
     pub(super) sidecars: BTreeSet<String>,
     pub(super) messages: BTreeSet<String>,
     pub(super) position_ms: u64,
+    /// Whether the playlist of the owner has it.
+    pub(super) is_in_playlist: bool,
+    /// Where its intro ends.
+    pub(super) intro_ms: Option<u64>,
     pub(super) is_trashed: bool,
 }
 

@@ -67,6 +67,7 @@ fn draw_steps(rng: &mut Rng, disasters: usize) -> Vec<Step> {
         if steps.is_empty() {
             acts.insert(0, NEW_VIDEOS[rng.index(NEW_VIDEOS.len())]);
         }
+        acts.insert(acts.len() / 2, Keep);
 
         // Half of the time the backup is the newer of the two.
         let position = |wanted| acts.iter().position(|act| *act == wanted).expect("it is there");

@@ -4,7 +4,7 @@ use clap::{ArgGroup, Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{Exit, Failure},
     library::folder::FolderPath,
     text::{counted, sanitize, shell_quote},
 };
@@ -17,6 +17,7 @@ use vs_wire::v1::{self, Shelf};
 use super::{
     access::{lists::list_item, seen_by},
     listing::browse,
+    widening::asking_if_wider,
 };
 use crate::{
     app::App,
@@ -253,23 +254,4 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
         output::list(&app.style, &VIDEOS, &rows, None)?;
     }
     Ok(Exit::Ok)
-}
-
-/// Makes a change that may move videos. If more people would see them, it asks, and then calls
-/// `change` again with `true`.
-pub(super) async fn asking_if_wider<T>(
-    app: &App,
-    change: impl AsyncFn(bool) -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let consequence = match Box::pin(change(false)).await {
-        Err(failure) if failure.code == ErrorCode::NotConfirmed => sanitize(&failure.what),
-        result => return result,
-    };
-
-    if app.dry_run {
-        app.print_message(&format!("! {consequence}"));
-    } else {
-        app.confirm(&format!("{consequence}; go on?")).await?;
-    }
-    Box::pin(change(true)).await
 }

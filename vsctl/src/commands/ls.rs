@@ -35,7 +35,7 @@ Examples:
 
 Keys: id title status duration_ms views scheme logical_bytes physical_bytes
 created_at last_viewed_at tracks width height missing_ms series season episode
-year private watched position_ms, and tag=K or tag=K=V.
+year private watched position_ms owner favourites, and tag=K or tag=K=V.
 Operators: = != > >= < <= and ~ for contains. For the trash: status=trashed.";
 
 pub(crate) const FIND_AFTER_HELP: &str = "\

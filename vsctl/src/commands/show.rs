@@ -6,7 +6,11 @@ use clap::Args;
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
 use vs_client::{cli::OutputFormat, rpc};
-use vs_core::{error::Exit, unit::format_hms};
+use vs_core::{
+    error::Exit,
+    text::counted,
+    unit::{format_hms, format_position},
+};
 use vs_json::{values::non_empty, video::VideoDetailRow};
 use vs_wire::v1;
 
@@ -157,6 +161,9 @@ fn render_text(video: &Value, style: &Style) -> String {
     if video["watched"] == true || number(video, "position_ms") > 0 {
         lines.push(format!("  watched     {}", show_progress(video, style)));
     }
+    if let accounts @ 1.. = number(video, "favourites") {
+        lines.push(format!("  favourite   of {}", counted(accounts, "account")));
+    }
     let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
     lines.extend(truncation.map(|note| format!("  incomplete  {note}")));
     if video["audience"].is_object() {
@@ -193,6 +200,10 @@ fn render_text(video: &Value, style: &Style) -> String {
     for chapter in video["chapters"].as_array().into_iter().flatten() {
         let start = format_hms(Duration::from_millis(number(chapter, "start_ms")));
         lines.push(format!("  chapter     {start}  {}", text(chapter, "title")));
+    }
+    for mark in video["marks"].as_array().into_iter().flatten() {
+        let [from, to] = ["start_ms", "end_ms"].map(|key| format_position(number(mark, key)));
+        lines.push(format!("  mark        {} from {from} to {to}", text(mark, "kind")));
     }
     lines.join("\n") + "\n"
 }
@@ -353,7 +364,8 @@ mod tests {
                     sha256 source redundancy width height missing_ms file_modified_at \
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
                     folder series season episode year private position_ms watched audience \
-                    week_views kind edition extra_of recorded_on about about_series peak_viewers";
+                    week_views kind edition extra_of recorded_on about about_series peak_viewers \
+                    favourites favourite watch_later marks";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -17,10 +17,10 @@ use vs_wire::v1;
 
 use super::{
     access::{login, owner, seen_by, viewers},
-    folder::asking_if_wider,
-    ls, replace, reprocess, show,
+    ls, marks, replace, reprocess, show,
     space::reclaim_time,
     stats,
+    widening::asking_if_wider,
 };
 use crate::{
     app::{App, exit_for_batch},
@@ -81,6 +81,8 @@ pub(crate) enum VideoCommand {
     Viewers(viewers::ViewersArgs),
     Owner(owner::OwnerArgs),
     Watched(WatchedArgs),
+    Mark(marks::MarkArgs),
+    Skip(marks::SkipArgs),
 }
 
 impl VideoCommand {
@@ -196,6 +198,8 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Reprocess(args) => reprocess::run(args, app).await,
         VideoCommand::Viewers(args) => viewers::run(args, app).await,
         VideoCommand::Watched(args) => mark_watched(args, app).await,
+        VideoCommand::Mark(args) => marks::mark(args, app).await,
+        VideoCommand::Skip(args) => marks::skip(args, app).await,
         VideoCommand::Owner(args) => owner::run(args, app).await,
     }
 }

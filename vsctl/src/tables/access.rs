@@ -70,6 +70,7 @@ row! {
         frame_sites: Vec<String> = token.frame_sites.clone(),
         /// For the page of another site, only when a link is made with `--embed`.
         pub(crate) embed_html: Option<String> = None,
+        playlist_id: Option<String> = non_empty(&token.playlist),
     }
 }
 
@@ -87,6 +88,7 @@ pub(crate) static TOKENS: Schema = Schema {
         Column::text("video_id", "VIDEO").wide(),
         Column::text("folder", "FOLDER").wide(),
         Column::text("channel_id", "CHANNEL").wide(),
+        Column::text("playlist_id", "PLAYLIST").wide(),
         Column::custom("frame_sites", "SITES", |token, _| comma_separated(token, "frame_sites"))
             .wide(),
         Column::time("created_at", "CREATED").wide(),

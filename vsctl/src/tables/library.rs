@@ -1,9 +1,10 @@
-//! Folders, series, and videos with how far they are watched.
+//! Folders, series, playlists, marks, and videos with how far they are watched.
 
 use serde_json::Value;
+use vs_core::unit::format_position;
 use vs_json::{
-    library::{FolderRow, FolderViewersRow, RenamedFolderRow, SeriesRow},
-    video::VideoRow,
+    library::{FolderRow, FolderViewersRow, PlaylistRow, RenamedFolderRow, SeriesRow},
+    video::{MarkRow, VideoRow},
 };
 
 use super::video::show_id;
@@ -52,6 +53,36 @@ pub(crate) static EPISODES: Schema = Schema {
         Column::time("recorded_at", "RECORDED").wide(),
     ],
 };
+
+pub(crate) static PLAYLISTS: Schema = Schema {
+    id: "id",
+    keys: keys::<PlaylistRow>,
+    columns: &[
+        Column::custom("id", "ID", show_id),
+        Column::text("name", "NAME"),
+        Column::number("videos", "VIDEOS"),
+        Column::duration("duration_ms", "LENGTH"),
+        Column::text("owner", "OWNER"),
+        Column::custom("viewers", "VIEWERS", show_playlist_viewers),
+        Column::time("changed_at", "CHANGED").wide(),
+    ],
+};
+
+pub(crate) static MARKS: Schema = Schema {
+    id: "kind",
+    keys: keys::<MarkRow>,
+    columns: &[
+        Column::text("kind", "KIND"),
+        Column::custom("start_ms", "FROM", |mark, _| format_position(number(mark, "start_ms")))
+            .right(),
+        Column::custom("end_ms", "TO", |mark, _| format_position(number(mark, "end_ms"))).right(),
+    ],
+};
+
+fn show_playlist_viewers(playlist: &Value, style: &Style) -> String {
+    let is_private = playlist["viewers"].as_array().is_some_and(Vec::is_empty);
+    if is_private { "owner only".to_owned() } else { show_viewers(playlist, style) }
+}
 
 fn show_viewers(folder: &Value, _: &Style) -> String {
     match folder["viewers"].as_array() {

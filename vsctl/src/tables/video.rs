@@ -36,6 +36,7 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::number("tracks", "TRACKS").wide(),
         Column::time("created_at", "CREATED"),
         Column::time("recorded_at", "RECORDED").wide(),
+        Column::text("owner", "OWNER").wide(),
         Column::custom("tags", "TAGS", show_tags),
     ],
 };
@@ -157,11 +158,11 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,\
                     created_at,tracks,tags,width,height,missing_ms,last_viewed_at,recorded_at,\
                     folder,series,season,episode,year,private,position_ms,watched,week_views,\
-                    kind,edition,extra_of,recorded_on\n";
+                    kind,edition,extra_of,recorded_on,owner,favourites,favourite\n";
         let csv = format!(
             "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \
              \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,2023-11-14T22:13:20Z,3,\
-             {{}},,,0,,,,,,,,false,0,false,0,clip,,,\n"
+             {{}},,,0,,,,,,,,false,0,false,0,clip,,,,,0,false\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(
@@ -172,7 +173,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              \"recorded_at\":null,\"folder\":null,\"series\":null,\"season\":null,\
              \"episode\":null,\"year\":null,\"private\":false,\"position_ms\":0,\
              \"watched\":false,\"week_views\":0,\"kind\":\"clip\",\"edition\":null,\
-             \"extra_of\":null,\"recorded_on\":null}}\n"
+             \"extra_of\":null,\"recorded_on\":null,\"owner\":null,\"favourites\":0,\
+             \"favourite\":false}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
@@ -182,7 +184,8 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
              width: null\n  height: null\n  missing_ms: 0\n  last_viewed_at: null\n  \
              recorded_at: null\n  folder: null\n  series: null\n  season: null\n  episode: null\n  \
              year: null\n  private: false\n  position_ms: 0\n  watched: false\n  week_views: 0\n  \
-             kind: clip\n  edition: null\n  extra_of: null\n  recorded_on: null\n\
+             kind: clip\n  edition: null\n  extra_of: null\n  recorded_on: null\n  \
+             owner: null\n  favourites: 0\n  favourite: false\n\
              next: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);

@@ -60,7 +60,8 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         }
         Grant::Link { may_download, .. }
         | Grant::FolderLink { may_download, .. }
-        | Grant::ChannelLink { may_download, .. } => {
+        | Grant::ChannelLink { may_download, .. }
+        | Grant::PlaylistLink { may_download, .. } => {
             ("link", vec![if *may_download { "download" } else { "play" }.to_owned()])
         }
     };
@@ -96,6 +97,11 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             Grant::ChannelLink { channel, .. } => channel.to_string(),
             _ => String::new(),
         },
+        playlist: match token.grant {
+            Grant::PlaylistLink { playlist, .. } => playlist.to_string(),
+            _ => String::new(),
+        },
+        notices: Vec::new(),
         frame_sites: token.frame_sites.iter().map(FrameSite::to_string).collect(),
     })
 }
@@ -109,9 +115,8 @@ pub(crate) fn link_plays(
     let Some(account) = link.account.map(|id| view.account(id)).transpose()?.flatten() else {
         return Ok(false);
     };
-    let channel = view.channel_of(&link.grant)?;
     let link = TokenHolder { token: link.clone(), account };
-    Ok(Visibility::of_any_link(&link, &view.folder_rules()?, channel.as_ref()).sees(video))
+    Ok(Visibility::of_link(view, &link, &view.folder_rules()?)?.sees(video))
 }
 
 /// Whether it is a link whose video is in the trash, or no longer its account's to share.
@@ -163,14 +168,14 @@ pub(crate) async fn create(
     let Some(asked) = request.grant else {
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
-    let Granted { grant, account, name } = granted(&view, library, caller, asked).await?;
+    let Granted { grant, account, name, notices } = granted(&view, library, caller, asked).await?;
     let label = if request.label.is_empty() { name } else { request.label };
 
     let frame_sites = FrameSite::parse_all(&request.frame_sites)?;
     if !frame_sites.is_empty() && !grant.may_be_embedded() {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            "only a link to a video or a channel can be embedded in a site",
+            "only a link to a video, a playlist or a channel can be embedded in a site",
         ));
     }
 
@@ -187,7 +192,7 @@ pub(crate) async fn create(
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
     };
 
-    let info = to_wire(&view, &token)?;
+    let info = v1::TokenInfo { notices, ..to_wire(&view, &token)? };
     let add = AccessCommand::TokenAdd(token);
     change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
     Ok(info)
@@ -199,6 +204,8 @@ struct Granted {
     account: Option<AccountId>,
     /// The name of what a link shares, which is its label unless it is given another.
     name: String,
+    /// What its maker should know of a link.
+    notices: Vec<String>,
 }
 
 /// Checks that the caller may have what it asks for.
@@ -208,8 +215,11 @@ async fn granted(
     caller: &Caller,
     asked: Asked,
 ) -> Result<Granted, Failure> {
-    let token = |grant, account| Ok(Granted { grant, account, name: String::new() });
-    let link = |grant, name| Ok(Granted { grant, account: Some(own_account(caller)?.id), name });
+    let token =
+        |grant, account| Ok(Granted { grant, account, name: String::new(), notices: Vec::new() });
+    let link = |grant, name| {
+        Ok(Granted { grant, account: Some(own_account(caller)?.id), name, notices: Vec::new() })
+    };
 
     match asked {
         Asked::Join(join) => {
@@ -239,6 +249,12 @@ async fn granted(
             let folder = folder_to_share(library, caller, &asked.folder).await?;
             let name = folder.to_string();
             link(Grant::FolderLink { folder, may_download: asked.download }, name)
+        }
+        Asked::PlaylistLink(asked) => {
+            require_all_sharing(caller)?;
+            let (playlist, notices) = library.playlist_to_share(caller, &asked.playlist).await?;
+            let grant = Grant::PlaylistLink { playlist: playlist.id, may_download: asked.download };
+            Ok(Granted { notices, ..link(grant, playlist.name)? })
         }
         Asked::ChannelLink(asked) => {
             let channel = find_own_channel(view, caller, &asked.channel)?;
@@ -271,17 +287,22 @@ pub async fn create_for_node(
     Ok((token, create(meta, library, call, request).await?))
 }
 
+/// A link to several videos reaches what its account may share, so the token that makes it must be able
+/// to share all that too.
+fn require_all_sharing(caller: &Caller) -> Result<(), Failure> {
+    caller.require(Need::Scope(match own_account(caller)?.role {
+        AccountRole::Operator | AccountRole::Admin => Scope::Operate,
+        AccountRole::Editor => Scope::Edit,
+        AccountRole::Viewer | AccountRole::Uploader => Scope::Upload,
+    }))
+}
+
 async fn folder_to_share(
     library: &Library,
     caller: &Caller,
     typed: &str,
 ) -> Result<FolderPath, Failure> {
-    // The link reaches what its account may share, so the token that makes it must be able to too.
-    caller.require(Need::Scope(match own_account(caller)?.role {
-        AccountRole::Operator | AccountRole::Admin => Scope::Operate,
-        AccountRole::Editor => Scope::Edit,
-        AccountRole::Viewer | AccountRole::Uploader => Scope::Upload,
-    }))?;
+    require_all_sharing(caller)?;
 
     let typed = FolderPath::parse(typed)?;
     if typed.is_top() {
@@ -332,7 +353,7 @@ fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scop
 
 /// A token as the audit log names it.
 fn subject(info: &v1::TokenInfo) -> String {
-    let target = [&info.video, &info.folder, &info.channel]
+    let target = [&info.video, &info.folder, &info.channel, &info.playlist]
         .into_iter()
         .find(|shared| !shared.is_empty())
         .unwrap_or(&info.account);

@@ -77,6 +77,9 @@ enum SubjectData<'a> {
     Group {
         name: &'a str,
     },
+    Playlist {
+        name: &'a str,
+    },
     Channel {
         name: &'a str,
         folder: &'a str,
@@ -127,6 +130,7 @@ fn subject_of(about: &About) -> String {
         About::Account { id, .. } => id.to_string(),
         About::Group { id, .. } => id.to_string(),
         About::Channel { id, .. } => id.to_string(),
+        About::Playlist { id, .. } => id.to_string(),
     }
 }
 
@@ -150,6 +154,7 @@ fn data_of(about: &About) -> SubjectData<'_> {
         },
         About::Account { name, role, .. } => SubjectData::Account { name, role: *role },
         About::Group { name, .. } => SubjectData::Group { name },
+        About::Playlist { name, .. } => SubjectData::Playlist { name },
         About::Channel { name, folder, .. } => {
             SubjectData::Channel { name, folder: folder.as_str() }
         }

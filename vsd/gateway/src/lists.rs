@@ -26,9 +26,9 @@ use crate::{
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Paging {
     /// 1 to 1,000; 100 by default.
-    limit: u32,
+    pub(crate) limit: u32,
     /// `next` of the page before.
-    page_token: String,
+    pub(crate) page_token: String,
 }
 
 /// The same for folders.
@@ -85,7 +85,7 @@ pub(crate) async fn videos(
 }
 
 /// One page, and the token of the next.
-async fn browse(
+pub(crate) async fn browse(
     gateway: &Gateway,
     call: &Call,
     shelf: Shelf,

@@ -33,7 +33,7 @@ use crate::{
 
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct Wanted {
-    /// A link to a video, a stream or a channel. Without accounts it is the address of its page.
+    /// A link to a video, a stream, a playlist or a channel. Without accounts it is the address of its page.
     url: String,
     maxwidth: Option<u32>,
     maxheight: Option<u32>,
@@ -59,6 +59,7 @@ pub(crate) struct Embedding {
 enum Shown {
     Video(Uuid),
     Channel(Uuid),
+    Playlist(Uuid),
 }
 
 pub(crate) async fn describe(
@@ -79,6 +80,11 @@ pub(crate) async fn describe(
         Shown::Video(id) => {
             let video = gateway.library().find(&visitor.caller, &id.to_string()).await?;
             (video.naming().title, urls::embedded_video(&visitor, &id.to_string()))
+        }
+        Shown::Playlist(id) => {
+            let playlist =
+                gateway.library().playlist(&visitor.caller, &id.to_string()).await?.described;
+            (playlist.name, urls::embedded_playlist(&visitor, &playlist.id))
         }
         Shown::Channel(id) => {
             let channel = gateway.node.live.channel(&visitor, &id.to_string()).await?;
@@ -134,6 +140,10 @@ fn shown_at(path: &str, grant: Option<&Grant>) -> Option<Shown> {
         ([] | ["embed"], Some(Grant::ChannelLink { channel, .. })) => {
             Some(Shown::Channel(channel.0))
         }
+        ([] | ["embed"], Some(Grant::PlaylistLink { playlist, .. })) => {
+            Some(Shown::Playlist(playlist.0))
+        }
+        (["playlist", id] | ["playlists", id, "embed"], _) => id.parse().ok().map(Shown::Playlist),
         (["watch", id] | ["videos", id, "embed"], _) => id.parse().ok().map(Shown::Video),
         (["channel", id] | ["channels", id, "embed"], _) => id.parse().ok().map(Shown::Channel),
         _ => None,
@@ -141,5 +151,6 @@ fn shown_at(path: &str, grant: Option<&Grant>) -> Option<Shown> {
 }
 
 fn nothing_to_embed() -> Failure {
-    not_found("player at this address").hint("give the link of a video, a stream or a channel")
+    not_found("player at this address")
+        .hint("give the link of a video, a stream, a playlist or a channel")
 }

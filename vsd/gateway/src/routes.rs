@@ -21,8 +21,8 @@ use vs_json::{
     access::AudienceRow,
     clips::{ClipRow, ReplacementRow},
     cluster::{ClusterRow, JobRow, NodeRow},
-    library::{FolderRow, FolderViewersRow, PositionRow, RenamedFolderRow, SeriesRow},
-    video::{RedundancyRow, SessionRow},
+    library::{FolderRow, FolderViewersRow, PlaylistRow, PositionRow, RenamedFolderRow, SeriesRow},
+    video::{MarkRow, RedundancyRow, SessionRow},
 };
 use vsd_admin::doctor::probes;
 use vsd_base::http::{
@@ -38,7 +38,7 @@ use crate::{
     admin, auth, clips, cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, live, oembed, original, search, sharing, sidecars,
+    lists, live, marks, oembed, original, playlists, search, sharing, sidecars,
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, uploads, videos, watching,
@@ -177,6 +177,58 @@ fn library_routes() -> Routes {
             .summary("Change them")
             .takes::<watching::PreferredLanguages>(JSON)
             .gives_json::<watching::PreferredLanguages>(),
+        Route::new("PUT /videos/{id}/marks", UPLOAD, marks::set)
+            .summary("Replace its marks to skip")
+            .takes::<marks::NewMarks>(JSON)
+            .gives_json::<Page<MarkRow>>(),
+        Route::new("GET /skips", READ, marks::skips)
+            .summary("The kinds of marks that the caller's players skip without asking")
+            .gives_json::<marks::ChosenSkips>(),
+        Route::new("PUT /skips", READ, marks::choose_skips)
+            .summary("Choose them")
+            .takes::<marks::ChosenSkips>(JSON)
+            .gives_json::<marks::ChosenSkips>(),
+    ]
+}
+
+fn playlist_routes() -> Routes {
+    vec![
+        Route::new("GET /playlists", READ, playlists::list)
+            .summary("The playlists, the caller's Favourites and Watch later first")
+            .query::<playlists::ListParams>()
+            .gives_json::<Page<PlaylistRow>>(),
+        Route::new("POST /playlists", READ, playlists::create)
+            .summary("Make a playlist")
+            .takes::<playlists::NewPlaylist>(JSON)
+            .answers_json::<PlaylistRow>(StatusCode::CREATED),
+        Route::new("GET /playlists/{id}", READ, playlists::get)
+            .summary("One playlist, by its id or its name, such as `favourites` or `watch-later`")
+            .gives_json::<PlaylistRow>(),
+        Route::new("PATCH /playlists/{id}", READ, playlists::edit)
+            .summary("Change its name or its viewers")
+            .takes::<playlists::PlaylistEdit>(JSON)
+            .gives_json::<PlaylistRow>(),
+        Route::new("DELETE /playlists/{id}", READ, playlists::delete)
+            .summary("Delete it and end its links; its videos stay")
+            .gives_json::<PlaylistRow>(),
+        Route::new("GET /playlists/{id}/videos", READ, playlists::videos)
+            .summary("Its videos, in order")
+            .query::<lists::Paging>()
+            .gives_json::<Page<Video>>(),
+        Route::new("POST /playlists/{id}/videos", READ, playlists::add)
+            .summary("Add videos; those that it has keep their places")
+            .takes::<playlists::PlacedVideos>(JSON)
+            .gives_json::<PlaylistRow>(),
+        Route::new("PATCH /playlists/{id}/videos", READ, playlists::reorder)
+            .summary("Move some of its videos")
+            .takes::<playlists::PlacedVideos>(JSON)
+            .gives_json::<PlaylistRow>(),
+        Route::new("DELETE /playlists/{id}/videos/{name}", READ, playlists::remove)
+            .summary("Take a video out of it")
+            .gives_json::<PlaylistRow>(),
+        Route::new("GET /playlists/{id}/playlist.m3u", Need::Play, playlists::m3u)
+            .summary("The same as M3U, for mpv, VLC or a TV")
+            .gives(playlists::M3U),
     ]
 }
 
@@ -305,6 +357,7 @@ fn routes() -> Routes {
         web::routes::all(),
         video_routes(),
         library_routes(),
+        playlist_routes(),
         playback_routes(),
         live::routes::all(),
         upload_routes(),

@@ -34,9 +34,10 @@ const DEFAULT_LIFETIME_S: u32 = 7 * 86_400;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct NewLink {
-    /// The id of a video or of a stream. Give this, `folder` or `channel`.
+    /// The id of a video or of a stream. Give this, `folder`, `playlist` or `channel`.
     video: Option<String>,
     folder: Option<String>,
+    playlist: Option<String>,
     channel: Option<String>,
     /// Whether it also gives the uploaded file.
     download: bool,
@@ -49,7 +50,7 @@ pub(crate) struct NewLink {
     frame_sites: Vec<String>,
 }
 
-/// A link to a video, a folder or a channel.
+/// A link to a video, a folder, a playlist or a channel.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Link {
     id: String,
@@ -63,6 +64,7 @@ pub(crate) struct Link {
     video_id: Option<String>,
     folder: Option<String>,
     channel_id: Option<String>,
+    playlist_id: Option<String>,
     download: bool,
     /// Without any, all sites may frame its player.
     frame_sites: Vec<String>,
@@ -94,6 +96,7 @@ impl Link {
             video_id: non_empty(&link.video),
             folder: non_empty(&link.folder),
             channel_id: non_empty(&link.channel),
+            playlist_id: non_empty(&link.playlist),
             frame_sites: link.frame_sites.clone(),
             download: link.scopes == ["download"],
             user: non_empty(&link.account),
@@ -115,15 +118,21 @@ pub(crate) async fn add_link(
     _: NoParams,
     JsonBody(new): JsonBody<NewLink>,
 ) -> Reply {
-    let NewLink { video, folder, channel, download, lifetime_s, label, frame_sites } = new;
-    let grant = match (video, folder, channel) {
-        (Some(video), None, None) => Grant::Link(v1::LinkGrant { video, download }),
-        (None, Some(folder), None) => Grant::FolderLink(v1::FolderLinkGrant { folder, download }),
-        (None, None, Some(channel)) => {
+    let NewLink { video, folder, playlist, channel, download, lifetime_s, label, frame_sites } =
+        new;
+    let grant = match (video, folder, playlist, channel) {
+        (Some(video), None, None, None) => Grant::Link(v1::LinkGrant { video, download }),
+        (None, Some(folder), None, None) => {
+            Grant::FolderLink(v1::FolderLinkGrant { folder, download })
+        }
+        (None, None, Some(playlist), None) => {
+            Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist, download })
+        }
+        (None, None, None, Some(channel)) => {
             Grant::ChannelLink(v1::ChannelLinkGrant { channel, download })
         }
         _ => {
-            let hint = "give `video`, `folder` or `channel`";
+            let hint = "give `video`, `folder`, `playlist` or `channel`";
             return Err(invalid("a link is for one thing").hint(hint).into());
         }
     };

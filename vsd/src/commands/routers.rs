@@ -105,7 +105,7 @@ impl Scrape {
             node.uploader.metrics(to);
             node.clipper.metrics(to);
             node.reader.metrics(to);
-            node.library.positions.metrics(to);
+            node.library.metrics(to);
             node.thumbnails.metrics(to);
             node.encoder_host.metrics(to);
             node.library.piece_waits.metrics(to);

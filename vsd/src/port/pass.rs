@@ -111,7 +111,7 @@ impl<'a> LinkPath<'a> {
 
     /// The path that it stands for. Without the link's grant, this is only good to find its route.
     fn resolve(&self, grant: Option<&Grant>) -> String {
-        // Below the link to a folder or a channel, each video is named. The link sees no others.
+        // Below the link to a folder, a playlist or a channel, each video is named. The link sees no others.
         let is_named =
             ["videos/", "watch/", "channels/"].iter().any(|it| self.file.starts_with(it));
         match (grant, self.file) {
@@ -121,6 +121,11 @@ impl<'a> LinkPath<'a> {
             (Some(Grant::ChannelLink { channel, .. }), file @ ("embed" | "source.m3u8")) => {
                 format!("/channels/{channel}/{file}")
             }
+            (Some(Grant::PlaylistLink { playlist, .. }), "") => format!("/playlist/{playlist}"),
+            (Some(Grant::PlaylistLink { playlist, .. }), file @ ("embed" | "playlist.m3u")) => {
+                format!("/playlists/{playlist}/{file}")
+            }
+            (None, "playlist.m3u") => "/playlists/-/playlist.m3u".to_owned(),
             (Some(Grant::Link { video, .. }), "") => format!("/watch/{video}"),
             (Some(Grant::Link { video, .. }), file) => format!("/videos/{video}/{file}"),
             (Some(_), "") => "/shared".to_owned(),

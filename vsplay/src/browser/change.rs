@@ -2,9 +2,10 @@
 
 use vs_client::rpc;
 use vs_core::{error::Failure, library::folder::FolderPath, token::Secret};
-use vs_wire::v1::{self, create_token_request::Grant};
+use vs_wire::v1::{self, change_playlist_request, create_token_request::Grant};
 
 use super::{
+    playlists::{self, Membership},
     row_text::name_of,
     undo::{Detail, DetailChange, Undo},
 };
@@ -25,7 +26,13 @@ pub(super) enum Change {
         /// The user has confirmed that more people may see them there.
         may_widen: bool,
     },
+    Keep(Membership),
     Share(Grant),
+    /// Makes a playlist of these videos, and one link to it.
+    ShareTogether {
+        first_title: String,
+        videos: Vec<String>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -84,6 +91,33 @@ impl Change {
                 Ok(format!("moved {} to {}", name_of(&before), FolderPath::of_tag(folder)))
             }
             Self::Share(grant) => Box::pin(share(library, grant.clone(), undo)).await,
+            Self::ShareTogether { first_title, videos } => {
+                let request = v1::CreatePlaylistRequest::for_selection(
+                    first_title,
+                    videos.len(),
+                    rand::random(),
+                );
+                let playlist = playlists::create(request, library).await?.id;
+                let deletion = change_playlist_request::Change::Delete(v1::DeletePlaylist {});
+                undo.push(Undo::Playlist(v1::ChangePlaylistRequest::of(&playlist, deletion)));
+
+                playlists::send(
+                    v1::ChangePlaylistRequest::setting(&playlist, videos.clone(), true),
+                    library,
+                )
+                .await?;
+                Box::pin(share(
+                    library,
+                    Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist, download: false }),
+                    undo,
+                ))
+                .await
+            }
+            Self::Keep(membership) => {
+                let (done, steps) = membership.apply(library).await?;
+                undo.extend(steps.into_iter().map(Undo::Playlist));
+                Ok(done)
+            }
         }
     }
 }
@@ -161,13 +195,13 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
         .query(ANSWER_TIMEOUT, v1::GetIdentityRequest {}, rpc!(access.get_identity))
         .await?
         .value;
-    if let Grant::Link(link) = &grant
-        && identity.authority.is_empty()
-    {
-        return Ok(format!(
-            "whoever reaches this library can open {}/watch/{}",
-            identity.web_url, link.video
-        ));
+    let page = match &grant {
+        Grant::Link(link) => Some(format!("watch/{}", link.video)),
+        Grant::PlaylistLink(link) => Some(format!("playlist/{}", link.playlist)),
+        _ => None,
+    };
+    if let Some(page) = page.filter(|_| identity.authority.is_empty()) {
+        return Ok(format!("whoever reaches this library can open {}/{page}", identity.web_url));
     }
 
     let secret = Secret(rand::random());
@@ -180,10 +214,11 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
     let link = cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?.value;
     undo.push(Undo::Revoke(link.id));
     let shared = link.label;
+    let notices = link.notices.join("; ");
 
     let v1::Identity { web_url, web_warning, .. } = identity;
     Ok(format!(
-        "this link to {shared} works for {LINK_DAYS} days: {web_url}/s/{}  {web_warning}",
+        "this link to {shared} works for {LINK_DAYS} days: {web_url}/s/{}  {notices}  {web_warning}",
         secret.reveal()
     ))
 }

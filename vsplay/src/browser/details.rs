@@ -44,7 +44,7 @@ pub(super) fn draw(
     // The picture's place is kept while it loads, so that the text does not jump. On a small screen,
     // the videos of a folder and the extras of a film need the room.
     let picture_rows = (area.width * 9 / 32).min(PICTURE_ROWS_MAX);
-    let has_contents = matches!(row, Row::Folder(_)) || !preview.rows.is_empty();
+    let has_contents = matches!(row, Row::Folder(_) | Row::Playlist(_)) || !preview.rows.is_empty();
     let text_rows_min = if has_contents { 2 * TEXT_ROWS_MIN } else { TEXT_ROWS_MIN };
     let cover =
         row.cover().filter(|_| pictures.are_drawn() && area.height >= picture_rows + text_rows_min);
@@ -78,6 +78,7 @@ fn lines_of(
             (shelf_title(*shelf), vec!["Enter opens the whole list.".to_owned()], "")
         }
         Row::Folder(folder) => (folder.path.as_str(), folder_facts(folder), ""),
+        Row::Playlist(playlist) => (playlist.name.as_str(), playlist_facts(playlist), ""),
         Row::Series(series) => (series.name.as_str(), series_facts(series), about.plot()),
         Row::Video(video) => (video.title.as_str(), video_facts(video), video.description.as_str()),
     };
@@ -114,7 +115,7 @@ fn people(about: &v1::About) -> Vec<String> {
     known.map(|(label, names)| format!("{label} {names}")).collect()
 }
 
-/// The start of a folder, or the editions and extras of a film or a series.
+/// The start of a folder or a playlist, or the editions and extras of a film or a series.
 fn contents(row: &Row, rows: &[Row], columns: usize, theme: Theme) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
     if row.is_title() && !rows.is_empty() {
@@ -161,6 +162,19 @@ fn folder_facts(folder: &v1::Folder) -> Vec<String> {
     facts
 }
 
+fn playlist_facts(playlist: &v1::Playlist) -> Vec<String> {
+    let mut facts = vec![format!(
+        "{} · {}",
+        counted(playlist.videos, "video"),
+        format_length(playlist.duration_ms)
+    )];
+    facts.extend(
+        (!playlist.is_own && !playlist.owner.is_empty()).then(|| format!("By {}", playlist.owner)),
+    );
+    facts.extend(playlist.viewers.as_ref().map(|viewers| audience(&viewers.names)));
+    facts
+}
+
 fn series_facts(series: &v1::Series) -> Vec<String> {
     let watched = (series.watched > 0).then(|| format!("{} watched", series.watched));
     vec![series.counts(), watched.unwrap_or_default()]
@@ -180,6 +194,9 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
         facts.push(format!("Goes on at {}", format_length(video.position_ms)));
     } else if video.watched {
         facts.push("Watched".to_owned());
+    }
+    if video.favourites > 0 {
+        facts.push(format!("A favourite of {}", counted(video.favourites, "account")));
     }
     if video.private {
         facts.push(audience(&video.viewers));

@@ -28,7 +28,7 @@ use super::{
 };
 use crate::ui::theme::Theme;
 
-const CHANGE_KEYS: [&str; 8] = [
+const CHANGE_KEYS: [&str; 10] = [
     "tab select",
     "ctrl-k watched",
     "ctrl-f move",
@@ -37,6 +37,8 @@ const CHANGE_KEYS: [&str; 8] = [
     "ctrl-r rename",
     "ctrl-t tag",
     "ctrl-s share",
+    "ctrl-y favourite",
+    "ctrl-p playlist",
 ];
 
 /// `preview` is of the marked row, once it has come.
@@ -96,6 +98,7 @@ fn why_empty(place: &Place) -> &'static str {
         }
         Place::Shelf(Shelf::Search, _) => "No video has all these words.",
         Place::Shelf(..) => "There is nothing here.",
+        Place::Playlist { .. } => "This playlist is empty.",
         Place::Related { .. } => "It has no other editions and no extras.",
     }
 }
@@ -117,6 +120,7 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
         Place::Shelf(Shelf::Search, words) => format!("Search: {words}{cursor}"),
         Place::Shelf(shelf, name) if name.is_empty() => shelf_title(*shelf).to_owned(),
         Place::Shelf(shelf, name) => format!("{} › {name}", shelf_title(*shelf)),
+        Place::Playlist { name, .. } => format!("{} › {name}", shelf_title(Shelf::Playlists)),
         Place::Related { name, .. } => format!("{name} › {}", shelf_title(Shelf::Related)),
     };
 
@@ -250,6 +254,10 @@ fn editor_lines(
         Field::Tag => (
             format!(" Tag {videos}: "),
             " KEY or KEY=VALUE adds one, -KEY removes it  enter save  esc cancel",
+        ),
+        Field::Playlist => (
+            format!(" Add {videos} to the playlist: "),
+            " a new name makes a new one  enter add  esc cancel",
         ),
         Field::Folder => {
             (format!(" Move {videos} to: "), " / is the top  enter move  ctrl-u clear  esc cancel")

@@ -14,13 +14,14 @@ use super::{
 use crate::playback::open::Library;
 
 /// The lists whose first entries the first screen shows.
-const HOME_SHELVES: [Shelf; 7] = [
+const HOME_SHELVES: [Shelf; 8] = [
     Shelf::Live,
     Shelf::Continue,
     Shelf::NextEpisodes,
     Shelf::NewTitles,
     Shelf::Films,
     Shelf::AllSeries,
+    Shelf::FilledPlaylists,
     Shelf::Subfolders,
 ];
 /// One list alone fills a screen of 50 lines.
@@ -32,7 +33,7 @@ const PREVIEW_ROWS: u32 = 24;
 pub(super) struct Preview {
     /// Of a film or a series.
     pub(super) about: v1::About,
-    /// The editions and extras of a film or a series, or the start of a folder.
+    /// The editions and extras of a film or a series, or the start of a folder or a playlist.
     pub(super) rows: Vec<Row>,
 }
 
@@ -46,6 +47,7 @@ pub(super) async fn rows(
         Place::Home => return home(&library).await,
         Place::Shelf(shelf, name) => (shelf, name),
         Place::Related { video, .. } => (Shelf::Related, video),
+        Place::Playlist { id, .. } => (Shelf::Playlist, id),
     };
 
     let limit = u32::try_from(wanted.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX);
@@ -97,6 +99,7 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
 fn is_answer_to(shelf: Shelf, listed: &v1::BrowseResponse) -> bool {
     match shelf {
         Shelf::Live => listed.videos().any(|video| video.stream().is_open()),
+        Shelf::FilledPlaylists => listed.playlists().next().is_some(),
         Shelf::Films => listed.videos().all(|video| video.video_kind() == VideoKind::Film),
         _ => true,
     }
@@ -114,6 +117,9 @@ pub(super) async fn preview(library: Library, row: Row, delay: Duration) -> Prev
     };
     if let Row::Folder(folder) = &row {
         return Preview { rows: list(Shelf::Folder, &folder.path).await, ..Preview::default() };
+    }
+    if let Row::Playlist(playlist) = &row {
+        return Preview { rows: list(Shelf::Playlist, &playlist.id).await, ..Preview::default() };
     }
     let Some(video) = row.cover().filter(|_| row.is_title()) else { return Preview::default() };
 

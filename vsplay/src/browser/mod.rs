@@ -11,6 +11,7 @@ mod draw;
 mod home;
 mod listing;
 mod load;
+mod playlists;
 mod posters;
 mod row;
 mod row_text;
@@ -63,7 +64,15 @@ const KEY_REPEAT: Duration = Duration::from_millis(120);
 /// How the user has left the library.
 #[derive(Debug)]
 pub(crate) enum Choice {
-    Play { video: String, moment: Option<Duration> },
+    Play {
+        video: String,
+        moment: Option<Duration>,
+    },
+    /// Plays a playlist from one of its videos on.
+    PlayFrom {
+        playlist: String,
+        video: String,
+    },
     Exit(Exit),
 }
 
@@ -186,6 +195,9 @@ impl Browser {
         match request {
             Request::Exit(exit) => choice = Some(Choice::Exit(exit)),
             Request::Play { video, moment } => choice = Some(Choice::Play { video, moment }),
+            Request::PlayFrom { playlist, video } => {
+                choice = Some(Choice::PlayFrom { playlist, video })
+            }
             Request::Change(change) => Box::pin(self.make(change)).await,
             Request::Undo => match Box::pin(self.history.undo(&self.library)).await {
                 Ok(undone) => self.state.message = Some(undone),
@@ -218,6 +230,13 @@ impl Browser {
             {
                 let change = Change::Move { videos, folder, may_widen: true };
                 self.state.mode = Mode::Confirming { question: refusal.what, change };
+            }
+            (Err(refusal), Change::Keep(mut membership))
+                if refusal.code == ErrorCode::NotConfirmed =>
+            {
+                membership.may_widen = true;
+                self.state.mode =
+                    Mode::Confirming { question: refusal.what, change: Change::Keep(membership) };
             }
             (Err(failure), _) if undo.is_empty() => self.report(&failure),
             (Err(failure), _) => {

@@ -11,7 +11,14 @@ pub(super) enum Place {
     /// With the folder, the series or the words, if the list takes them.
     Shelf(Shelf, String),
     /// The editions and extras of the film or the series that has this video and this name.
-    Related { video: String, name: String },
+    Related {
+        video: String,
+        name: String,
+    },
+    Playlist {
+        id: String,
+        name: String,
+    },
 }
 
 impl Place {
@@ -32,7 +39,10 @@ impl Place {
     pub(super) fn orders(&self) -> &'static [Order] {
         use Order::{Added, Longest, Name, Newest, Oldest, Rating, Usual};
         match self {
-            Self::Home | Self::Related { .. } => &[Usual],
+            Self::Home
+            | Self::Related { .. }
+            | Self::Playlist { .. }
+            | Self::Shelf(Shelf::FilledPlaylists, _) => &[Usual],
             Self::Shelf(Shelf::Films | Shelf::AllSeries, _) => {
                 &[Usual, Added, Newest, Oldest, Rating, Longest]
             }
@@ -51,6 +61,7 @@ pub(super) enum Row {
     Heading(Shelf, Option<u64>),
     Folder(v1::Folder),
     Series(v1::Series),
+    Playlist(v1::Playlist),
     Video(Box<v1::Video>),
 }
 
@@ -60,6 +71,7 @@ pub(super) enum RowId {
     Heading(Shelf),
     Folder(String),
     Series(String),
+    Playlist(String),
     Video(String),
 }
 
@@ -70,6 +82,7 @@ impl Row {
             Some(match entry.item? {
                 Item::Folder(v1::Folder { film: Some(film), .. }) => Self::Video(film),
                 Item::Series(series) => Self::Series(series),
+                Item::Playlist(playlist) => Self::Playlist(playlist),
                 Item::Folder(folder) => Self::Folder(folder),
                 Item::Video(video) => Self::Video(Box::new(video)),
             })
@@ -81,6 +94,7 @@ impl Row {
             Self::Heading(shelf, _) => RowId::Heading(*shelf),
             Self::Folder(folder) => RowId::Folder(folder.path.clone()),
             Self::Series(series) => RowId::Series(series.name.clone()),
+            Self::Playlist(playlist) => RowId::Playlist(playlist.id.clone()),
             Self::Video(video) => RowId::Video(video.id.clone()),
         }
     }
@@ -95,6 +109,7 @@ impl Row {
             Self::Heading(..) => return None,
             Self::Folder(folder) => &folder.cover,
             Self::Series(series) => &series.cover,
+            Self::Playlist(playlist) => &playlist.cover,
             Self::Video(video) => &video.id,
         };
         Some(id.as_str()).filter(|id| !id.is_empty())
@@ -119,6 +134,7 @@ pub(super) fn shelf_title(shelf: Shelf) -> &'static str {
         Shelf::RecentlyAdded | Shelf::NewTitles => "Recently added",
         Shelf::Recorded | Shelf::Clips => "Clips by date",
         Shelf::Related => "Editions and extras",
+        Shelf::Playlists | Shelf::FilledPlaylists | Shelf::Playlist => "Playlists",
         Shelf::Search => "Search",
     }
 }

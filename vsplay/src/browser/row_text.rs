@@ -35,6 +35,7 @@ impl RowText {
                 counted(folder.videos, "video"),
             ),
             Row::Series(series) => (series.name.clone(), counted(series.episodes, "episode")),
+            Row::Playlist(playlist) => (playlist.name.clone(), counted(playlist.videos, "video")),
             Row::Video(video) => (title_in(video, place), note_in(video, place)),
         };
         Self { mark: mark_of(row), name: sanitize(&name), note }
@@ -95,6 +96,7 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
         }
         _ => format_length(video.duration_ms),
     };
+    let note = if video.is_favourite { format!("♥ {note}") } else { note };
     if video.private { format!("private {note}") } else { note }
 }
 

@@ -7,12 +7,13 @@ use std::time::Duration;
 use crossterm::event::{KeyCode, KeyEvent};
 use ratatui::layout::Rect;
 use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX};
-use vs_wire::v1::{self, Order, Shelf, create_token_request::Grant};
+use vs_wire::v1::{self, Order, PlaylistKind, Shelf, create_token_request::Grant};
 
 use super::{
     arrangement::{Direction, Viewport},
     change::{Change, Edit},
     listing::Listing,
+    playlists::Membership,
     row::{Place, Row},
     row_text::name_of,
     typing::{is_typing, type_into, with_control},
@@ -31,10 +32,11 @@ pub(super) const HELP: &[(&str, &str)] = &[
     ("ctrl-g", "show posters, or lines"),
     ("tab", "select a video, to change several at once"),
     ("ctrl-k", "mark as watched, or as not watched"),
-    ("ctrl-r", "rename"),
+    ("ctrl-y ctrl-a", "make it a favourite or not; add it to Watch later"),
+    ("ctrl-p", "add it to a playlist; in one, take it out"),
+    ("ctrl-r ctrl-t", "rename; add or remove a tag"),
     ("ctrl-f", "move to another folder"),
-    ("ctrl-t", "add or remove a tag"),
-    ("ctrl-s", "share a video or a folder by a link"),
+    ("ctrl-s", "share videos, a folder or a playlist by a link"),
     ("ctrl-x", "move to the trash"),
     ("ctrl-z", "undo the last change, and then the one before"),
     ("ctrl-l", "load the list and its pictures again"),
@@ -47,6 +49,7 @@ const SELECTED_MAX: usize = PAGE_ITEMS_MAX as usize;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Request {
     Play { video: String, moment: Option<Duration> },
+    PlayFrom { playlist: String, video: String },
     Change(Change),
     Undo,
     Reload,
@@ -76,6 +79,7 @@ pub(super) enum Field {
     Title,
     Tag,
     Folder,
+    Playlist,
 }
 
 /// What a key can do to videos.
@@ -87,6 +91,9 @@ enum Action {
     Tag,
     Share,
     Trash,
+    Favourite,
+    WatchLater,
+    Playlist,
 }
 
 impl Action {
@@ -99,6 +106,9 @@ impl Action {
             't' => Self::Tag,
             's' => Self::Share,
             'x' => Self::Trash,
+            'y' => Self::Favourite,
+            'a' => Self::WatchLater,
+            'p' => Self::Playlist,
             _ => return None,
         })
     }
@@ -238,6 +248,12 @@ impl State {
             Row::Heading(shelf, _) => Place::Shelf(*shelf, String::new()),
             Row::Folder(folder) => Place::Shelf(Shelf::Folder, folder.path.clone()),
             Row::Series(series) => Place::Shelf(Shelf::Series, series.name.clone()),
+            Row::Playlist(playlist) => {
+                Place::Playlist { id: playlist.id.clone(), name: playlist.name.clone() }
+            }
+            Row::Video(video) if let Place::Playlist { id, .. } = &self.listing.place => {
+                return Some(Request::PlayFrom { playlist: id.clone(), video: video.id.clone() });
+            }
             Row::Video(video) => {
                 let moment =
                     self.listing.marked_moment().map(|it| Duration::from_millis(it.start_ms));
@@ -359,14 +375,20 @@ impl State {
                 let grant = v1::FolderLinkGrant { folder: folder.path.clone(), download: false };
                 return Some(Change::Share(Grant::FolderLink(grant)));
             }
+            (Action::Share, []) if let Some(Row::Playlist(playlist)) = self.listing.marked() => {
+                let grant =
+                    v1::PlaylistLinkGrant { playlist: playlist.id.clone(), download: false };
+                return Some(Change::Share(Grant::PlaylistLink(grant)));
+            }
             (_, []) => self.tell("move to a video first"),
             (Action::Share, [only]) => {
                 let grant = v1::LinkGrant { video: only.id.clone(), download: false };
                 return Some(Change::Share(Grant::Link(grant)));
             }
             (Action::Rename, [only]) => self.mode = editing(Field::Title, &only.title),
-            (Action::Share | Action::Rename, _) => {
-                self.tell("this works on one video, and several are selected")
+            (Action::Rename, _) => self.tell("this works on one video, and several are selected"),
+            (Action::Share, [first, ..]) => {
+                return Some(Change::ShareTogether { first_title: first.title.clone(), videos });
             }
             (Action::Move, [first, ..]) => {
                 self.mode = editing(Field::Folder, first.folder().as_str())
@@ -374,6 +396,27 @@ impl State {
             (Action::Tag, _) => self.mode = editing(Field::Tag, ""),
             (Action::Trash, _) => return Some(Change::Each(videos, Edit::Trash)),
             (Action::Mark, _) => return self.mark(&meant),
+            (Action::Favourite, _) => {
+                let is_in = !meant.iter().all(|video| video.is_favourite);
+                return Some(Change::Keep(Membership::new(
+                    PlaylistKind::Favourites.name(),
+                    videos,
+                    is_in,
+                )));
+            }
+            (Action::WatchLater, _) => {
+                return Some(Change::Keep(Membership::new(
+                    PlaylistKind::WatchLater.name(),
+                    videos,
+                    true,
+                )));
+            }
+            (Action::Playlist, _) => match &self.listing.place {
+                Place::Playlist { id, .. } => {
+                    return Some(Change::Keep(Membership::new(id, videos, false)));
+                }
+                _ => self.mode = editing(Field::Playlist, ""),
+            },
         }
         None
     }
@@ -406,6 +449,7 @@ impl State {
         let change = match field {
             Field::Title => Change::Each(videos, Edit::Rename(text)),
             Field::Tag => Change::Each(videos, Edit::Tag(text)),
+            Field::Playlist => Change::Keep(Membership::new(&text, videos, true)),
             Field::Folder => Change::Move { videos, folder: text, may_widen: false },
         };
         self.mode = Mode::Browsing;

@@ -10,6 +10,7 @@ use super::{
     change::{Change, Edit},
     home::Section,
     listing::Rows,
+    playlists::Membership,
     row::{Place, Row},
     state::{Request, State},
 };
@@ -94,6 +95,29 @@ fn a_change_is_for_the_selected_videos_or_else_for_the_marked_one() {
         press(&mut state, "\x1b^x"),
         [Request::Change(Change::Each(ids(&["3"]), Edit::Trash))]
     );
+}
+
+#[test]
+fn a_playlist_plays_from_the_marked_video_and_its_key_takes_that_out() {
+    let mut state = home(SMALL, false, &[3]);
+    let keep = |playlist, video: &str, is_in| {
+        Request::Change(Change::Keep(Membership::new(playlist, vec![video.to_owned()], is_in)))
+    };
+    assert_eq!(
+        press(&mut state, "^y^pTrips\n"),
+        [keep("favourites", "0", true), keep("Trips", "0", true)]
+    );
+
+    press(&mut state, "↑\n");
+    load(
+        &mut state,
+        vec![Row::Playlist(v1::Playlist { id: "p".to_owned(), ..Default::default() })],
+    );
+    press(&mut state, "\n");
+    load(&mut state, films([4, 5]));
+
+    let play = Request::PlayFrom { playlist: "p".to_owned(), video: "5".to_owned() };
+    assert_eq!(press(&mut state, "↓\n^p"), [play, keep("p", "5", false)]);
 }
 
 #[test]

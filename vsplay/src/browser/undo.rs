@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::row_text::name_of;
+use super::{playlists, row_text::name_of};
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
 /// Earlier changes can no longer be undone.
@@ -21,6 +21,7 @@ pub(super) enum Undo {
     Edit(DetailChange),
     Move(FolderChange),
     Position(v1::SetPositionRequest),
+    Playlist(v1::ChangePlaylistRequest),
     /// With the id of the video.
     Restore(String),
     /// With the id of the link.
@@ -147,6 +148,7 @@ impl Undo {
                 }
                 cluster.query(ANSWER_TIMEOUT, request, rpc!(library.set_position)).await.map(drop)
             }
+            Self::Playlist(request) => playlists::send(request, library).await,
             Self::Restore(video) => {
                 let request = v1::VideoRef { video, dry_run: false };
                 cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.restore_video)).await.map(drop)
@@ -180,7 +182,7 @@ impl History {
         let Some((what, mut steps)) = self.0.pop_back() else {
             return Ok("there is nothing to undo".to_owned());
         };
-        let is_link = matches!(steps[..], [Undo::Revoke(_)]);
+        let is_link = matches!(steps[..], [.., Undo::Revoke(_)]);
 
         while let Some(step) = steps.pop() {
             if let Err(failure) = step.clone().apply(library).await {

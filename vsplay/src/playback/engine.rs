@@ -47,6 +47,7 @@ use vsplay_core::{
 
 use super::{
     clip::{self, Marks},
+    keep,
     live::Conversation,
     outbox::Outbox,
     outputs::Outputs,
@@ -250,6 +251,17 @@ impl Engine {
         clip::make(
             self.manifest.id,
             marks,
+            self.cluster.clone(),
+            &self.outbox,
+            self.events.clone(),
+        );
+    }
+
+    /// Puts the video into a personal playlist, or takes it out.
+    pub(crate) fn toggle_in(&self, playlist: vs_wire::v1::PlaylistKind) {
+        keep::toggle(
+            self.manifest.id,
+            playlist,
             self.cluster.clone(),
             &self.outbox,
             self.events.clone(),

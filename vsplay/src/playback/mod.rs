@@ -5,6 +5,7 @@
 pub(crate) mod clip;
 pub(crate) mod control;
 pub(crate) mod engine;
+mod keep;
 mod live;
 pub(crate) mod monitor;
 mod netem;

@@ -14,6 +14,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     library::watching::Languages,
+    limit::PAGE_ITEMS_MAX,
     unit,
 };
 use vs_wire::v1::{self, VideoStatus};
@@ -52,6 +53,32 @@ impl Library {
     ) -> Result<v1::BrowseResponse, Failure> {
         request.set_consistency(self.consistency());
         Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.browse)).await?.value)
+    }
+
+    /// A playlist by its name or its id, and the ids of all its videos.
+    pub(crate) async fn playlist(
+        &self,
+        name: &str,
+    ) -> Result<(v1::Playlist, Vec<String>), Failure> {
+        let mut request = v1::BrowseRequest::of(v1::Shelf::Playlist, name, PAGE_ITEMS_MAX);
+        let mut videos = Vec::new();
+        loop {
+            let page = self.browse(request.clone()).await?;
+            videos.extend(page.videos().map(|video| video.id.clone()));
+
+            match (page.next_offset(request.offset), page.playlist) {
+                // An earlier release answers a list that it does not know with its newest videos.
+                (_, None) => {
+                    return Err(Failure::new(
+                        ErrorCode::NotSupported,
+                        "this node has no playlists",
+                    )
+                    .hint("upgrade its vsd"));
+                }
+                (None, Some(playlist)) => return Ok((playlist, videos)),
+                (Some(next), _) => request.offset = next,
+            }
+        }
     }
 
     pub(crate) async fn describe(&self, video: &str) -> Result<v1::VideoDetail, Failure> {

@@ -29,6 +29,8 @@ pub(super) struct PlayList {
     videos: VecDeque<String>,
     /// Whether each episode is followed by the next. A list of several videos is played as it is.
     follows_series: bool,
+    /// How many videos the playlist has that is being played.
+    playlist_length: Option<usize>,
     /// The last video that could not be opened. It decides the exit code.
     skipped: Option<Failure>,
     /// The task that prefetches the first of `videos`. It returns its engine when the sender is
@@ -42,14 +44,20 @@ impl PlayList {
             library,
             videos: VecDeque::new(),
             follows_series: false,
+            playlist_length: None,
             prefetch: None,
             skipped: None,
         }
     }
 
-    /// Replaces the list by these videos, or by those of `--folder`.
+    /// Replaces the list by these videos, or by those of `--folder` or `--playlist`.
     pub(super) async fn fill(&mut self, named: Vec<String>) -> Result<(), Failure> {
+        if let Some(playlist) = self.library.options.playlist.clone() {
+            return self.fill_with_playlist(&playlist, None).await;
+        }
+
         self.follows_series = self.library.options.is_interactive && named.len() == 1;
+        self.playlist_length = None;
         self.prefetch = None;
         self.videos = match &self.library.options.folder {
             Some(folder) => videos_in(folder.trim_end_matches('/'), &self.library).await?.into(),
@@ -58,13 +66,41 @@ impl PlayList {
         Ok(())
     }
 
+    /// Replaces the list by the videos of a playlist, from `first` on.
+    pub(super) async fn fill_with_playlist(
+        &mut self,
+        playlist: &str,
+        first: Option<&str>,
+    ) -> Result<(), Failure> {
+        let (playlist, mut videos) = self.library.playlist(playlist).await?;
+        if videos.is_empty() {
+            let what = format!("the playlist {} is empty", playlist.name);
+            return Err(Failure::new(ErrorCode::NotFound, what).hint("vsctl playlist add NAME ID"));
+        }
+
+        self.follows_series = false;
+        self.playlist_length = Some(videos.len());
+        self.prefetch = None;
+
+        let start = videos.iter().position(|video| Some(video.as_str()) == first);
+        self.videos = videos.split_off(start.unwrap_or(0)).into();
+        Ok(())
+    }
+
+    pub(super) fn has_next(&self) -> bool {
+        !self.videos.is_empty()
+    }
+
     /// Has the first video start at this moment, in place of where it was left.
     pub(super) fn start_at(&mut self, moment: Option<Duration>) {
         self.library.moment = moment;
     }
 
-    /// Queues the episode after this video. Returns the video's place in its season, as in `2 of 11`.
+    /// Queues the episode after this video. Returns the video's place in its season or its playlist, as in `2 of 11`.
     pub(super) async fn follow(&mut self, current: &Engine) -> Option<String> {
+        if let Some(length) = self.playlist_length {
+            return Some(format!("{} of {length}", length - self.videos.len()));
+        }
         if !self.follows_series {
             return None;
         }

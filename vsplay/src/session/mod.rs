@@ -175,6 +175,14 @@ impl Session {
                     self.list.fill(vec![video]).await?;
                     self.list.start_at(moment);
                 }
+                Choice::PlayFrom { playlist, video } => {
+                    if let Err(failure) =
+                        self.list.fill_with_playlist(&playlist, Some(&video)).await
+                    {
+                        browser.report(&failure);
+                        continue;
+                    }
+                }
                 Choice::Exit(exit) => return Ok(exit),
             }
 
@@ -233,7 +241,7 @@ impl Session {
             }
         };
         if let Some(dashboard) = &mut self.dashboard {
-            dashboard.begin(engine, place);
+            dashboard.begin(engine, place, self.list.has_next());
         }
         if let Some(web) = &self.web {
             engine.notify(&format!("dashboard at http://{}/", web.addr));
@@ -300,6 +308,12 @@ impl Session {
                 }
             }
             None => engine.play_audio(),
+        }
+
+        if let Some(skip) =
+            self.dashboard.as_mut().and_then(|dashboard| dashboard.skip_by_itself(engine))
+        {
+            self.react(engine, Reaction::Control(skip));
         }
 
         let position = engine.player.position();

@@ -23,7 +23,8 @@ pub(super) async fn interpret(library: &Library) -> Start {
     let as_names = Start::Play(words.clone());
 
     let is_exact = |word: &String| word == LAST_VIDEO || word.parse::<VideoId>().is_ok();
-    if !options.is_interactive || options.folder.is_some() || words.iter().any(is_exact) {
+    let is_list = options.folder.is_some() || options.playlist.is_some();
+    if !options.is_interactive || is_list || words.iter().any(is_exact) {
         return as_names;
     }
     if words.is_empty() {

@@ -31,6 +31,7 @@ use super::{
     painter::{Content, Painter},
     picture::{CELL_PIXELS, PictureArea, StillMode, mode_name},
     scene::{Scene, VideoContent, View},
+    skipping::Skipping,
 };
 use crate::{
     decode::ffmpeg::find_ffmpeg,
@@ -84,7 +85,7 @@ pub(crate) struct Dashboard {
     /// What the user chose.
     mode: VideoMode,
     context: Option<String>,
-    /// The place of an episode in its season, as in `2 of 11`.
+    /// The place of a video in its season or its playlist, as in `2 of 11`.
     place: Option<String>,
     /// The user has switched panes, so the view no longer follows the size of the screen.
     is_view_chosen: bool,
@@ -102,6 +103,7 @@ pub(crate) struct Dashboard {
     /// The message for the chat that is being typed. It takes all keys.
     draft: Option<String>,
     marks: Marks,
+    skipping: Skipping,
     /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
 }
@@ -142,13 +144,17 @@ impl Dashboard {
             message: None,
             draft: None,
             marks: Marks::default(),
+            skipping: Skipping::default(),
             drawn: None,
         })
     }
 
     /// Prepares for a new video. Call it before the first event, so that the first quality fits the
     /// screen.
-    pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>) {
+    pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>, has_next: bool) {
+        let manifest = &engine.manifest;
+        self.skipping =
+            Skipping::new(&manifest.marks, &manifest.skips, manifest.video.duration_ms, has_next);
         self.place = place;
         self.marks = Marks::default();
         self.draft = None;
@@ -254,6 +260,7 @@ impl Dashboard {
             Command::NextTrack(kind) => next_track(engine, kind)?,
             Command::ToggleNode => self.toggle_marked_node(engine)?,
             Command::NextVideo => Control::Next,
+            Command::Skip => self.skipping.at(ms(player.position()))?.control,
             Command::Quit => Control::Quit,
             Command::Interrupt => return Some(Reaction::Exit(Exit::Interrupted)),
 
@@ -288,6 +295,10 @@ impl Dashboard {
                 engine.notify(&self.marks.describe(engine.manifest.id));
                 return None;
             }
+            Command::Keep(playlist) => {
+                engine.toggle_in(playlist);
+                return None;
+            }
             Command::MakeClip => {
                 engine.make_clip(std::mem::take(&mut self.marks));
                 return None;
@@ -298,6 +309,16 @@ impl Dashboard {
             }
         };
         Some(Reaction::Control(control))
+    }
+
+    /// The control that gets past a mark which has just begun, if the account skips those.
+    pub(crate) fn skip_by_itself(&mut self, engine: &mut Engine) -> Option<Control> {
+        if !self.options.is_interactive || engine.player.state() != PlaybackState::Playing {
+            return None;
+        }
+        let skip = self.skipping.due_at(ms(engine.player.position()))?;
+        engine.notify(&format!("skipped the {}", skip.kind));
+        Some(skip.control)
     }
 
     /// The control that excludes the marked node, or includes it again.
@@ -464,6 +485,8 @@ impl Dashboard {
             VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()))
         };
 
+        let offer = self.skipping.at(ms(engine.player.position())).map(|skip| skip.offer());
+
         Scene {
             screen: self.screen,
             title: sanitize(&engine.manifest.video.title),
@@ -484,7 +507,7 @@ impl Dashboard {
             consensus,
             history: monitor.history.iter().map(|sample| sample.fetched_bytes).collect(),
             log: engine.log.iter().cloned().collect(),
-            message: self.message.as_ref().map(|(_, text)| text.clone()),
+            message: self.message.as_ref().map(|(_, text)| text.clone()).or(offer),
             view: self.view,
             palette: self.abilities.palette,
         }

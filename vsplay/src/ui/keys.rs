@@ -2,6 +2,7 @@
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use vs_core::manifest::TrackKind;
+use vs_wire::v1::PlaylistKind;
 
 use super::{
     chapters::ChapterStep,
@@ -21,6 +22,9 @@ pub(crate) enum Command {
     NextTrack(TrackKind),
     NextMode,
     NextVideo,
+    Skip,
+    /// Puts the video into this playlist of the account, or takes it out.
+    Keep(PlaylistKind),
     /// Moves the mark in the list of nodes by this many rows.
     MarkNode(isize),
     ToggleNode,
@@ -44,7 +48,8 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("[ ]", "slower, faster"),
     ("a # s", "next quality, audio track, subtitles"),
     ("m", "next way to draw the picture"),
-    (">", "next video"),
+    ("> enter", "next video; skip an intro, credits or the like"),
+    ("f +", "a favourite or not; to watch later or not"),
     ("tab", "next pane full screen, then all panes"),
     ("1 - 6", "after tab, go to a pane: video, buffer, nodes,"),
     ("", "downloads, consensus, log"),
@@ -95,6 +100,9 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('s') => Command::NextTrack(TrackKind::Subtitle),
         KeyCode::Char('m') => Command::NextMode,
         KeyCode::Char('>') => Command::NextVideo,
+        KeyCode::Enter => Command::Skip,
+        KeyCode::Char('f') => Command::Keep(PlaylistKind::Favourites),
+        KeyCode::Char('+') => Command::Keep(PlaylistKind::WatchLater),
         KeyCode::Up if shows_nodes => Command::MarkNode(-1),
         KeyCode::Down if shows_nodes => Command::MarkNode(1),
         KeyCode::Char('x') if shows_nodes => Command::ToggleNode,

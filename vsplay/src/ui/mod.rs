@@ -12,6 +12,7 @@ pub(crate) mod painter;
 pub(crate) mod panes;
 pub(crate) mod picture;
 pub(crate) mod scene;
+mod skipping;
 #[cfg(test)]
 mod tests;
 pub(crate) mod theme;

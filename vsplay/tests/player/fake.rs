@@ -364,6 +364,8 @@ fn manifest(
     };
 
     v1::Manifest {
+        marks: Vec::new(),
+        skips: None,
         artwork: Vec::new(),
         growing: Vec::new(),
         last_parts: Default::default(),

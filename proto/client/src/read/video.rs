@@ -16,7 +16,10 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, NodeId, Version, VideoId},
     layout::{Layout, Scheme},
-    library::watching::Languages,
+    library::{
+        marks::{Mark, Skips},
+        watching::Languages,
+    },
     manifest::{ChunkRef, Part, PartRef, Track},
     read::{
         ReadContext, ReadPlan,
@@ -82,6 +85,9 @@ pub struct VideoManifest {
     /// Tracks that are stored only for a derived original.
     pub hidden: Vec<Track>,
     pub chapters: Vec<v1::Chapter>,
+    pub marks: Vec<Mark>,
+    /// The kinds of marks that the caller skips without being asked.
+    pub skips: Skips,
     /// The caller's. `None` if the library remembers neither languages nor positions.
     pub languages: Option<Languages>,
     /// From the epoch that places the asset to the current one.
@@ -203,6 +209,8 @@ impl VideoManifest {
             hidden,
             languages: manifest.languages.map(Into::into),
             chapters: manifest.chapters,
+            marks: manifest.marks.iter().map(Into::into).collect(),
+            skips: manifest.skips.unwrap_or_default().into(),
             layouts,
             nodes: manifest.nodes.into_iter().map(|node| (NodeId(node.id), node)).collect(),
             age: manifest.age_ms.map(Duration::from_millis),

@@ -5,6 +5,7 @@ pub mod about;
 pub mod artwork;
 pub mod file_names;
 pub mod folder;
+pub mod marks;
 pub mod naming;
 pub mod watching;
 
@@ -13,3 +14,5 @@ pub const LIVE_PHOTO_TAG: &str = "live-photo";
 /// The tags for the site from which a video was downloaded, and for its id there.
 pub const SOURCE_TAG: &str = "source";
 pub const SOURCE_ID_TAG: &str = "source-id";
+/// The tag for the id of its channel there, which stays when the channel gets another name.
+pub const CHANNEL_ID_TAG: &str = "channel-id";

@@ -182,6 +182,31 @@ pub struct VideoFacts {
     /// The most viewers that it has had at one time as a stream.
     #[prost(uint64, optional, tag = "16")]
     pub peak_viewers: ::core::option::Option<u64>,
+    /// They take the place of those that its chapters stand for. An upload ignores them before cluster version 21.
+    #[prost(message, optional, tag = "17")]
+    pub marks: ::core::option::Option<Marks>,
+}
+/// A part of a video that players offer to skip.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Mark {
+    #[prost(enumeration = "MarkKind", tag = "1")]
+    pub kind: i32,
+    #[prost(uint64, tag = "2")]
+    pub start_ms: u64,
+    #[prost(uint64, tag = "3")]
+    pub end_ms: u64,
+}
+/// At most 100, in order, and without overlaps.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Marks {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Mark>,
+}
+/// The kinds of marks that a viewer has players skip without asking.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Skips {
+    #[prost(enumeration = "MarkKind", repeated, tag = "1")]
+    pub kinds: ::prost::alloc::vec::Vec<i32>,
 }
 /// What media centres tell of a film, an episode or a series. A list has at most 100 items, and a name 200 characters.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -406,6 +431,38 @@ pub struct StoredVerdict {
     /// Why it cannot be read. Empty if all of it was read, and matches its hashes.
     #[prost(string, tag = "1")]
     pub failure: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum MarkKind {
+    Intro = 0,
+    Recap = 1,
+    Credits = 2,
+    Sponsor = 3,
+}
+impl MarkKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Intro => "MARK_KIND_INTRO",
+            Self::Recap => "MARK_KIND_RECAP",
+            Self::Credits => "MARK_KIND_CREDITS",
+            Self::Sponsor => "MARK_KIND_SPONSOR",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "MARK_KIND_INTRO" => Some(Self::Intro),
+            "MARK_KIND_RECAP" => Some(Self::Recap),
+            "MARK_KIND_CREDITS" => Some(Self::Credits),
+            "MARK_KIND_SPONSOR" => Some(Self::Sponsor),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -1541,6 +1598,11 @@ pub struct Video {
     /// How far the clocks were ahead of UTC where it was recorded.
     #[prost(sint32, tag = "45")]
     pub recorded_offset_minutes: i32,
+    /// How many accounts have it as a favourite, and whether the caller is one of them.
+    #[prost(uint64, tag = "46")]
+    pub favourites: u64,
+    #[prost(bool, tag = "47")]
+    pub is_favourite: bool,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1729,6 +1791,11 @@ pub struct VideoDetail {
     pub about: ::core::option::Option<About>,
     #[prost(message, optional, tag = "14")]
     pub about_series: ::core::option::Option<About>,
+    #[prost(message, repeated, tag = "15")]
+    pub marks: ::prost::alloc::vec::Vec<Mark>,
+    /// Whether it is in the caller's Watch later.
+    #[prost(bool, tag = "16")]
+    pub is_for_later: bool,
 }
 /// The views of the last year. Days are in UTC, and are counted from 1970-01-01.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1932,6 +1999,11 @@ pub struct Manifest {
     /// Backdrops and the like. They have the kind `poster` and names of their own.
     #[prost(message, repeated, tag = "16")]
     pub artwork: ::prost::alloc::vec::Vec<ManifestTrack>,
+    #[prost(message, repeated, tag = "17")]
+    pub marks: ::prost::alloc::vec::Vec<Mark>,
+    /// The caller's.
+    #[prost(message, optional, tag = "18")]
+    pub skips: ::core::option::Option<Skips>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -3838,7 +3910,7 @@ pub struct CreateTokenRequest {
     /// For a link: the only sites that may frame its player, such as `<https://school.example`.> Needs cluster version 20.
     #[prost(string, repeated, tag = "11")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10")]
+    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10, 12")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
 /// Nested message and enum types in `CreateTokenRequest`.
@@ -3857,6 +3929,8 @@ pub mod create_token_request {
         Invitation(super::InvitationGrant),
         #[prost(message, tag = "10")]
         ChannelLink(super::ChannelLinkGrant),
+        #[prost(message, tag = "12")]
+        PlaylistLink(super::PlaylistLinkGrant),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3901,6 +3975,14 @@ pub struct ChannelLinkGrant {
     #[prost(bool, tag = "2")]
     pub download: bool,
 }
+/// For a playlist of the caller's. It plays those of its videos that the caller may share, also ones that are added later.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlaylistLinkGrant {
+    #[prost(string, tag = "1")]
+    pub playlist: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub download: bool,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TokenInfo {
     /// The beginning of its SHA-256, which is no secret.
@@ -3937,6 +4019,12 @@ pub struct TokenInfo {
     /// Of a link: the sites that may frame its player. Without any, all may.
     #[prost(string, repeated, tag = "13")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of a link to a playlist: its id.
+    #[prost(string, tag = "14")]
+    pub playlist: ::prost::alloc::string::String,
+    /// Only when a link to a playlist is made: which of its videos it shows, as sentences.
+    #[prost(string, repeated, tag = "15")]
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -10488,6 +10576,1766 @@ pub mod cluster_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// Narrows SHELF_FILMS and SHELF_ALL_SERIES.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TitleFilter {
+    /// In any case. Empty for all.
+    #[prost(string, tag = "1")]
+    pub genre: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "2")]
+    pub year_min: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "3")]
+    pub year_max: ::core::option::Option<u32>,
+    /// Leaves out what the caller has watched to its end.
+    #[prost(bool, tag = "4")]
+    pub unwatched: bool,
+}
+/// What a TitleFilter can choose from, in ascending order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TitleChoices {
+    /// The 200 most frequent.
+    #[prost(string, repeated, tag = "1")]
+    pub genres: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint32, repeated, tag = "2")]
+    pub years: ::prost::alloc::vec::Vec<u32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BrowseRequest {
+    #[prost(enumeration = "Shelf", tag = "1")]
+    pub shelf: i32,
+    /// At most 500 characters.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// How many entries to skip.
+    #[prost(uint64, tag = "3")]
+    pub offset: u64,
+    /// 1 to 1,000; 0 means 100. An answer has fewer if their descriptions are very long.
+    #[prost(uint32, tag = "4")]
+    pub limit: u32,
+    #[prost(enumeration = "Consistency", tag = "5")]
+    pub consistency: i32,
+    /// SHELF_SEARCH, SHELF_RELATED and the lists of playlists keep their usual order.
+    #[prost(enumeration = "Order", tag = "6")]
+    pub order: i32,
+    /// With a filter, even an empty one, the answer has `choices`.
+    #[prost(message, optional, tag = "7")]
+    pub filter: ::core::option::Option<TitleFilter>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BrowseResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<Entry>,
+    /// The length of the whole list.
+    #[prost(uint64, tag = "2")]
+    pub total: u64,
+    #[prost(uint64, optional, tag = "3")]
+    pub age_ms: ::core::option::Option<u64>,
+    /// For the list of one folder: its path, which may have been typed in another case.
+    #[prost(string, tag = "4")]
+    pub folder: ::prost::alloc::string::String,
+    /// For the list of one series.
+    #[prost(message, optional, tag = "5")]
+    pub series: ::core::option::Option<Series>,
+    /// For a search: `total` counts only the matches that were found so far, and there may be more.
+    #[prost(bool, tag = "6")]
+    pub is_total_open: bool,
+    /// For a search: why it was less thorough than usual, as a sentence.
+    #[prost(string, tag = "7")]
+    pub notice: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "8")]
+    pub choices: ::core::option::Option<TitleChoices>,
+    /// For the list of one playlist.
+    #[prost(message, optional, tag = "9")]
+    pub playlist: ::core::option::Option<Playlist>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Entry {
+    #[prost(oneof = "entry::Item", tags = "1, 2, 3, 4")]
+    pub item: ::core::option::Option<entry::Item>,
+}
+/// Nested message and enum types in `Entry`.
+pub mod entry {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Item {
+        #[prost(message, tag = "1")]
+        Folder(super::Folder),
+        #[prost(message, tag = "2")]
+        Series(super::Series),
+        #[prost(message, tag = "3")]
+        Video(super::Video),
+        #[prost(message, tag = "4")]
+        Playlist(super::Playlist),
+    }
+}
+/// An ordered list of videos. All that it says of them is about those that the caller sees.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Playlist {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(enumeration = "PlaylistKind", tag = "3")]
+    pub kind: i32,
+    /// Empty without accounts, for a guest, and if the account was removed.
+    #[prost(string, tag = "4")]
+    pub owner: ::prost::alloc::string::String,
+    /// Who sees it besides its owner and operators. Absent for every account, and for a guest.
+    #[prost(message, optional, tag = "5")]
+    pub viewers: ::core::option::Option<Viewers>,
+    #[prost(uint64, tag = "6")]
+    pub videos: u64,
+    #[prost(uint64, tag = "7")]
+    pub duration_ms: u64,
+    /// The id of its first video; empty if it has none.
+    #[prost(string, tag = "8")]
+    pub cover: ::prost::alloc::string::String,
+    /// 0 for a personal one that was never used.
+    #[prost(uint64, tag = "9")]
+    pub changed_at_ms: u64,
+    #[prost(bool, tag = "10")]
+    pub may_change: bool,
+    #[prost(bool, tag = "11")]
+    pub is_own: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Folder {
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    /// In it and below it.
+    #[prost(uint64, tag = "2")]
+    pub videos: u64,
+    /// The id of the video whose poster stands for it; empty if none is ready.
+    #[prost(string, tag = "3")]
+    pub cover: ::prost::alloc::string::String,
+    /// Present if it, or a folder around it, has viewers.
+    #[prost(message, optional, tag = "4")]
+    pub viewers: ::core::option::Option<Viewers>,
+    /// Present if it has nothing but this film, with its editions and extras.
+    #[prost(message, optional, boxed, tag = "5")]
+    pub film: ::core::option::Option<::prost::alloc::boxed::Box<Video>>,
+    /// Present if it is named after this series, and has nothing but episodes and extras of it.
+    #[prost(message, optional, tag = "6")]
+    pub series: ::core::option::Option<Series>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Series {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The specials are no season.
+    #[prost(uint64, tag = "2")]
+    pub seasons: u64,
+    #[prost(uint64, tag = "3")]
+    pub episodes: u64,
+    #[prost(uint64, tag = "4")]
+    pub watched: u64,
+    /// As in Folder.
+    #[prost(string, tag = "5")]
+    pub cover: ::prost::alloc::string::String,
+    /// The id of the episode to play now; empty once all are watched.
+    #[prost(string, tag = "6")]
+    pub next: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetNeighboursRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+/// All is empty for a video that stands alone.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Neighbours {
+    /// From 1, within its season.
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    #[prost(uint64, tag = "2")]
+    pub count: u64,
+    #[prost(message, optional, tag = "3")]
+    pub previous: ::core::option::Option<Video>,
+    #[prost(message, optional, tag = "4")]
+    pub next: ::core::option::Option<Video>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MoveVideosRequest {
+    /// As in VideoRef; at most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Empty for the top.
+    #[prost(string, tag = "2")]
+    pub folder: ::prost::alloc::string::String,
+    /// As in EditVideoRequest.
+    #[prost(bool, tag = "3")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MoveVideosResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<Video>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RenameFolderRequest {
+    #[prost(string, tag = "1")]
+    pub from: ::prost::alloc::string::String,
+    /// If this folder exists, the two are merged.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// As in EditVideoRequest.
+    #[prost(bool, tag = "3")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RenameFolderResponse {
+    #[prost(uint64, tag = "1")]
+    pub moved: u64,
+    /// Videos that the caller sees and may not change. They stay in the old folder.
+    #[prost(uint64, tag = "2")]
+    pub left: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetFolderViewersRequest {
+    /// It need not have videos yet.
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    /// Absent: every account.
+    #[prost(message, optional, tag = "2")]
+    pub viewers: ::core::option::Option<Viewers>,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetFolderViewersResponse {
+    /// How many videos it covers now.
+    #[prost(uint64, tag = "1")]
+    pub videos: u64,
+    /// Where it has less effect than one may expect.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// As in SetViewersResponse.
+    #[prost(message, optional, tag = "3")]
+    pub shortfall: ::core::option::Option<Shortfall>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetPositionRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// A position near the end makes the video watched, and is stored as 0.
+    #[prost(uint64, tag = "2")]
+    pub position_ms: u64,
+    /// Marks the video, whatever the position is.
+    #[prost(bool, optional, tag = "3")]
+    pub watched: ::core::option::Option<bool>,
+    /// For a position that was kept elsewhere: how old it is. It is ignored if a newer one is known.
+    #[prost(uint64, optional, tag = "4")]
+    pub age_ms: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Position {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub position_ms: u64,
+    #[prost(bool, tag = "3")]
+    pub watched: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChooseSkipsRequest {
+    /// Absent: they stay as they are.
+    #[prost(message, optional, tag = "1")]
+    pub skips: ::core::option::Option<Skips>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListSourcesRequest {
+    /// Lists the purged videos in place of the others.
+    #[prost(bool, tag = "1")]
+    pub purged: bool,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListSourcesResponse {
+    /// A page may be empty although others follow.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<VideoSource>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideoSource {
+    /// Its tags `source` and `source-id`, with a space between them.
+    #[prost(string, tag = "1")]
+    pub source: ::prost::alloc::string::String,
+    /// Empty if it is in the trash, or purged.
+    #[prost(string, tag = "2")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub folder: ::prost::alloc::string::String,
+    /// Its tag `channel-id`.
+    #[prost(string, tag = "4")]
+    pub channel_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub owner: ::prost::alloc::string::String,
+    /// Whether the caller has uploaded it.
+    #[prost(bool, tag = "6")]
+    pub is_own: bool,
+    /// Whether it has viewers of its own.
+    #[prost(bool, tag = "7")]
+    pub private: bool,
+    #[prost(uint64, tag = "8")]
+    pub created_at_ms: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPlaybacksRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Playbacks {
+    /// The 100 that have reported last.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Playback>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Playback {
+    /// Empty in a library without accounts.
+    #[prost(string, tag = "1")]
+    pub account: ::prost::alloc::string::String,
+    /// It is played through a link that the account has made.
+    #[prost(bool, tag = "2")]
+    pub is_by_link: bool,
+    #[prost(string, tag = "3")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub title: ::prost::alloc::string::String,
+    /// Absent for a player that reports no positions.
+    #[prost(uint64, optional, tag = "5")]
+    pub position_ms: ::core::option::Option<u64>,
+    #[prost(uint64, tag = "6")]
+    pub duration_ms: u64,
+    /// Since its last report.
+    #[prost(uint64, tag = "7")]
+    pub age_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetThumbnailRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Thumbnail {
+    #[prost(bytes = "vec", tag = "1")]
+    pub jpeg: ::prost::alloc::vec::Vec<u8>,
+    /// Names the track that it is made of.
+    #[prost(string, tag = "2")]
+    pub version: ::prost::alloc::string::String,
+}
+/// Videos that the caller may not change are left out, and so are those in the trash.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetAudiencesRequest {
+    /// Whole ids; at most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Also all videos in this folder and below it.
+    #[prost(string, optional, tag = "2")]
+    pub folder: ::core::option::Option<::prost::alloc::string::String>,
+    /// Also a video that the caller would upload into each of these folders; at most 1,000.
+    #[prost(string, repeated, tag = "3")]
+    pub new_in: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether those would be private.
+    #[prost(bool, tag = "4")]
+    pub new_is_private: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetAudiencesResponse {
+    /// The 100 with the most videos, by folder. Empty in a library without accounts.
+    #[prost(message, repeated, tag = "1")]
+    pub placements: ::prost::alloc::vec::Vec<Placement>,
+    /// How many videos the others have.
+    #[prost(uint64, tag = "2")]
+    pub further_videos: u64,
+    /// The accounts that see any of the videos.
+    #[prost(string, repeated, tag = "3")]
+    pub accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a link plays any of them.
+    #[prost(bool, tag = "4")]
+    pub has_links: bool,
+}
+/// The videos of one folder that the same people see.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Placement {
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub videos: u64,
+    /// As the summary of Audience.
+    #[prost(string, tag = "3")]
+    pub seen_by: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindFilesRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<FileName>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FileName {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub bytes: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindFilesResponse {
+    /// The videos that the caller sees, but for those in the trash; at most ten for a file.
+    #[prost(message, repeated, tag = "1")]
+    pub found: ::prost::alloc::vec::Vec<FoundFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FoundFile {
+    /// Its position in the request.
+    #[prost(uint32, tag = "1")]
+    pub index: u32,
+    #[prost(string, tag = "2")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub folder: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Shelf {
+    RecentlyAdded = 0,
+    /// Videos that the caller has begun, the last played first.
+    Continue = 1,
+    /// The next episode of each series that the caller is watching.
+    NextEpisodes = 2,
+    /// What is no episode, by date of recording, the latest first.
+    Recorded = 3,
+    /// The subfolders of the folder `name`, and then its videos.
+    Folder = 4,
+    Subfolders = 5,
+    AllSeries = 6,
+    /// The episodes of the series `name`.
+    Series = 7,
+    /// Series, and then videos, with all words of `name` in their titles or folders.
+    Search = 8,
+    /// The streams that are live.
+    Live = 9,
+    /// Each film once, without its other editions and its later parts.
+    Films = 10,
+    /// What is neither a film, an episode nor an extra, by date of recording, the latest first.
+    Clips = 11,
+    /// Like SHELF_RECENTLY_ADDED, but with each series and each film once, and without extras.
+    NewTitles = 12,
+    /// For the video with the id `name`: the other editions and parts of its film, and then the extras of its film or series.
+    Related = 13,
+    /// The caller's Favourites and Watch later, and then the other playlists by name. With a `name`, only those of that account.
+    Playlists = 14,
+    /// The same without the empty ones.
+    FilledPlaylists = 15,
+    /// The videos of the playlist `name`, as in ChangePlaylistRequest. The answer of an earlier release has no `playlist`.
+    Playlist = 16,
+}
+impl Shelf {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::RecentlyAdded => "SHELF_RECENTLY_ADDED",
+            Self::Continue => "SHELF_CONTINUE",
+            Self::NextEpisodes => "SHELF_NEXT_EPISODES",
+            Self::Recorded => "SHELF_RECORDED",
+            Self::Folder => "SHELF_FOLDER",
+            Self::Subfolders => "SHELF_SUBFOLDERS",
+            Self::AllSeries => "SHELF_ALL_SERIES",
+            Self::Series => "SHELF_SERIES",
+            Self::Search => "SHELF_SEARCH",
+            Self::Live => "SHELF_LIVE",
+            Self::Films => "SHELF_FILMS",
+            Self::Clips => "SHELF_CLIPS",
+            Self::NewTitles => "SHELF_NEW_TITLES",
+            Self::Related => "SHELF_RELATED",
+            Self::Playlists => "SHELF_PLAYLISTS",
+            Self::FilledPlaylists => "SHELF_FILLED_PLAYLISTS",
+            Self::Playlist => "SHELF_PLAYLIST",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SHELF_RECENTLY_ADDED" => Some(Self::RecentlyAdded),
+            "SHELF_CONTINUE" => Some(Self::Continue),
+            "SHELF_NEXT_EPISODES" => Some(Self::NextEpisodes),
+            "SHELF_RECORDED" => Some(Self::Recorded),
+            "SHELF_FOLDER" => Some(Self::Folder),
+            "SHELF_SUBFOLDERS" => Some(Self::Subfolders),
+            "SHELF_ALL_SERIES" => Some(Self::AllSeries),
+            "SHELF_SERIES" => Some(Self::Series),
+            "SHELF_SEARCH" => Some(Self::Search),
+            "SHELF_LIVE" => Some(Self::Live),
+            "SHELF_FILMS" => Some(Self::Films),
+            "SHELF_CLIPS" => Some(Self::Clips),
+            "SHELF_NEW_TITLES" => Some(Self::NewTitles),
+            "SHELF_RELATED" => Some(Self::Related),
+            "SHELF_PLAYLISTS" => Some(Self::Playlists),
+            "SHELF_FILLED_PLAYLISTS" => Some(Self::FilledPlaylists),
+            "SHELF_PLAYLIST" => Some(Self::Playlist),
+            _ => None,
+        }
+    }
+}
+/// How a list is sorted. Subfolders stay before videos.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Order {
+    /// As the list is described.
+    Usual = 0,
+    Name = 1,
+    /// The latest upload first.
+    Added = 2,
+    /// These two go by the year of a film or a series, and by the recording of a clip. What has no date comes last.
+    Newest = 3,
+    Oldest = 4,
+    /// A series is as long as it has episodes.
+    Longest = 5,
+    /// The best first.
+    Rating = 6,
+}
+impl Order {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Usual => "ORDER_USUAL",
+            Self::Name => "ORDER_NAME",
+            Self::Added => "ORDER_ADDED",
+            Self::Newest => "ORDER_NEWEST",
+            Self::Oldest => "ORDER_OLDEST",
+            Self::Longest => "ORDER_LONGEST",
+            Self::Rating => "ORDER_RATING",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ORDER_USUAL" => Some(Self::Usual),
+            "ORDER_NAME" => Some(Self::Name),
+            "ORDER_ADDED" => Some(Self::Added),
+            "ORDER_NEWEST" => Some(Self::Newest),
+            "ORDER_OLDEST" => Some(Self::Oldest),
+            "ORDER_LONGEST" => Some(Self::Longest),
+            "ORDER_RATING" => Some(Self::Rating),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum PlaylistKind {
+    Named = 0,
+    Favourites = 1,
+    WatchLater = 2,
+}
+impl PlaylistKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Named => "PLAYLIST_KIND_NAMED",
+            Self::Favourites => "PLAYLIST_KIND_FAVOURITES",
+            Self::WatchLater => "PLAYLIST_KIND_WATCH_LATER",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "PLAYLIST_KIND_NAMED" => Some(Self::Named),
+            "PLAYLIST_KIND_FAVOURITES" => Some(Self::Favourites),
+            "PLAYLIST_KIND_WATCH_LATER" => Some(Self::WatchLater),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod library_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct LibraryClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl LibraryClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> LibraryClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> LibraryClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            LibraryClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// A part of one list.
+        pub async fn browse(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BrowseRequest>,
+        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/Browse");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "Browse"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
+        pub async fn get_neighbours(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetNeighboursRequest>,
+        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetNeighbours",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetNeighbours"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Moves all the videos, or none.
+        pub async fn move_videos(
+            &mut self,
+            request: impl tonic::IntoRequest<super::MoveVideosRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::MoveVideosResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/MoveVideos");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "MoveVideos"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        pub async fn rename_folder(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RenameFolderRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RenameFolderResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/RenameFolder",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "RenameFolder"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn set_folder_viewers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetFolderViewersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetFolderViewers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "SetFolderViewers"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Where videos are, and who sees them.
+        pub async fn get_audiences(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetAudiencesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetAudiencesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetAudiences",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetAudiences"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds the videos of files by their names and sizes, without their bytes.
+        pub async fn find_files(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindFilesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/FindFiles");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "FindFiles"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
+        pub async fn set_position(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetPosition",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "SetPosition"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
+        pub async fn set_languages(
+            &mut self,
+            request: impl tonic::IntoRequest<super::Languages>,
+        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetLanguages",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sets the kinds of marks that the caller's players skip without asking, and returns them. Needs cluster version 21.
+        pub async fn choose_skips(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChooseSkipsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Skips>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ChooseSkips",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ChooseSkips"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Where the videos that the caller sees, or has seen, were downloaded from.
+        pub async fn list_sources(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListSourcesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListSourcesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ListSources",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ListSources"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Who has played what through this node in the last half minute. Needs no quorum.
+        pub async fn list_playbacks(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPlaybacksRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ListPlaybacks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "ListPlaybacks"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
+        pub async fn get_thumbnail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetThumbnailRequest>,
+        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetThumbnail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetThumbnail"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod library_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with LibraryServer.
+    #[async_trait]
+    pub trait Library: std::marker::Send + std::marker::Sync + 'static {
+        /// A part of one list.
+        async fn browse(
+            &self,
+            request: tonic::Request<super::BrowseRequest>,
+        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status>;
+        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
+        async fn get_neighbours(
+            &self,
+            request: tonic::Request<super::GetNeighboursRequest>,
+        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status>;
+        /// Moves all the videos, or none.
+        async fn move_videos(
+            &self,
+            request: tonic::Request<super::MoveVideosRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::MoveVideosResponse>,
+            tonic::Status,
+        >;
+        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        async fn rename_folder(
+            &self,
+            request: tonic::Request<super::RenameFolderRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RenameFolderResponse>,
+            tonic::Status,
+        >;
+        async fn set_folder_viewers(
+            &self,
+            request: tonic::Request<super::SetFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetFolderViewersResponse>,
+            tonic::Status,
+        >;
+        /// Where videos are, and who sees them.
+        async fn get_audiences(
+            &self,
+            request: tonic::Request<super::GetAudiencesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetAudiencesResponse>,
+            tonic::Status,
+        >;
+        /// Finds the videos of files by their names and sizes, without their bytes.
+        async fn find_files(
+            &self,
+            request: tonic::Request<super::FindFilesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindFilesResponse>,
+            tonic::Status,
+        >;
+        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
+        async fn set_position(
+            &self,
+            request: tonic::Request<super::SetPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status>;
+        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
+        async fn set_languages(
+            &self,
+            request: tonic::Request<super::Languages>,
+        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
+        /// Sets the kinds of marks that the caller's players skip without asking, and returns them. Needs cluster version 21.
+        async fn choose_skips(
+            &self,
+            request: tonic::Request<super::ChooseSkipsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Skips>, tonic::Status>;
+        /// Where the videos that the caller sees, or has seen, were downloaded from.
+        async fn list_sources(
+            &self,
+            request: tonic::Request<super::ListSourcesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListSourcesResponse>,
+            tonic::Status,
+        >;
+        /// Who has played what through this node in the last half minute. Needs no quorum.
+        async fn list_playbacks(
+            &self,
+            request: tonic::Request<super::ListPlaybacksRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status>;
+        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
+        async fn get_thumbnail(
+            &self,
+            request: tonic::Request<super::GetThumbnailRequest>,
+        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct LibraryServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> LibraryServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for LibraryServer<T>
+    where
+        T: Library,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Library/Browse" => {
+                    #[allow(non_camel_case_types)]
+                    struct BrowseSvc<T: Library>(pub Arc<T>);
+                    impl<T: Library> tonic::server::UnaryService<super::BrowseRequest>
+                    for BrowseSvc<T> {
+                        type Response = super::BrowseResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BrowseRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::browse(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BrowseSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/GetNeighbours" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetNeighboursSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetNeighboursRequest>
+                    for GetNeighboursSvc<T> {
+                        type Response = super::Neighbours;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetNeighboursRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_neighbours(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetNeighboursSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/MoveVideos" => {
+                    #[allow(non_camel_case_types)]
+                    struct MoveVideosSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::MoveVideosRequest>
+                    for MoveVideosSvc<T> {
+                        type Response = super::MoveVideosResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::MoveVideosRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::move_videos(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = MoveVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/RenameFolder" => {
+                    #[allow(non_camel_case_types)]
+                    struct RenameFolderSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::RenameFolderRequest>
+                    for RenameFolderSvc<T> {
+                        type Response = super::RenameFolderResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RenameFolderRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::rename_folder(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RenameFolderSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetFolderViewers" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetFolderViewersSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::SetFolderViewersRequest>
+                    for SetFolderViewersSvc<T> {
+                        type Response = super::SetFolderViewersResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetFolderViewersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_folder_viewers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetFolderViewersSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/GetAudiences" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetAudiencesSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetAudiencesRequest>
+                    for GetAudiencesSvc<T> {
+                        type Response = super::GetAudiencesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetAudiencesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_audiences(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetAudiencesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/FindFiles" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindFilesSvc<T: Library>(pub Arc<T>);
+                    impl<T: Library> tonic::server::UnaryService<super::FindFilesRequest>
+                    for FindFilesSvc<T> {
+                        type Response = super::FindFilesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindFilesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::find_files(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetPosition" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetPositionSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::SetPositionRequest>
+                    for SetPositionSvc<T> {
+                        type Response = super::Position;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetPositionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_position(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetPositionSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetLanguages" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetLanguagesSvc<T: Library>(pub Arc<T>);
+                    impl<T: Library> tonic::server::UnaryService<super::Languages>
+                    for SetLanguagesSvc<T> {
+                        type Response = super::Languages;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::Languages>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_languages(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetLanguagesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/ChooseSkips" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChooseSkipsSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ChooseSkipsRequest>
+                    for ChooseSkipsSvc<T> {
+                        type Response = super::Skips;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChooseSkipsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::choose_skips(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChooseSkipsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/ListSources" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSourcesSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ListSourcesRequest>
+                    for ListSourcesSvc<T> {
+                        type Response = super::ListSourcesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListSourcesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::list_sources(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSourcesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/ListPlaybacks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPlaybacksSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ListPlaybacksRequest>
+                    for ListPlaybacksSvc<T> {
+                        type Response = super::Playbacks;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPlaybacksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::list_playbacks(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPlaybacksSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/GetThumbnail" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetThumbnailSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetThumbnailRequest>
+                    for GetThumbnailSvc<T> {
+                        type Response = super::Thumbnail;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetThumbnailRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_thumbnail(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetThumbnailSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for LibraryServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Library";
+    impl<T> tonic::server::NamedService for LibraryServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedAccount {
     #[prost(string, tag = "1")]
@@ -10537,13 +12385,15 @@ pub struct SavedLink {
     pub created_at_ms: u64,
     #[prost(uint64, optional, tag = "7")]
     pub expires_at_ms: ::core::option::Option<u64>,
-    /// One of these two is in place of `video`.
+    /// One of `folder`, `channel` and `playlist` can be in place of `video`.
     #[prost(string, tag = "8")]
     pub folder: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
     pub channel: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "10")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "11")]
+    pub playlist: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedChannel {
@@ -10597,6 +12447,61 @@ pub struct RestoreChannelsResponse {
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedPlaylist {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(enumeration = "PlaylistKind", tag = "2")]
+    pub kind: i32,
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    /// `admin` if the library has no accounts, or has removed this one.
+    #[prost(string, tag = "4")]
+    pub owner: ::prost::alloc::string::String,
+    /// Absent: every account.
+    #[prost(message, optional, tag = "5")]
+    pub viewers: ::core::option::Option<Viewers>,
+    #[prost(string, optional, tag = "6")]
+    pub source: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "7")]
+    pub created_at_ms: u64,
+    #[prost(uint64, tag = "8")]
+    pub changed_at_ms: u64,
+    #[prost(string, repeated, tag = "9")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavePlaylistsRequest {
+    #[prost(string, tag = "1")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedPlaylists {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<SavedPlaylist>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestorePlaylistRequest {
+    #[prost(message, optional, tag = "1")]
+    pub playlist: ::core::option::Option<SavedPlaylist>,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestorePlaylistResponse {
+    #[prost(bool, tag = "1")]
+    pub is_changed: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreSourcesRequest {
+    /// At most 1,000. Only `source`, `folder`, `owner` and `private` count.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<VideoSource>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreSourcesResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedFolderViewers {
     #[prost(string, tag = "1")]
     pub folder: ::prost::alloc::string::String,
@@ -10617,6 +12522,8 @@ pub struct SaveAccessRequest {
     pub with_folder_links: bool,
     #[prost(bool, tag = "3")]
     pub with_channel_links: bool,
+    #[prost(bool, tag = "4")]
+    pub with_playlist_links: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveAccessResponse {
@@ -10756,6 +12663,8 @@ pub struct SavedWatching {
     /// At most 1,000. The last page has none.
     #[prost(message, repeated, tag = "3")]
     pub positions: ::prost::alloc::vec::Vec<SavedPosition>,
+    #[prost(message, optional, tag = "4")]
+    pub skips: ::core::option::Option<Skips>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedPosition {
@@ -11062,6 +12971,78 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreChannels"));
             self.inner.unary(req, path, codec).await
         }
+        /// All playlists, also the personal ones, with the videos that are in the trash or purged.
+        pub async fn save_playlists(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SavePlaylistsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedPlaylists>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/SavePlaylists",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "SavePlaylists"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds a playlist that is missing, or replaces one that was last changed before the saved one. It may be repeated.
+        pub async fn restore_playlist(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestorePlaylistRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestorePlaylistResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestorePlaylist",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestorePlaylist"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Notes these sources as purged, so that no import fetches them again. It may be repeated.
+        pub async fn restore_sources(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreSourcesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreSourcesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreSources",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreSources"));
+            self.inner.unary(req, path, codec).await
+        }
         /// What this library knows of its backups, and of its own recoveries.
         pub async fn list_backups(
             &mut self,
@@ -11166,6 +13147,27 @@ pub mod backup_server {
             request: tonic::Request<super::RestoreChannelsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::RestoreChannelsResponse>,
+            tonic::Status,
+        >;
+        /// All playlists, also the personal ones, with the videos that are in the trash or purged.
+        async fn save_playlists(
+            &self,
+            request: tonic::Request<super::SavePlaylistsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedPlaylists>, tonic::Status>;
+        /// Adds a playlist that is missing, or replaces one that was last changed before the saved one. It may be repeated.
+        async fn restore_playlist(
+            &self,
+            request: tonic::Request<super::RestorePlaylistRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestorePlaylistResponse>,
+            tonic::Status,
+        >;
+        /// Notes these sources as purged, so that no import fetches them again. It may be repeated.
+        async fn restore_sources(
+            &self,
+            request: tonic::Request<super::RestoreSourcesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreSourcesResponse>,
             tonic::Status,
         >;
         /// What this library knows of its backups, and of its own recoveries.
@@ -11554,6 +13556,141 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreChannelsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/SavePlaylists" => {
+                    #[allow(non_camel_case_types)]
+                    struct SavePlaylistsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::SavePlaylistsRequest>
+                    for SavePlaylistsSvc<T> {
+                        type Response = super::SavedPlaylists;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SavePlaylistsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::save_playlists(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SavePlaylistsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestorePlaylist" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestorePlaylistSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestorePlaylistRequest>
+                    for RestorePlaylistSvc<T> {
+                        type Response = super::RestorePlaylistResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestorePlaylistRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_playlist(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestorePlaylistSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreSources" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreSourcesSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreSourcesRequest>
+                    for RestoreSourcesSvc<T> {
+                        type Response = super::RestoreSourcesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreSourcesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_sources(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreSourcesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -12123,6 +14260,471 @@ pub mod clips_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Clips";
     impl<T> tonic::server::NamedService for ClipsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreatePlaylistRequest {
+    /// At most 200 characters.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Absent: every account.
+    #[prost(message, optional, tag = "2")]
+    pub viewers: ::core::option::Option<Viewers>,
+    /// What a program makes it of; at most 500 characters. If the caller has a playlist of this source, that is returned.
+    /// Otherwise the name gets a number if it is taken.
+    #[prost(string, tag = "3")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangePlaylistRequest {
+    /// Its id, a unique prefix of that, or its name. The caller's own playlists come first.
+    #[prost(string, tag = "1")]
+    pub playlist: ::prost::alloc::string::String,
+    #[prost(bool, tag = "7")]
+    pub dry_run: bool,
+    #[prost(oneof = "change_playlist_request::Change", tags = "2, 3, 4, 5, 6")]
+    pub change: ::core::option::Option<change_playlist_request::Change>,
+}
+/// Nested message and enum types in `ChangePlaylistRequest`.
+pub mod change_playlist_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Change {
+        /// Videos that it has keep their places.
+        #[prost(message, tag = "2")]
+        Add(super::PlaceVideos),
+        #[prost(message, tag = "3")]
+        Move(super::PlaceVideos),
+        /// Videos that it does not have are ignored.
+        #[prost(message, tag = "4")]
+        Remove(super::RemoveVideos),
+        #[prost(message, tag = "5")]
+        Edit(super::EditPlaylist),
+        /// Its links end. Its videos stay in the library.
+        #[prost(message, tag = "6")]
+        Delete(super::DeletePlaylist),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlaceVideos {
+    /// As in VideoRef; at most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Without one of these two, they come last.
+    #[prost(string, tag = "2")]
+    pub before: ::prost::alloc::string::String,
+    /// The number that the first of them gets, from 1, among the videos that the caller sees.
+    #[prost(uint64, tag = "3")]
+    pub position: u64,
+    /// Without this, a private video that a link to the playlist would show is refused as not confirmed.
+    #[prost(bool, tag = "4")]
+    pub may_widen: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemoveVideos {
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// What is absent stays as it is.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EditPlaylist {
+    #[prost(string, optional, tag = "1")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(oneof = "edit_playlist::Audience", tags = "2, 3")]
+    pub audience: ::core::option::Option<edit_playlist::Audience>,
+}
+/// Nested message and enum types in `EditPlaylist`.
+pub mod edit_playlist {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Audience {
+        #[prost(message, tag = "2")]
+        Viewers(super::Viewers),
+        #[prost(bool, tag = "3")]
+        Everyone(bool),
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeletePlaylist {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangePlaylistResponse {
+    /// As it was before, if it is deleted or this is a dry run.
+    #[prost(message, optional, tag = "1")]
+    pub playlist: ::core::option::Option<Playlist>,
+    /// How many videos were added, moved or removed.
+    #[prost(uint64, tag = "2")]
+    pub changed: u64,
+    /// How many links to it are open.
+    #[prost(uint64, tag = "3")]
+    pub links: u64,
+}
+/// Generated client implementations.
+pub mod playlists_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct PlaylistsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl PlaylistsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> PlaylistsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> PlaylistsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            PlaylistsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        pub async fn create_playlist(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreatePlaylistRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playlist>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Playlists/CreatePlaylist",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Playlists", "CreatePlaylist"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn change_playlist(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangePlaylistRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangePlaylistResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Playlists/ChangePlaylist",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Playlists", "ChangePlaylist"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod playlists_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with PlaylistsServer.
+    #[async_trait]
+    pub trait Playlists: std::marker::Send + std::marker::Sync + 'static {
+        async fn create_playlist(
+            &self,
+            request: tonic::Request<super::CreatePlaylistRequest>,
+        ) -> std::result::Result<tonic::Response<super::Playlist>, tonic::Status>;
+        async fn change_playlist(
+            &self,
+            request: tonic::Request<super::ChangePlaylistRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangePlaylistResponse>,
+            tonic::Status,
+        >;
+    }
+    #[derive(Debug)]
+    pub struct PlaylistsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> PlaylistsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for PlaylistsServer<T>
+    where
+        T: Playlists,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Playlists/CreatePlaylist" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreatePlaylistSvc<T: Playlists>(pub Arc<T>);
+                    impl<
+                        T: Playlists,
+                    > tonic::server::UnaryService<super::CreatePlaylistRequest>
+                    for CreatePlaylistSvc<T> {
+                        type Response = super::Playlist;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CreatePlaylistRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Playlists>::create_playlist(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreatePlaylistSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Playlists/ChangePlaylist" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangePlaylistSvc<T: Playlists>(pub Arc<T>);
+                    impl<
+                        T: Playlists,
+                    > tonic::server::UnaryService<super::ChangePlaylistRequest>
+                    for ChangePlaylistSvc<T> {
+                        type Response = super::ChangePlaylistResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangePlaylistRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Playlists>::change_playlist(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangePlaylistSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for PlaylistsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Playlists";
+    impl<T> tonic::server::NamedService for PlaylistsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -14012,1496 +16614,6 @@ pub mod supervisor_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Supervisor";
     impl<T> tonic::server::NamedService for SupervisorServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Narrows SHELF_FILMS and SHELF_ALL_SERIES.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TitleFilter {
-    /// In any case. Empty for all.
-    #[prost(string, tag = "1")]
-    pub genre: ::prost::alloc::string::String,
-    #[prost(uint32, optional, tag = "2")]
-    pub year_min: ::core::option::Option<u32>,
-    #[prost(uint32, optional, tag = "3")]
-    pub year_max: ::core::option::Option<u32>,
-    /// Leaves out what the caller has watched to its end.
-    #[prost(bool, tag = "4")]
-    pub unwatched: bool,
-}
-/// What a TitleFilter can choose from, in ascending order.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TitleChoices {
-    /// The 200 most frequent.
-    #[prost(string, repeated, tag = "1")]
-    pub genres: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(uint32, repeated, tag = "2")]
-    pub years: ::prost::alloc::vec::Vec<u32>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BrowseRequest {
-    #[prost(enumeration = "Shelf", tag = "1")]
-    pub shelf: i32,
-    /// At most 500 characters.
-    #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    /// How many entries to skip.
-    #[prost(uint64, tag = "3")]
-    pub offset: u64,
-    /// 1 to 1,000; 0 means 100. An answer has fewer if their descriptions are very long.
-    #[prost(uint32, tag = "4")]
-    pub limit: u32,
-    #[prost(enumeration = "Consistency", tag = "5")]
-    pub consistency: i32,
-    /// SHELF_SEARCH and SHELF_RELATED keep their usual order.
-    #[prost(enumeration = "Order", tag = "6")]
-    pub order: i32,
-    /// With a filter, even an empty one, the answer has `choices`.
-    #[prost(message, optional, tag = "7")]
-    pub filter: ::core::option::Option<TitleFilter>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct BrowseResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub entries: ::prost::alloc::vec::Vec<Entry>,
-    /// The length of the whole list.
-    #[prost(uint64, tag = "2")]
-    pub total: u64,
-    #[prost(uint64, optional, tag = "3")]
-    pub age_ms: ::core::option::Option<u64>,
-    /// For the list of one folder: its path, which may have been typed in another case.
-    #[prost(string, tag = "4")]
-    pub folder: ::prost::alloc::string::String,
-    /// For the list of one series.
-    #[prost(message, optional, tag = "5")]
-    pub series: ::core::option::Option<Series>,
-    /// For a search: `total` counts only the matches that were found so far, and there may be more.
-    #[prost(bool, tag = "6")]
-    pub is_total_open: bool,
-    /// For a search: why it was less thorough than usual, as a sentence.
-    #[prost(string, tag = "7")]
-    pub notice: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "8")]
-    pub choices: ::core::option::Option<TitleChoices>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Entry {
-    #[prost(oneof = "entry::Item", tags = "1, 2, 3")]
-    pub item: ::core::option::Option<entry::Item>,
-}
-/// Nested message and enum types in `Entry`.
-pub mod entry {
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Item {
-        #[prost(message, tag = "1")]
-        Folder(super::Folder),
-        #[prost(message, tag = "2")]
-        Series(super::Series),
-        #[prost(message, tag = "3")]
-        Video(super::Video),
-    }
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Folder {
-    #[prost(string, tag = "1")]
-    pub path: ::prost::alloc::string::String,
-    /// In it and below it.
-    #[prost(uint64, tag = "2")]
-    pub videos: u64,
-    /// The id of the video whose poster stands for it; empty if none is ready.
-    #[prost(string, tag = "3")]
-    pub cover: ::prost::alloc::string::String,
-    /// Present if it, or a folder around it, has viewers.
-    #[prost(message, optional, tag = "4")]
-    pub viewers: ::core::option::Option<Viewers>,
-    /// Present if it has nothing but this film, with its editions and extras.
-    #[prost(message, optional, boxed, tag = "5")]
-    pub film: ::core::option::Option<::prost::alloc::boxed::Box<Video>>,
-    /// Present if it is named after this series, and has nothing but episodes and extras of it.
-    #[prost(message, optional, tag = "6")]
-    pub series: ::core::option::Option<Series>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Series {
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The specials are no season.
-    #[prost(uint64, tag = "2")]
-    pub seasons: u64,
-    #[prost(uint64, tag = "3")]
-    pub episodes: u64,
-    #[prost(uint64, tag = "4")]
-    pub watched: u64,
-    /// As in Folder.
-    #[prost(string, tag = "5")]
-    pub cover: ::prost::alloc::string::String,
-    /// The id of the episode to play now; empty once all are watched.
-    #[prost(string, tag = "6")]
-    pub next: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetNeighboursRequest {
-    /// As in VideoRef.
-    #[prost(string, tag = "1")]
-    pub video: ::prost::alloc::string::String,
-}
-/// All is empty for a video that stands alone.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Neighbours {
-    /// From 1, within its season.
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    #[prost(uint64, tag = "2")]
-    pub count: u64,
-    #[prost(message, optional, tag = "3")]
-    pub previous: ::core::option::Option<Video>,
-    #[prost(message, optional, tag = "4")]
-    pub next: ::core::option::Option<Video>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct MoveVideosRequest {
-    /// As in VideoRef; at most 1,000.
-    #[prost(string, repeated, tag = "1")]
-    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Empty for the top.
-    #[prost(string, tag = "2")]
-    pub folder: ::prost::alloc::string::String,
-    /// As in EditVideoRequest.
-    #[prost(bool, tag = "3")]
-    pub may_widen: bool,
-    #[prost(bool, tag = "4")]
-    pub dry_run: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct MoveVideosResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub videos: ::prost::alloc::vec::Vec<Video>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RenameFolderRequest {
-    #[prost(string, tag = "1")]
-    pub from: ::prost::alloc::string::String,
-    /// If this folder exists, the two are merged.
-    #[prost(string, tag = "2")]
-    pub to: ::prost::alloc::string::String,
-    /// As in EditVideoRequest.
-    #[prost(bool, tag = "3")]
-    pub may_widen: bool,
-    #[prost(bool, tag = "4")]
-    pub dry_run: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RenameFolderResponse {
-    #[prost(uint64, tag = "1")]
-    pub moved: u64,
-    /// Videos that the caller sees and may not change. They stay in the old folder.
-    #[prost(uint64, tag = "2")]
-    pub left: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SetFolderViewersRequest {
-    /// It need not have videos yet.
-    #[prost(string, tag = "1")]
-    pub folder: ::prost::alloc::string::String,
-    /// Absent: every account.
-    #[prost(message, optional, tag = "2")]
-    pub viewers: ::core::option::Option<Viewers>,
-    #[prost(bool, tag = "3")]
-    pub dry_run: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SetFolderViewersResponse {
-    /// How many videos it covers now.
-    #[prost(uint64, tag = "1")]
-    pub videos: u64,
-    /// Where it has less effect than one may expect.
-    #[prost(string, repeated, tag = "2")]
-    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// As in SetViewersResponse.
-    #[prost(message, optional, tag = "3")]
-    pub shortfall: ::core::option::Option<Shortfall>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SetPositionRequest {
-    /// As in VideoRef.
-    #[prost(string, tag = "1")]
-    pub video: ::prost::alloc::string::String,
-    /// A position near the end makes the video watched, and is stored as 0.
-    #[prost(uint64, tag = "2")]
-    pub position_ms: u64,
-    /// Marks the video, whatever the position is.
-    #[prost(bool, optional, tag = "3")]
-    pub watched: ::core::option::Option<bool>,
-    /// For a position that was kept elsewhere: how old it is. It is ignored if a newer one is known.
-    #[prost(uint64, optional, tag = "4")]
-    pub age_ms: ::core::option::Option<u64>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Position {
-    #[prost(string, tag = "1")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub position_ms: u64,
-    #[prost(bool, tag = "3")]
-    pub watched: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListPlaybacksRequest {}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Playbacks {
-    /// The 100 that have reported last.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<Playback>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Playback {
-    /// Empty in a library without accounts.
-    #[prost(string, tag = "1")]
-    pub account: ::prost::alloc::string::String,
-    /// It is played through a link that the account has made.
-    #[prost(bool, tag = "2")]
-    pub is_by_link: bool,
-    #[prost(string, tag = "3")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub title: ::prost::alloc::string::String,
-    /// Absent for a player that reports no positions.
-    #[prost(uint64, optional, tag = "5")]
-    pub position_ms: ::core::option::Option<u64>,
-    #[prost(uint64, tag = "6")]
-    pub duration_ms: u64,
-    /// Since its last report.
-    #[prost(uint64, tag = "7")]
-    pub age_ms: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetThumbnailRequest {
-    #[prost(string, tag = "1")]
-    pub video: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Thumbnail {
-    #[prost(bytes = "vec", tag = "1")]
-    pub jpeg: ::prost::alloc::vec::Vec<u8>,
-    /// Names the track that it is made of.
-    #[prost(string, tag = "2")]
-    pub version: ::prost::alloc::string::String,
-}
-/// Videos that the caller may not change are left out, and so are those in the trash.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetAudiencesRequest {
-    /// Whole ids; at most 1,000.
-    #[prost(string, repeated, tag = "1")]
-    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Also all videos in this folder and below it.
-    #[prost(string, optional, tag = "2")]
-    pub folder: ::core::option::Option<::prost::alloc::string::String>,
-    /// Also a video that the caller would upload into each of these folders; at most 1,000.
-    #[prost(string, repeated, tag = "3")]
-    pub new_in: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether those would be private.
-    #[prost(bool, tag = "4")]
-    pub new_is_private: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct GetAudiencesResponse {
-    /// The 100 with the most videos, by folder. Empty in a library without accounts.
-    #[prost(message, repeated, tag = "1")]
-    pub placements: ::prost::alloc::vec::Vec<Placement>,
-    /// How many videos the others have.
-    #[prost(uint64, tag = "2")]
-    pub further_videos: u64,
-    /// The accounts that see any of the videos.
-    #[prost(string, repeated, tag = "3")]
-    pub accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether a link plays any of them.
-    #[prost(bool, tag = "4")]
-    pub has_links: bool,
-}
-/// The videos of one folder that the same people see.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Placement {
-    #[prost(string, tag = "1")]
-    pub folder: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub videos: u64,
-    /// As the summary of Audience.
-    #[prost(string, tag = "3")]
-    pub seen_by: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FindFilesRequest {
-    /// At most 1,000.
-    #[prost(message, repeated, tag = "1")]
-    pub files: ::prost::alloc::vec::Vec<FileName>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FileName {
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub bytes: u64,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FindFilesResponse {
-    /// The videos that the caller sees, but for those in the trash; at most ten for a file.
-    #[prost(message, repeated, tag = "1")]
-    pub found: ::prost::alloc::vec::Vec<FoundFile>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FoundFile {
-    /// Its position in the request.
-    #[prost(uint32, tag = "1")]
-    pub index: u32,
-    #[prost(string, tag = "2")]
-    pub video: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub folder: ::prost::alloc::string::String,
-}
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum Shelf {
-    RecentlyAdded = 0,
-    /// Videos that the caller has begun, the last played first.
-    Continue = 1,
-    /// The next episode of each series that the caller is watching.
-    NextEpisodes = 2,
-    /// What is no episode, by date of recording, the latest first.
-    Recorded = 3,
-    /// The subfolders of the folder `name`, and then its videos.
-    Folder = 4,
-    Subfolders = 5,
-    AllSeries = 6,
-    /// The episodes of the series `name`.
-    Series = 7,
-    /// Series, and then videos, with all words of `name` in their titles or folders.
-    Search = 8,
-    /// The streams that are live.
-    Live = 9,
-    /// Each film once, without its other editions and its later parts.
-    Films = 10,
-    /// What is neither a film, an episode nor an extra, by date of recording, the latest first.
-    Clips = 11,
-    /// Like SHELF_RECENTLY_ADDED, but with each series and each film once, and without extras.
-    NewTitles = 12,
-    /// For the video with the id `name`: the other editions and parts of its film, and then the extras of its film or series.
-    Related = 13,
-}
-impl Shelf {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::RecentlyAdded => "SHELF_RECENTLY_ADDED",
-            Self::Continue => "SHELF_CONTINUE",
-            Self::NextEpisodes => "SHELF_NEXT_EPISODES",
-            Self::Recorded => "SHELF_RECORDED",
-            Self::Folder => "SHELF_FOLDER",
-            Self::Subfolders => "SHELF_SUBFOLDERS",
-            Self::AllSeries => "SHELF_ALL_SERIES",
-            Self::Series => "SHELF_SERIES",
-            Self::Search => "SHELF_SEARCH",
-            Self::Live => "SHELF_LIVE",
-            Self::Films => "SHELF_FILMS",
-            Self::Clips => "SHELF_CLIPS",
-            Self::NewTitles => "SHELF_NEW_TITLES",
-            Self::Related => "SHELF_RELATED",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "SHELF_RECENTLY_ADDED" => Some(Self::RecentlyAdded),
-            "SHELF_CONTINUE" => Some(Self::Continue),
-            "SHELF_NEXT_EPISODES" => Some(Self::NextEpisodes),
-            "SHELF_RECORDED" => Some(Self::Recorded),
-            "SHELF_FOLDER" => Some(Self::Folder),
-            "SHELF_SUBFOLDERS" => Some(Self::Subfolders),
-            "SHELF_ALL_SERIES" => Some(Self::AllSeries),
-            "SHELF_SERIES" => Some(Self::Series),
-            "SHELF_SEARCH" => Some(Self::Search),
-            "SHELF_LIVE" => Some(Self::Live),
-            "SHELF_FILMS" => Some(Self::Films),
-            "SHELF_CLIPS" => Some(Self::Clips),
-            "SHELF_NEW_TITLES" => Some(Self::NewTitles),
-            "SHELF_RELATED" => Some(Self::Related),
-            _ => None,
-        }
-    }
-}
-/// How a list is sorted. Subfolders stay before videos.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum Order {
-    /// As the list is described.
-    Usual = 0,
-    Name = 1,
-    /// The latest upload first.
-    Added = 2,
-    /// These two go by the year of a film or a series, and by the recording of a clip. What has no date comes last.
-    Newest = 3,
-    Oldest = 4,
-    /// A series is as long as it has episodes.
-    Longest = 5,
-    /// The best first.
-    Rating = 6,
-}
-impl Order {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::Usual => "ORDER_USUAL",
-            Self::Name => "ORDER_NAME",
-            Self::Added => "ORDER_ADDED",
-            Self::Newest => "ORDER_NEWEST",
-            Self::Oldest => "ORDER_OLDEST",
-            Self::Longest => "ORDER_LONGEST",
-            Self::Rating => "ORDER_RATING",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "ORDER_USUAL" => Some(Self::Usual),
-            "ORDER_NAME" => Some(Self::Name),
-            "ORDER_ADDED" => Some(Self::Added),
-            "ORDER_NEWEST" => Some(Self::Newest),
-            "ORDER_OLDEST" => Some(Self::Oldest),
-            "ORDER_LONGEST" => Some(Self::Longest),
-            "ORDER_RATING" => Some(Self::Rating),
-            _ => None,
-        }
-    }
-}
-/// Generated client implementations.
-pub mod library_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    #[derive(Debug, Clone)]
-    pub struct LibraryClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl LibraryClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> LibraryClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> LibraryClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            LibraryClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// A part of one list.
-        pub async fn browse(
-            &mut self,
-            request: impl tonic::IntoRequest<super::BrowseRequest>,
-        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/Browse");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "Browse"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
-        pub async fn get_neighbours(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetNeighboursRequest>,
-        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/GetNeighbours",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "GetNeighbours"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Moves all the videos, or none.
-        pub async fn move_videos(
-            &mut self,
-            request: impl tonic::IntoRequest<super::MoveVideosRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::MoveVideosResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/MoveVideos");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "MoveVideos"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Its viewers and links move with it. A call that was interrupted may be repeated.
-        pub async fn rename_folder(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RenameFolderRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RenameFolderResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/RenameFolder",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "RenameFolder"));
-            self.inner.unary(req, path, codec).await
-        }
-        pub async fn set_folder_viewers(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SetFolderViewersRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SetFolderViewersResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/SetFolderViewers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "SetFolderViewers"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Where videos are, and who sees them.
-        pub async fn get_audiences(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetAudiencesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::GetAudiencesResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/GetAudiences",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "GetAudiences"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Finds the videos of files by their names and sizes, without their bytes.
-        pub async fn find_files(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FindFilesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::FindFilesResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/FindFiles");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "FindFiles"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
-        pub async fn set_position(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SetPositionRequest>,
-        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/SetPosition",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "SetPosition"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
-        pub async fn set_languages(
-            &mut self,
-            request: impl tonic::IntoRequest<super::Languages>,
-        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/SetLanguages",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Who has played what through this node in the last half minute. Needs no quorum.
-        pub async fn list_playbacks(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListPlaybacksRequest>,
-        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/ListPlaybacks",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "ListPlaybacks"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
-        pub async fn get_thumbnail(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetThumbnailRequest>,
-        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/vs.v1.Library/GetThumbnail",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("vs.v1.Library", "GetThumbnail"));
-            self.inner.unary(req, path, codec).await
-        }
-    }
-}
-/// Generated server implementations.
-pub mod library_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with LibraryServer.
-    #[async_trait]
-    pub trait Library: std::marker::Send + std::marker::Sync + 'static {
-        /// A part of one list.
-        async fn browse(
-            &self,
-            request: tonic::Request<super::BrowseRequest>,
-        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status>;
-        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
-        async fn get_neighbours(
-            &self,
-            request: tonic::Request<super::GetNeighboursRequest>,
-        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status>;
-        /// Moves all the videos, or none.
-        async fn move_videos(
-            &self,
-            request: tonic::Request<super::MoveVideosRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::MoveVideosResponse>,
-            tonic::Status,
-        >;
-        /// Its viewers and links move with it. A call that was interrupted may be repeated.
-        async fn rename_folder(
-            &self,
-            request: tonic::Request<super::RenameFolderRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RenameFolderResponse>,
-            tonic::Status,
-        >;
-        async fn set_folder_viewers(
-            &self,
-            request: tonic::Request<super::SetFolderViewersRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SetFolderViewersResponse>,
-            tonic::Status,
-        >;
-        /// Where videos are, and who sees them.
-        async fn get_audiences(
-            &self,
-            request: tonic::Request<super::GetAudiencesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::GetAudiencesResponse>,
-            tonic::Status,
-        >;
-        /// Finds the videos of files by their names and sizes, without their bytes.
-        async fn find_files(
-            &self,
-            request: tonic::Request<super::FindFilesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::FindFilesResponse>,
-            tonic::Status,
-        >;
-        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
-        async fn set_position(
-            &self,
-            request: tonic::Request<super::SetPositionRequest>,
-        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status>;
-        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
-        async fn set_languages(
-            &self,
-            request: tonic::Request<super::Languages>,
-        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
-        /// Who has played what through this node in the last half minute. Needs no quorum.
-        async fn list_playbacks(
-            &self,
-            request: tonic::Request<super::ListPlaybacksRequest>,
-        ) -> std::result::Result<tonic::Response<super::Playbacks>, tonic::Status>;
-        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
-        async fn get_thumbnail(
-            &self,
-            request: tonic::Request<super::GetThumbnailRequest>,
-        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status>;
-    }
-    #[derive(Debug)]
-    pub struct LibraryServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> LibraryServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for LibraryServer<T>
-    where
-        T: Library,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/vs.v1.Library/Browse" => {
-                    #[allow(non_camel_case_types)]
-                    struct BrowseSvc<T: Library>(pub Arc<T>);
-                    impl<T: Library> tonic::server::UnaryService<super::BrowseRequest>
-                    for BrowseSvc<T> {
-                        type Response = super::BrowseResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::BrowseRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::browse(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BrowseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/GetNeighbours" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetNeighboursSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::GetNeighboursRequest>
-                    for GetNeighboursSvc<T> {
-                        type Response = super::Neighbours;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetNeighboursRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::get_neighbours(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetNeighboursSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/MoveVideos" => {
-                    #[allow(non_camel_case_types)]
-                    struct MoveVideosSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::MoveVideosRequest>
-                    for MoveVideosSvc<T> {
-                        type Response = super::MoveVideosResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::MoveVideosRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::move_videos(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = MoveVideosSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/RenameFolder" => {
-                    #[allow(non_camel_case_types)]
-                    struct RenameFolderSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::RenameFolderRequest>
-                    for RenameFolderSvc<T> {
-                        type Response = super::RenameFolderResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RenameFolderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::rename_folder(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RenameFolderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/SetFolderViewers" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetFolderViewersSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::SetFolderViewersRequest>
-                    for SetFolderViewersSvc<T> {
-                        type Response = super::SetFolderViewersResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SetFolderViewersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::set_folder_viewers(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetFolderViewersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/GetAudiences" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetAudiencesSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::GetAudiencesRequest>
-                    for GetAudiencesSvc<T> {
-                        type Response = super::GetAudiencesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetAudiencesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::get_audiences(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetAudiencesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/FindFiles" => {
-                    #[allow(non_camel_case_types)]
-                    struct FindFilesSvc<T: Library>(pub Arc<T>);
-                    impl<T: Library> tonic::server::UnaryService<super::FindFilesRequest>
-                    for FindFilesSvc<T> {
-                        type Response = super::FindFilesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FindFilesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::find_files(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FindFilesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/SetPosition" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetPositionSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::SetPositionRequest>
-                    for SetPositionSvc<T> {
-                        type Response = super::Position;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SetPositionRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::set_position(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetPositionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/SetLanguages" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetLanguagesSvc<T: Library>(pub Arc<T>);
-                    impl<T: Library> tonic::server::UnaryService<super::Languages>
-                    for SetLanguagesSvc<T> {
-                        type Response = super::Languages;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::Languages>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::set_languages(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetLanguagesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/ListPlaybacks" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListPlaybacksSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::ListPlaybacksRequest>
-                    for ListPlaybacksSvc<T> {
-                        type Response = super::Playbacks;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListPlaybacksRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::list_playbacks(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListPlaybacksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/vs.v1.Library/GetThumbnail" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetThumbnailSvc<T: Library>(pub Arc<T>);
-                    impl<
-                        T: Library,
-                    > tonic::server::UnaryService<super::GetThumbnailRequest>
-                    for GetThumbnailSvc<T> {
-                        type Response = super::Thumbnail;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetThumbnailRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Library>::get_thumbnail(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetThumbnailSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for LibraryServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "vs.v1.Library";
-    impl<T> tonic::server::NamedService for LibraryServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

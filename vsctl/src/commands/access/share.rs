@@ -1,16 +1,21 @@
-//! `vsctl share`: a link to a video, a folder or a channel, for somebody without an account.
+//! `vsctl share`: a link to videos, a folder, a playlist or a channel, for somebody without an account.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
+    text::{counted, sanitize},
     unit::DAY_MS,
 };
-use vs_wire::v1::{self, create_token_request::Grant};
+use vs_wire::v1::{self, change_playlist_request::Change, create_token_request::Grant};
 
 use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
-use crate::{app::App, completion};
+use crate::{
+    app::App,
+    commands::playlist_videos::{add_videos, change, find_videos},
+    completion,
+};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -19,21 +24,25 @@ Examples:
   vsctl share --channel \"Room 12\" --embed --site school.example";
 const USUAL_LIFETIME: Lifetime = Lifetime(Some(7 * DAY_MS));
 
-/// Print a link that plays a video, a folder or a channel
+/// Print a link that plays videos, a folder or a playlist
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP, subcommand_negates_reqs = true)]
 pub(crate) struct ShareArgs {
     #[command(subcommand)]
     command: Option<ShareCommand>,
-    /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", required_unless_present_any = ["folder", "channel"])]
+    /// Id, unique prefix, exact title or @last; several become a playlist
+    #[arg(id = "id", value_name = "ID", required_unless_present_any = ["folder", "playlist", "channel"])]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
-    id: Option<String>,
+    ids: Vec<String>,
     /// This folder, also videos that are added later
     #[arg(long, value_name = "PATH", conflicts_with = "id")]
     folder: Option<String>,
-    /// What is on this channel, and its last recording
+    /// This playlist, also videos that are added later
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
+    #[arg(add = ArgValueCompleter::new(completion::playlists))]
+    playlist: Option<String>,
+    /// What is on this channel, and its last recording
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder", "playlist"])]
     channel: Option<String>,
     /// After this time, or never [default: 7d; never with --embed or --channel]
     #[arg(long, value_name = "TIME")]
@@ -72,8 +81,44 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
+        None if args.ids.len() > 1 => share_together(args, app).await,
         None => make_link(args, app).await,
     }
+}
+
+/// Puts several videos into a new private playlist, and makes one link to that.
+async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
+    app.require_playlists_version("playlists").await?;
+    let videos = find_videos(&args.ids, app).await?;
+    let first_title = videos.first().map_or("", |video| &video.title);
+    let request =
+        v1::CreatePlaylistRequest::for_selection(first_title, videos.len(), rand::random());
+    if app.dry_run {
+        app.print_plan(&format!(
+            "plan: make a playlist of {}, and a link to it",
+            counted(videos.len(), "video")
+        ));
+        return Ok(Exit::Ok);
+    }
+
+    let playlist = app.mutate(request, rpc!(playlists.create_playlist)).await?;
+    let shared = async {
+        let videos = videos.into_iter().map(|video| video.id).collect();
+        add_videos(&playlist.id, v1::PlaceVideos { videos, ..Default::default() }, app).await?;
+        make_link(ShareArgs { playlist: Some(playlist.id.clone()), ..args }, app).await
+    };
+    let shared = Box::pin(shared).await;
+
+    if shared.is_ok() {
+        app.print_message(&format!(
+            "  the videos are in your new playlist {}",
+            sanitize(&playlist.name)
+        ));
+    } else {
+        // The error to report is that of the link.
+        drop(change(&playlist.id, Change::Delete(v1::DeletePlaylist {}), app).await);
+    }
+    shared
 }
 
 async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
@@ -90,6 +135,7 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
         Grant::FolderLink(_) => {
             "open it in a browser; it shows subfolders too, but nothing that has its own viewers"
         }
+        Grant::PlaylistLink(_) => "open it in a browser; for mpv, VLC or a TV add /playlist.m3u",
         _ => "open it in a browser; for mpv, VLC or a TV add /source.m3u8",
     };
     let new = NewToken {
@@ -117,11 +163,16 @@ async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String),
         return Ok((Grant::ChannelLink(v1::ChannelLinkGrant { channel: id, download }), name));
     }
 
-    // Without a subcommand, a folder or a channel, clap requires the id.
-    let video = app.resolve_video(args.id.as_deref().unwrap_or_default()).await?;
-    let detail = app
-        .query(v1::GetVideoRequest { video, ..Default::default() }, rpc!(meta.get_video))
-        .await?;
-    let v1::Video { id, title, .. } = detail.video.unwrap_or_default();
+    if let Some(name) = &args.playlist {
+        app.require_playlists_version("playlists").await?;
+        let listed = app
+            .query(v1::BrowseRequest::of(v1::Shelf::Playlist, name, 1), rpc!(library.browse))
+            .await?;
+        let v1::Playlist { id, name, .. } = listed.playlist.unwrap_or_default();
+        return Ok((Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist: id, download }), name));
+    }
+
+    // Without anything else, clap requires an id.
+    let v1::Video { id, title, .. } = find_videos(&args.ids, app).await?.pop().unwrap_or_default();
     Ok((Grant::Link(v1::LinkGrant { video: id, download }), title))
 }

@@ -169,7 +169,9 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
     let link = match grant {
-        Grant::Link(_) | Grant::FolderLink(_) | Grant::ChannelLink(_) => Some("s"),
+        Grant::Link(_) | Grant::FolderLink(_) | Grant::ChannelLink(_) | Grant::PlaylistLink(_) => {
+            Some("s")
+        }
         Grant::Invitation(_) => Some("welcome"),
         Grant::Api(_) | Grant::Join(_) => None,
     };
@@ -197,6 +199,9 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
 
+    for notice in &info.notices {
+        app.print_message(&format!("! {}", sanitize(notice)));
+    }
     if let Some(link) = link.filter(|_| !app.dry_run) {
         if !identity.web_warning.is_empty() {
             app.print_message(&format!("! {}", sanitize(&identity.web_warning)));

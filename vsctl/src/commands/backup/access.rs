@@ -42,6 +42,9 @@ pub(super) struct SavedAccess {
     /// Those to channels. They are apart, since an earlier release would take them for damaged.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     channel_links: Vec<Link>,
+    /// The same for those to playlists.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    playlist_links: Vec<Link>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     folders: Vec<FolderViewers>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -90,11 +93,13 @@ struct Link {
     secret_sha256: String,
     account: String,
     video: String,
-    /// One of these two can be in place of `video`.
+    /// One of these three can be in place of `video`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     folder: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     channel: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    playlist: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     frame_sites: Vec<String>,
     may_download: bool,
@@ -125,7 +130,12 @@ impl SavedAccess {
         if backup.access_outcome() != Some(AccessOutcome::Saved) {
             self.links.clear();
             self.channel_links.clear();
+            self.playlist_links.clear();
         }
+    }
+
+    fn all_links(&self) -> impl Iterator<Item = &Link> {
+        self.links.iter().chain(&self.channel_links).chain(&self.playlist_links)
     }
 
     /// A text such as `3 accounts and 1 link`.
@@ -134,7 +144,7 @@ impl SavedAccess {
         format!(
             "{} and {}",
             counted(accounts, "account"),
-            counted(self.links.len() + self.channel_links.len(), "link")
+            counted(self.all_links().count(), "link")
         )
     }
 }
@@ -204,8 +214,12 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
     let mut page_token = String::new();
     loop {
         let is_first_page = page_token.is_empty();
-        let request =
-            v1::SaveAccessRequest { page_token, with_folder_links: true, with_channel_links: true };
+        let request = v1::SaveAccessRequest {
+            page_token,
+            with_folder_links: true,
+            with_channel_links: true,
+            with_playlist_links: true,
+        };
         let page = match app.query(request, rpc!(backup.save_access)).await {
             Err(failure)
                 if matches!(
@@ -229,8 +243,13 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
             saved.groups.push(Group { name, members, created_at_ms });
         }
         for link in page.links {
-            let list =
-                if link.channel.is_empty() { &mut saved.links } else { &mut saved.channel_links };
+            let list = if !link.channel.is_empty() {
+                &mut saved.channel_links
+            } else if !link.playlist.is_empty() {
+                &mut saved.playlist_links
+            } else {
+                &mut saved.links
+            };
             list.push(Link::from_wire(link)?);
         }
 
@@ -421,9 +440,8 @@ async fn send(
     dry_run: bool,
     app: &App,
 ) -> Result<v1::RestoreAccessResponse, Failure> {
+    let mut links = saved.all_links().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
     let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
-    let all_links = saved.links.iter().chain(&saved.channel_links);
-    let mut links = all_links.map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
     let mut folders = Vec::new();
     for FolderViewers { folder, owner, viewers, set_at_ms } in saved.folders {
         folders.push(v1::SavedFolderViewers { folder, owner, viewers, set_at_ms });
@@ -507,6 +525,7 @@ impl Link {
             video: link.video,
             folder: link.folder,
             channel: link.channel,
+            playlist: link.playlist,
             frame_sites: link.frame_sites,
             may_download: link.download,
             label: link.label,
@@ -525,6 +544,7 @@ impl Link {
             video: self.video.clone(),
             folder: self.folder.clone(),
             channel: self.channel.clone(),
+            playlist: self.playlist.clone(),
             frame_sites: self.frame_sites.clone(),
             download: self.may_download,
             label: self.label.clone(),

@@ -23,11 +23,12 @@ use super::{
     known::{self, Knowledge},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     medium::{files::Medium, place::BackupPlace},
+    playlists,
     prune::Pruner,
     reading::Reading,
     report::Report,
     runs::Run,
-    sinks, supervised, watching,
+    sinks, sources, supervised, watching,
 };
 use crate::{
     app::{App, millis},
@@ -270,6 +271,8 @@ impl<'a> Update<'a> {
         run.access = access::save(&self.copier.backup, app).await?;
         if run.access != AccessOutcome::LeftOut && !app.dry_run {
             channels::save(&self.copier.backup, app).await?;
+            playlists::save(&self.copier.backup, app).await?;
+            sources::save(&self.copier.backup, app).await?;
         }
         self.note_run(&run).await?;
         if run.access == AccessOutcome::LeftOut {

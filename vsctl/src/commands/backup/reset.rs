@@ -13,7 +13,7 @@ use vs_core::{
         folder::{FOLDER_TAG, FolderPath},
         naming::{StoredNames, VideoFacts},
     },
-    limit::KINDS_VERSION,
+    limit::{KINDS_VERSION, PLAYLISTS_VERSION},
     manifest::POSTER_TRACK,
     text::sanitize,
 };
@@ -180,6 +180,7 @@ impl Reset<'_> {
             edition: own.facts.edition.clone().or(edition_then),
             is_title_set: false,
             source_folder: None,
+            marks: own.facts.marks.clone().filter(|_| self.version >= PLAYLISTS_VERSION),
             ..own.facts.clone().before_channels()
         };
         Some(wanted).filter(|wanted| wanted.clone().or(present.clone()) != present)

@@ -18,10 +18,11 @@ use super::{
     contents::Backup,
     known::Knowledge,
     medium::place::BackupPlace,
+    playlists,
     report::Report,
     restorer::{DETAILS_VERSION, PresentVideos, Restorer},
     selection::Selection,
-    sinks, watching,
+    sinks, sources, watching,
 };
 use crate::{
     app::App,
@@ -127,6 +128,8 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     if selection.is_whole_backup() {
         other_failures.extend(sinks::restore(&backup, app).await.err());
         other_failures.extend(channels::restore(&backup, app).await.err());
+        other_failures.extend(playlists::restore(&backup, app).await.err());
+        other_failures.extend(sources::restore(&backup, app).await.err());
     }
 
     if !backup.has_header {

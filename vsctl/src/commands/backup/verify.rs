@@ -16,9 +16,10 @@ use super::{
     history::History,
     known::{self, Knowledge},
     medium::{files::damaged_or_missing, place::BackupPlace},
+    playlists,
     reading::Reading,
     report::{Outcome, Report, Status},
-    sinks, watching,
+    sinks, sources, watching,
 };
 use crate::{app::App, commands::upload::find_cluster};
 
@@ -47,8 +48,13 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
 
     let incomplete = backup.check_complete(app).err();
     // A file that only another user may read is not damaged.
-    let unreadable =
-        [watching::read(&backup).err(), sinks::read(&backup).err(), channels::read(&backup).err()];
+    let unreadable = [
+        watching::read(&backup).err(),
+        sinks::read(&backup).err(),
+        channels::read(&backup).err(),
+        playlists::read(&backup).err(),
+        sources::read(&backup).err(),
+    ];
     let damaged =
         unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
     let access = check_access(&backup, app).err().or(damaged);

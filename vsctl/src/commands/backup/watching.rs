@@ -1,4 +1,4 @@
-//! Positions and preferred languages in a backup. Only an admin saves or restores them.
+//! Positions, preferred languages and the marks to skip in a backup. Only an admin saves or restores them.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::watching::Languages,
+    library::{marks::Skips, watching::Languages},
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
@@ -28,6 +28,8 @@ const FIRST_VIEWER: &str = "admin";
 #[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Watching {
     languages: Languages,
+    #[serde(default, skip_serializing_if = "Skips::is_empty")]
+    skips: Skips,
     /// By the id of the video.
     positions: BTreeMap<String, Position>,
 }
@@ -78,6 +80,7 @@ async fn fetch_into(watching: &mut Watching, account: &str, app: &App) -> Result
         let request = v1::SaveWatchingRequest { account: account.to_owned(), page_token };
         let page = app.query(request, rpc!(backup.save_watching)).await?;
         watching.languages = page.languages.unwrap_or_default().into();
+        watching.skips = page.skips.unwrap_or_default().into();
 
         let Some(last) = page.positions.last() else { return Ok(()) };
         page_token = last.video.clone();
@@ -95,8 +98,11 @@ pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
 
     let mut saved = read(backup)?;
     for account in viewers(app).await? {
-        let Some(Watching { languages, positions }) = saved.remove(&account) else { continue };
+        let Some(Watching { languages, skips, positions }) = saved.remove(&account) else {
+            continue;
+        };
         let mut languages = Some(languages.into());
+        let mut skips = Some(skips.into());
         let mut positions =
             positions.into_iter().map(|(video, Position { position_ms, watched, at_ms })| {
                 v1::SavedPosition { video, position_ms, watched, at_ms }
@@ -106,6 +112,7 @@ pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
             let request = v1::SavedWatching {
                 account: account.clone(),
                 languages: languages.take(),
+                skips: skips.take(),
                 positions: positions.by_ref().take(PAGE_ITEMS_MAX as usize).collect(),
             };
             app.query(request, rpc!(backup.restore_watching)).await?;

@@ -371,7 +371,7 @@ impl BatchResult {
 }
 
 /// Whether the format needs all rows at once: documents and aligned tables.
-pub(super) fn is_written_at_the_end(app: &App) -> bool {
+pub(crate) fn is_written_at_the_end(app: &App) -> bool {
     match app.style.format {
         OutputFormat::Table => !app.style.columns.is_empty(),
         OutputFormat::Wide | OutputFormat::Json | OutputFormat::Yaml | OutputFormat::Csv => true,

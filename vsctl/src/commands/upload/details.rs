@@ -212,6 +212,7 @@ impl VideoOptions {
         }
         self.facts.recorded_ms = download.published_ms;
         self.facts.chapters = download.chapters;
+        self.facts.marks = download.marks;
         for (key, value) in &download.tags {
             self.add_tag(key, value);
         }

@@ -6,7 +6,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     library::{folder::FOLDER_TAG, naming::VideoFacts},
-    limit::{KINDS_VERSION, LIBRARY_VERSION, TAGS_MAX},
+    limit::{KINDS_VERSION, LIBRARY_VERSION, PLAYLISTS_VERSION, TAGS_MAX},
     unit::DAY_MS,
 };
 use vs_wire::v1;
@@ -100,6 +100,7 @@ async fn more_facts(
     }
 
     let version = app.stale_status().await?.cluster_version;
+    all.marks.take_if(|_| version < PLAYLISTS_VERSION);
     if version < KINDS_VERSION {
         all = all.before_kinds();
     }

@@ -26,6 +26,7 @@ pub(crate) mod session;
 pub(super) mod sidecars;
 mod skipped;
 pub(crate) mod source;
+pub(crate) mod spelling;
 pub(crate) mod turn;
 mod watch;
 
@@ -38,13 +39,11 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
-use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     library::folder::{FOLDER_TAG, FolderPath},
 };
 use vs_json::values::non_empty;
-use vs_wire::v1;
 
 use crate::app::App;
 use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
@@ -52,6 +51,7 @@ use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs}
 use limits::RateLimiter;
 use one_file::{TransferOptions, UPLOAD_OUTCOMES};
 use options::{OnDuplicate, Redundancy, TransferArgs, VideoOptions};
+use spelling::existing_spelling;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -259,24 +259,6 @@ impl UploadArgs {
             None => Ok(()),
         }
     }
-}
-
-/// The folder as the library has it, if it differs only in case. That one may have viewers.
-async fn existing_spelling(typed: FolderPath, app: &App) -> FolderPath {
-    let mut folder = typed.clone();
-    while !folder.is_top() {
-        let request = v1::BrowseRequest::of(v1::Shelf::Subfolders, folder.as_str(), 1);
-        match app.query(request, rpc!(library.browse)).await {
-            Ok(found) => {
-                return FolderPath::of_tag(&found.folder)
-                    .join(folder.way_to(&typed).unwrap_or_default());
-            }
-            Err(failure) if failure.code == ErrorCode::NotFound => folder = folder.parent(),
-            // The upload itself reports a library that does not answer.
-            Err(_) => break,
-        }
-    }
-    typed
 }
 
 /// Returns the id of the cluster, or its endpoints if it does not answer. From then on this command

@@ -11,6 +11,7 @@ pub(crate) mod known;
 pub mod nightly;
 mod nightly_child;
 mod people;
+pub(crate) mod playlists;
 pub(crate) mod watching;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -71,6 +72,7 @@ fn save_access(
             .filter_map(|token| saved_link(token, names.get(&token.account?)?))
             .filter(|link| link.folder.is_empty() || request.with_folder_links)
             .filter(|link| link.channel.is_empty() || request.with_channel_links)
+            .filter(|link| link.playlist.is_empty() || request.with_playlist_links)
             .collect(),
         next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
         saved_at_ms,
@@ -94,6 +96,7 @@ fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
         Grant::Link { video, .. } => saved.video = video.to_string(),
         Grant::FolderLink { folder, .. } => saved.folder = folder.to_string(),
         Grant::ChannelLink { channel, .. } => saved.channel = channel.to_string(),
+        Grant::PlaylistLink { playlist, .. } => saved.playlist = playlist.to_string(),
         _ => return None,
     }
     Some(saved)
@@ -148,6 +151,9 @@ impl BackupService {
         }
         if !state.view().upgrade()?.has_channels() {
             request.links.retain(|link| link.channel.is_empty() && link.frame_sites.is_empty());
+        }
+        if !state.view().upgrade()?.has_playlists() {
+            request.links.retain(|link| link.playlist.is_empty());
         }
 
         // The viewers come before the links, which they keep out of subfolders.
@@ -275,6 +281,10 @@ fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord,
     let grant = if !saved.channel.is_empty() {
         let channel = saved.channel.parse().map_err(|_| invalid("a link names no channel's id"))?;
         Grant::ChannelLink { channel, may_download }
+    } else if !saved.playlist.is_empty() {
+        let playlist =
+            saved.playlist.parse().map_err(|_| invalid("a link names no playlist's id"))?;
+        Grant::PlaylistLink { playlist, may_download }
     } else if saved.folder.is_empty() {
         let video = saved
             .video

@@ -1,8 +1,8 @@
-//! Positions and languages in a backup. Accounts are named, since they get new ids in a new library.
+//! Positions and preferences in a backup. Accounts are named, since they get new ids in a new library.
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::watching::Languages,
+    library::{marks::Skips, watching::Languages},
 };
 use vs_wire::v1;
 use vsd_base::{
@@ -40,6 +40,7 @@ pub(crate) async fn save(
         account: request.account,
         languages: Some(state.view().languages(viewer)?.into()),
         positions: positions.collect(),
+        skips: Some(state.view().skips(viewer)?.into()),
     })
 }
 
@@ -67,12 +68,20 @@ pub(crate) async fn restore(
     {
         meta.change_as_node(LibraryCommand::LanguagesSet { viewer, languages }).await?;
     }
+
+    let skips = Skips::from(saved.skips.unwrap_or_default());
+    if !skips.is_empty()
+        && state.view().upgrade()?.has_playlists()
+        && state.view().skips(viewer)?.is_empty()
+    {
+        meta.change_as_node(LibraryCommand::SkipsSet { viewer, skips }).await?;
+    }
     Ok(v1::RestoreWatchingResponse {})
 }
 
 /// The viewer that belongs to the account with this name. The first viewer exists even in a library
 /// without accounts.
-fn viewer_named(view: &View<'_>, account: &str) -> Result<ViewerId, Failure> {
+pub(super) fn viewer_named(view: &View<'_>, account: &str) -> Result<ViewerId, Failure> {
     if account == FIRST_ACCOUNT {
         return Ok(ViewerId::FIRST);
     }

@@ -7,7 +7,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::backup::{BackupService, channels, known, watching};
+use crate::backup::{BackupService, channels, known, playlists, watching};
 
 /// Adds the service to the routes of the node.
 pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
@@ -58,6 +58,30 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreChannelsResponse> {
         let (call, request) = split(request)?;
         reply(channels::restore(&self.meta, &call, request).await)
+    }
+
+    async fn save_playlists(
+        &self,
+        request: Request<v1::SavePlaylistsRequest>,
+    ) -> Reply<v1::SavedPlaylists> {
+        let (call, request) = split(request)?;
+        reply(playlists::save(&self.meta, &call, request).await)
+    }
+
+    async fn restore_playlist(
+        &self,
+        request: Request<v1::RestorePlaylistRequest>,
+    ) -> Reply<v1::RestorePlaylistResponse> {
+        let (call, request) = split(request)?;
+        reply(playlists::restore(&self.meta, &call, request).await)
+    }
+
+    async fn restore_sources(
+        &self,
+        request: Request<v1::RestoreSourcesRequest>,
+    ) -> Reply<v1::RestoreSourcesResponse> {
+        let (call, request) = split(request)?;
+        reply(playlists::restore_sources(&self.meta, &call, request).await)
     }
 
     async fn list_backups(&self, _: Request<v1::ListBackupsRequest>) -> Reply<v1::BackupList> {

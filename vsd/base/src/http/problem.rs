@@ -63,6 +63,7 @@ fn status_of(code: ErrorCode) -> StatusCode {
         ErrorCode::Internal
         | ErrorCode::LocalFile
         | ErrorCode::TargetMissed
+        | ErrorCode::NotFetched
         | ErrorCode::Config
         | ErrorCode::DataDir
         | ErrorCode::Integrity

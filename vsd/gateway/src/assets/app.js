@@ -11,6 +11,7 @@ import {
   submitOnce,
 } from './conveniences.js';
 import { IS_EMBEDDED } from './dom.js';
+import { keepWithoutLeaving } from './keep.js';
 import { awaitApproval, keepLive, reloadSoon } from './live.js';
 import { keepPlace, listenToRemote } from './remote/pages.js';
 import { suggestWhileTyping } from './suggestions.js';
@@ -27,6 +28,7 @@ document.querySelectorAll('[data-once]').forEach(submitOnce);
 document.querySelectorAll('[data-back]').forEach(offerWayBack);
 document.querySelectorAll('[role="search"]').forEach(suggestWhileTyping);
 document.querySelectorAll('[data-waiting]').forEach(awaitApproval);
+keepWithoutLeaving();
 
 // The history and the arrows belong to the site around a frame.
 if (!IS_EMBEDDED) listenToRemote();

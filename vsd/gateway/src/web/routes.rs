@@ -10,9 +10,9 @@ use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
     account::{device, groups, login, password, people, preview, register, sign_on},
-    browse::{film, library, lists, shared, suggestions},
+    browse::{self, film, library, lists, shared, suggestions},
     live,
-    manage::{edit, folder, selection, share, trim},
+    manage::{edit, folder, playlist, playlists, selection, share, trim},
     parts::{assets, urls::ClipList},
     status, upload, watch,
 };
@@ -32,7 +32,10 @@ const FORM: &str = "application/x-www-form-urlencoded";
 type Routes = Vec<Route<Arc<Gateway>>>;
 
 pub(crate) fn all() -> Routes {
-    [watching(), managing(), streaming(), accounts(), devices()].into_iter().flatten().collect()
+    [watching(), managing(), keeping_playlists(), streaming(), accounts(), devices()]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn watching() -> Routes {
@@ -126,11 +129,11 @@ fn managing() -> Routes {
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "To a list"),
         Route::new("GET /share", UPLOAD, share::page)
-            .summary("The page that shares videos, a folder or a channel")
+            .summary("The page that shares videos, a folder, a playlist or a channel")
             .query::<share::ShareForm>()
             .gives(HTML),
         Route::new("POST /share", UPLOAD, share::create)
-            .summary("Make the links")
+            .summary("Make the link")
             .takes::<share::ShareForm>(FORM)
             .gives(HTML),
         Route::new("GET /links", UPLOAD, share::list)
@@ -140,6 +143,36 @@ fn managing() -> Routes {
             .summary("End one")
             .takes::<share::EndedLink>(FORM)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
+    ]
+}
+
+fn keeping_playlists() -> Routes {
+    vec![
+        Route::new("GET /playlist", READ, playlists::page)
+            .summary("The page of all playlists")
+            .query::<playlists::Shown>()
+            .gives(HTML),
+        Route::new("POST /playlist", READ, playlists::create)
+            .summary("Make one")
+            .takes::<playlists::NewPlaylistForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "To its page"),
+        Route::new("GET /playlist/{id}", Need::Play, browse::playlist::page)
+            .summary("The page of a playlist")
+            .query::<browse::playlist::Shown>()
+            .gives(HTML),
+        Route::new("GET /playlist/{id}/edit", READ, playlist::page)
+            .summary("The page that edits it")
+            .query::<playlist::Shown>()
+            .gives(HTML),
+        Route::new("POST /playlist/{id}", READ, playlist::change)
+            .summary("The forms that change it")
+            .takes::<playlist::PlaylistForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /playlists/{id}/embed", Need::Play, watch::playlist::embedded)
+            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .query::<watch::playlist::Wanted>()
+            .gives(HTML),
     ]
 }
 

@@ -56,6 +56,7 @@ impl ClipUpload {
             kind: Some(VideoKind::Clip),
             recorded_ms: date_to_keep(&clipper.library, video, asset),
             chapters: plan.kept.chapters(&media.chapters),
+            marks: video.facts.marks.as_deref().map(|marks| plan.kept.marks(marks)),
             ..VideoFacts::default()
         };
         let title = title_of(video, &asked.title);

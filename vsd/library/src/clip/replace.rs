@@ -114,6 +114,7 @@ impl Clipper {
         let mut facts = VideoFacts {
             recorded_ms: date_to_keep(&self.library, video, &asset),
             chapters: kept.unwrap_or(whole).chapters(video.chapters(asset.chapters())),
+            marks: video.facts.marks.as_deref().map(|marks| kept.unwrap_or(whole).marks(marks)),
             ..video.facts.clone()
         };
 

@@ -94,6 +94,24 @@ impl library_server::Library for Adapter {
         reply(self.library.set_position(&call.caller, request).await)
     }
 
+    async fn choose_skips(&self, request: Request<v1::ChooseSkipsRequest>) -> Reply<v1::Skips> {
+        let (call, request) = split(request)?;
+        reply(
+            self.library
+                .choose_skips(&call.caller, request.skips.map(Into::into))
+                .await
+                .map(Into::into),
+        )
+    }
+
+    async fn list_sources(
+        &self,
+        request: Request<v1::ListSourcesRequest>,
+    ) -> Reply<v1::ListSourcesResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.sources(&call.caller, request).await)
+    }
+
     async fn set_languages(&self, request: Request<v1::Languages>) -> Reply<v1::Languages> {
         let (call, request) = split(request)?;
         reply(self.library.set_languages(&call.caller, request.into()).await.map(Into::into))

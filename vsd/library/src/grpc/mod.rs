@@ -1,8 +1,9 @@
-//! The gRPC services `Meta`, `Library`, `Upload` and `Clips`.
+//! The gRPC services `Meta`, `Library`, `Playlists`, `Upload` and `Clips`.
 
 mod clips;
 mod library;
 mod meta;
+mod playlists;
 mod upload;
 
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use crate::{
     upload::sessions::Uploader,
 };
 
-/// Adds the four services to the routes of the node.
+/// Adds the five services to the routes of the node.
 pub fn add_routes(
     routes: Routes,
     meta: &Meta,
@@ -26,6 +27,7 @@ pub fn add_routes(
 ) -> Routes {
     let routes = meta::add_routes(routes, meta.clone(), library.clone());
     let routes = library::add_routes(routes, library.clone(), thumbnails.clone());
+    let routes = playlists::add_routes(routes, library.clone());
     let routes = clips::add_routes(routes, clipper.clone());
     upload::add_routes(routes, uploader.clone())
 }

@@ -1,4 +1,6 @@
-//! Lists films, series, folders and what the caller is watching.
+//! Lists films, series, folders, playlists and what the caller is watching.
+
+use std::ops::Range;
 
 use prost::Message;
 use tokio::task::block_in_place;
@@ -27,6 +29,7 @@ use super::{
     describe::{DescribeContext, viewer_names},
     find::find_playable,
     list::PAGE_BYTES_MAX,
+    playlists::OpenedPlaylist,
     service::Library,
 };
 
@@ -42,7 +45,12 @@ impl Library {
         let wanted = start..start.saturating_add(check_limit(request.limit)?);
 
         let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
-        let mut shelf = shelf_of(&state.view(), &request)?;
+        let Some(mut shelf) = shelf_of(&state.view(), &request)? else {
+            return Ok(v1::BrowseResponse {
+                age_ms,
+                ..self.browse_playlists(caller, &request, wanted).await?
+            });
+        };
         let history = match caller.viewer().filter(|_| shelf.needs_history()) {
             Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
             None => History::new(),
@@ -78,6 +86,64 @@ impl Library {
         let videos = videos.collect();
         self.take_progress_of_copies(caller, videos).await?;
         Ok(answer)
+    }
+
+    /// A part of the list of playlists, or of the videos of one.
+    async fn browse_playlists(
+        &self,
+        caller: &Caller,
+        request: &v1::BrowseRequest,
+        wanted: Range<usize>,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        if request.shelf() != v1::Shelf::Playlist {
+            let only_filled = request.shelf() == v1::Shelf::FilledPlaylists;
+            let (_, (page, total)) = self
+                .with_playlists(caller, |shown| shown.list(&request.name, only_filled, wanted))
+                .await?;
+            let entries =
+                page.into_iter().map(|playlist| v1::Entry { item: Some(Item::Playlist(playlist)) });
+            return Ok(v1::BrowseResponse {
+                entries: entries.collect(),
+                total: total as u64,
+                ..Default::default()
+            });
+        }
+
+        let (state, playlist) =
+            self.with_playlists(caller, |shown| shown.open(shown.find(&request.name)?)).await?;
+        let page =
+            playlist.videos.into_iter().take(wanted.end).skip(wanted.start).map(Entry::Video);
+        Ok(v1::BrowseResponse {
+            entries: self.describe_entries(&state.view(), caller, page.collect())?,
+            total: playlist.described.videos,
+            playlist: Some(playlist.described),
+            ..Default::default()
+        })
+    }
+
+    /// The videos around one of a playlist. There are none if it does not have that video.
+    pub fn neighbours_in(
+        &self,
+        caller: &Caller,
+        playlist: &OpenedPlaylist,
+        video: &str,
+    ) -> Result<v1::Neighbours, Failure> {
+        let videos = &playlist.videos;
+        let Some(at) =
+            video.parse().ok().and_then(|id| videos.iter().position(|other| *other == id))
+        else {
+            return Ok(v1::Neighbours::default());
+        };
+
+        let describe = |id: Option<&VideoId>| {
+            Ok::<_, Failure>(self.describe_shown(caller, id.copied().as_slice())?.pop())
+        };
+        Ok(v1::Neighbours {
+            number: at as u64 + 1,
+            count: videos.len() as u64,
+            previous: describe(videos[..at].last())?,
+            next: describe(videos.get(at + 1))?,
+        })
     }
 
     /// The episodes around a video, by this node's state.
@@ -157,7 +223,7 @@ impl Library {
         };
         let view = state.view();
         Ok((
-            count(Visibility::of_link(&link, &view.folder_rules()?)),
+            count(Visibility::of_link(&view, &link, &view.folder_rules()?)?),
             count(Visibility::new(&view, caller)?),
         ))
     }
@@ -273,7 +339,8 @@ impl Library {
     }
 }
 
-fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
+/// `None` for the lists of playlists, which the catalog does not have.
+fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Option<Shelf>, Failure> {
     let name = request.name.clone();
     let v1::TitleFilter { genre, year_min, year_max, unwatched } =
         request.filter.clone().unwrap_or_default();
@@ -284,7 +351,7 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failu
     let genre = Some(genre).filter(|genre| !genre.is_empty());
     let filter = TitleFilter { genre, year_min, year_max, is_unwatched: unwatched };
 
-    Ok(match request.shelf() {
+    Ok(Some(match request.shelf() {
         v1::Shelf::RecentlyAdded => Shelf::RecentlyAdded,
         v1::Shelf::Continue => Shelf::Continue,
         v1::Shelf::Live => {
@@ -307,7 +374,8 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failu
         v1::Shelf::AllSeries => Shelf::AllSeries(filter),
         v1::Shelf::Series => Shelf::Series(name),
         v1::Shelf::Search => Shelf::Search(name),
-    })
+        v1::Shelf::Playlists | v1::Shelf::FilledPlaylists | v1::Shelf::Playlist => return Ok(None),
+    }))
 }
 
 fn order_of(order: v1::Order) -> Option<Order> {

@@ -7,8 +7,10 @@ use vs_core::{
     id::VideoId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
+        marks::Mark,
         naming::{VideoFacts, VideoKind},
     },
+    unit::format_position,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::previous_response};
@@ -21,7 +23,7 @@ use vsd_core_state::{
 };
 
 use super::{
-    find::{find_own_video, find_video},
+    find::{asset_of, find_own_video, find_video},
     folders::check_move,
     service::Library,
 };
@@ -87,6 +89,10 @@ impl Edit {
         basis: Option<EditBasis>,
     ) -> Result<Command, Failure> {
         self.facts.check()?;
+        if let Some(marks) = &mut self.facts.marks {
+            view.upgrade()?.require_playlists()?;
+            fit_marks(marks, asset_of(view, record)?.duration_ms())?;
+        }
         // Only other content changes this.
         self.facts.replaced_ms = None;
         self.facts.kind = self.facts.kind.or(self.implied_kind(record));
@@ -262,6 +268,22 @@ impl Library {
         let delay_ms = view.setting(SettingName::DropDelay)?;
         Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
     }
+}
+
+/// Ends the last mark with its video, and refuses one that begins after that.
+fn fit_marks(marks: &mut [Mark], duration_ms: u64) -> Result<(), Failure> {
+    let Some(last) = marks.last_mut() else { return Ok(()) };
+    if last.start_ms >= duration_ms {
+        let what = format!(
+            "the {} begins at {}, which is not in the video",
+            last.kind,
+            format_position(last.start_ms)
+        );
+        return Err(Failure::new(ErrorCode::Invalid, what)
+            .because(format!("that ends at {}", format_position(duration_ms))));
+    }
+    last.end_ms = last.end_ms.min(duration_ms);
+    Ok(())
 }
 
 /// A file name or three characters of an id may name a video by accident, so they purge only what

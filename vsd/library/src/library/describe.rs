@@ -19,8 +19,8 @@ use vsd_core_state::{
     meta::{
         View,
         table::{
-            AssetRecord, Directory, FolderRules, IngestStatus, Principals, Progress, Scope,
-            SettingName, SourceInfo, SourceStream, VideoRecord,
+            AssetRecord, Directory, FolderRules, IngestStatus, PlaylistKind, PlaylistRecord,
+            Principals, Progress, Scope, SettingName, SourceInfo, SourceStream, VideoRecord,
             chats::ChatRecord,
             streams::{StreamRecord, StreamState},
             tiers::LossCause,
@@ -123,6 +123,8 @@ impl Library {
             view_history: None,
             about: record.facts.about.clone().map(|about| (*about).into()),
             about_series: record.facts.about_series.clone().map(|about| (*about).into()),
+            marks: marks_to_wire(&record, &asset),
+            is_for_later: is_in_own(&view, caller, PlaylistKind::WatchLater, record.id)?,
         };
         self.take_progress_of_copies(caller, detail.video.iter_mut().collect()).await?;
         Ok((detail, state, asset))
@@ -206,6 +208,7 @@ impl Library {
         let recording = RecordingDates::of(record).best(Recording::of_container(&asset));
         let offset = recording.map(|it| it.offset_in(|at_ms| self.zone_offset_minutes(at_ms)));
 
+        let favourites = view.favourites_of(record.id)?;
         let tags = record.tags.iter();
         let video = v1::Video {
             id: record.id.to_string(),
@@ -255,6 +258,9 @@ impl Library {
             stream: stream.into(),
             has_chat: view.chat(record.id)? != ChatRecord::default(),
             week_views: week_views(view, record)?,
+            favourites,
+            is_favourite: favourites > 0
+                && is_in_own(view, context.caller, PlaylistKind::Favourites, record.id)?,
         };
         Ok((video, asset))
     }
@@ -274,6 +280,21 @@ impl Library {
             IngestStatus::Failed { reason } => reason.clone(),
         })
     }
+}
+
+/// Whether one of the caller's personal playlists has a video.
+fn is_in_own(
+    view: &View<'_>,
+    caller: &Caller,
+    kind: PlaylistKind,
+    video: VideoId,
+) -> Result<bool, Failure> {
+    let Some(viewer) = caller.viewer() else { return Ok(false) };
+    Ok(view.playlist_has(PlaylistRecord::personal_id(viewer, kind), video)?)
+}
+
+pub(super) fn marks_to_wire(video: &VideoRecord, asset: &AssetRecord) -> Vec<v1::Mark> {
+    video.marks(asset.chapters(), asset.duration_ms()).into_iter().map(Into::into).collect()
 }
 
 fn settings_of(

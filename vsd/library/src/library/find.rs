@@ -26,7 +26,7 @@ pub(super) fn find_video_among(
     name: &str,
     alike: Option<&[VideoId]>,
 ) -> Result<VideoRecord, Failure> {
-    let visibility = Visibility::new(view, caller)?;
+    let visibility = Visibility::for_video(view, caller, name.parse().ok())?;
     let resolve = || view.resolve_among(name, |video| visibility.sees(video), alike);
 
     // Any other name than a whole id may need a scan of all videos, which a link cannot ask for.

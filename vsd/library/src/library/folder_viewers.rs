@@ -136,7 +136,11 @@ fn effect_of(
 
     let mut channels = view.channels()?;
     channels.retain(|channel| folder.contains(&channel.folder));
+    let has_covered = |playlist| {
+        covered.iter().any(|placed| view.playlist_has(playlist, placed.id).unwrap_or(true))
+    };
     let is_link_into_it = |grant: &Grant| match grant {
+        Grant::PlaylistLink { playlist, .. } => has_covered(*playlist),
         Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
         Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
         Grant::ChannelLink { channel, .. } => channels.iter().any(|it| it.id == *channel),

@@ -75,7 +75,7 @@ impl Library {
 impl LibraryState {
     /// Whether the caller may see a video that was found for somebody else.
     pub fn shows(&self, caller: &Caller, video: &VideoRecord) -> Result<bool, Failure> {
-        Ok(Visibility::new(&self.0.view(), caller)?.sees(video))
+        Ok(Visibility::for_video(&self.0.view(), caller, Some(video.id))?.sees(video))
     }
 
     /// Whether the video exists and the caller may change it.

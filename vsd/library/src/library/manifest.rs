@@ -22,10 +22,11 @@ use vsd_core_state::{
 };
 
 use super::{
+    describe::marks_to_wire,
     find::{find_video, may_read_asset},
     service::Library,
     tracks::not_indexed,
-    watching::languages_in,
+    watching::{languages_in, skips_in},
 };
 
 impl Library {
@@ -97,6 +98,8 @@ impl Library {
             video: Some(video),
             age_ms: None,
             languages: languages_in(view, caller)?.map(Into::into),
+            marks: marks_to_wire(record, &asset),
+            skips: skips_in(view, caller)?.map(Into::into),
         })
     }
 

@@ -24,6 +24,8 @@ pub(crate) mod manifest;
 pub mod media;
 mod piece_waits;
 pub mod playbacks;
+mod playlist_changes;
+pub mod playlists;
 pub(crate) mod positions;
 pub mod reader;
 pub mod redundancy;
@@ -31,6 +33,7 @@ pub mod replicas;
 pub mod segments;
 pub(crate) mod service;
 pub mod shortfall;
+mod sources;
 #[cfg(test)]
 mod tests;
 pub(crate) mod tracks;

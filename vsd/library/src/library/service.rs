@@ -1,10 +1,13 @@
 //! [`Library`], which the other files of this folder give its operations.
 
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicU64, Ordering::Relaxed},
+};
 
 use jiff::{Timestamp, tz::TimeZone};
 use vs_core::{error::Failure, id::VideoId};
-use vsd_base::{boxed, config::NodeConfig};
+use vsd_base::{boxed, config::NodeConfig, metrics::Metrics};
 use vsd_cluster::DaemonHost;
 use vsd_meta::Meta;
 
@@ -26,6 +29,7 @@ pub struct Library {
     pub watch_time: Arc<WatchTime>,
     pub playbacks: Arc<Playbacks>,
     pub piece_waits: Arc<PieceWaits>,
+    pub(super) playlist_changes: Arc<AtomicU64>,
 }
 
 impl Library {
@@ -36,11 +40,21 @@ impl Library {
             watch_time: Arc::new(WatchTime::new(meta.clone())),
             piece_waits: Arc::default(),
             playbacks: Arc::default(),
+            playlist_changes: Arc::default(),
             views: ViewCounter::start(meta.clone()),
             time_zone: config.time_zone().unwrap_or(TimeZone::UTC),
             meta,
             host,
         }
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        self.positions.metrics(to);
+        to.total(
+            "playlist_changes_total",
+            "Changes of playlists that this node has made.",
+            self.playlist_changes.load(Relaxed),
+        );
     }
 
     /// How far the clocks of the library's time zone were ahead of UTC at a wall time.

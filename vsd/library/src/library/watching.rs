@@ -1,8 +1,11 @@
-//! Remembers where the caller is in a video, and which languages the caller prefers.
+//! Remembers where the caller is in a video, which languages the caller prefers, and which marks to skip.
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::watching::{Languages, SUBTITLES_OFF, is_finished},
+    library::{
+        marks::{Skips, has_reached_credits},
+        watching::{Languages, SUBTITLES_OFF, is_finished},
+    },
     media::language::LanguageTag,
 };
 use vs_wire::v1;
@@ -46,7 +49,10 @@ impl Library {
         }
 
         if at_ms > progress.at_ms {
-            let is_at_end = is_finished(request.position_ms, found.asset.duration_ms());
+            let duration_ms = found.asset.duration_ms();
+            let marks = found.video.marks(found.asset.chapters(), duration_ms);
+            let is_at_end = is_finished(request.position_ms, duration_ms)
+                || has_reached_credits(&marks, request.position_ms, duration_ms);
             progress = Progress {
                 position_ms: if is_at_end { 0 } else { request.position_ms },
                 is_watched: request.watched.unwrap_or(progress.is_watched || is_at_end),
@@ -107,6 +113,36 @@ impl Library {
     /// The caller's languages, as this node knows them.
     pub fn languages(&self, caller: &Caller) -> Result<Option<Languages>, Failure> {
         languages_in(&self.meta.local().view(), caller)
+    }
+
+    /// Sets the kinds of marks that the caller skips without being asked, if some are given. Returns them.
+    #[boxed]
+    pub async fn choose_skips(
+        &self,
+        caller: &Caller,
+        chosen: Option<Skips>,
+    ) -> Result<Skips, Failure> {
+        let viewer = viewer_of(caller)?;
+        let state = self.meta.read().await?;
+        state.view().upgrade()?.require_playlists()?;
+
+        let before = state.view().skips(viewer)?;
+        let Some(skips) = chosen.filter(|chosen| *chosen != before) else { return Ok(before) };
+        self.meta.change_as_node(LibraryCommand::SkipsSet { viewer, skips: skips.clone() }).await?;
+        Ok(skips)
+    }
+
+    /// The same as this node knows them.
+    pub fn skips(&self, caller: &Caller) -> Result<Option<Skips>, Failure> {
+        skips_in(&self.meta.local().view(), caller)
+    }
+}
+
+/// `None` in the same cases as [`languages_in`].
+pub(super) fn skips_in(view: &View<'_>, caller: &Caller) -> Result<Option<Skips>, Failure> {
+    match caller.viewer() {
+        Some(viewer) if view.upgrade()?.has_playlists() => Ok(Some(view.skips(viewer)?)),
+        _ => Ok(None),
     }
 }
 

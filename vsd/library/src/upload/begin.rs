@@ -68,6 +68,9 @@ pub(super) fn begin_command(
     if !state.view().upgrade()?.has_channels() {
         facts.replaced_ms = None;
     }
+    if !state.view().upgrade()?.has_playlists() {
+        facts.marks = None;
+    }
 
     Ok(UploadBegin {
         upload: described.upload,

@@ -4,7 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     error::{ErrorCode, Failure},
-    library::{about::About, folder::FolderPath},
+    library::{
+        about::About,
+        folder::FolderPath,
+        marks::{Mark, check_marks},
+    },
     limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX, TITLE_CHARS_MAX},
     media::details::Chapter,
 };
@@ -100,6 +104,10 @@ pub struct VideoFacts {
     /// The most viewers that it has had at one time as a stream. It is set when that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peak_viewers: Option<u64>,
+
+    /// They take the place of those that its chapters stand for. This needs command version 21.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub marks: Option<Vec<Mark>>,
 }
 
 impl VideoFacts {
@@ -132,7 +140,7 @@ impl VideoFacts {
     /// Those that the name of a video depends on, which leaves out the long ones.
     #[must_use]
     pub fn for_naming(&self) -> Self {
-        Self { about: None, about_series: None, chapters: Vec::new(), ..self.clone() }
+        Self { about: None, about_series: None, chapters: Vec::new(), marks: None, ..self.clone() }
     }
 
     /// The details of the video, and those of its series.
@@ -144,6 +152,7 @@ impl VideoFacts {
     /// When a number, a text or a list is above its limit, or the name of the series is only spaces.
     pub fn check(&self) -> Result<(), Failure> {
         self.all_about().try_for_each(About::check)?;
+        check_marks(self.marks.as_deref().unwrap_or_default())?;
 
         let is_longer = |text: &String, chars_max| text.chars().nth(chars_max).is_some();
         let mut names = [&self.edition, &self.extra_of, &self.renamed_to].into_iter().flatten();
@@ -213,6 +222,7 @@ impl VideoFacts {
             chapters: if self.chapters.is_empty() { others.chapters } else { self.chapters },
             replaced_ms: self.replaced_ms.or(others.replaced_ms),
             peak_viewers: self.peak_viewers.or(others.peak_viewers),
+            marks: self.marks.or(others.marks),
         }
     }
 }

@@ -9,7 +9,10 @@ use jiff::{civil::Date, tz::TimeZone};
 use serde::Deserialize;
 use serde_json::Value;
 use vs_core::{
-    library::{SOURCE_ID_TAG, SOURCE_TAG},
+    library::{
+        CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+        marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
+    },
     limit::{CHAPTERS_MAX, DESCRIPTION_CHARS_MAX, TAG_CHARS_MAX, TITLE_CHARS_MAX},
     media::details::{Chapter, caption},
 };
@@ -36,6 +39,8 @@ struct Fields {
     id: Value,
     webpage_url: Value,
     chapters: Value,
+    duration: Value,
+    sponsorblock_chapters: Value,
 }
 
 /// What is kept of one file.
@@ -45,8 +50,15 @@ pub(crate) struct Download {
     pub(crate) description: Option<String>,
     pub(crate) published_ms: Option<u64>,
     pub(crate) chapters: Vec<Chapter>,
+    /// `None` unless SponsorBlock knows some.
+    pub(crate) marks: Option<Vec<Mark>>,
     /// Its channel and its source, as tags.
     pub(crate) tags: Vec<(&'static str, String)>,
+}
+
+/// Whether yt-dlp has taken a video from a page, a feed or a file of a site that it does not know.
+pub(crate) fn is_plain_site(site: &str) -> bool {
+    matches!(site, "generic" | "html5mediaembed")
 }
 
 /// The error is a warning for the user.
@@ -67,11 +79,16 @@ fn parse(text: &str) -> Result<Download, String> {
             value.as_str().map(str::to_owned).or_else(|| Some(value.as_u64()?.to_string()))?;
         one_line(&text, TAG_CHARS_MAX + 1).filter(|line| line.chars().count() <= TAG_CHARS_MAX)
     };
-    let has_no_secret = |url: &String| !url.split('/').nth(2).unwrap_or_default().contains('@');
+    let site = whole(&fields.extractor_key).map(|key| key.to_lowercase());
+    let has_no_secret = |url: &String| {
+        let has_login = url.split('/').nth(2).unwrap_or_default().contains('@');
+        let may_have_token = site.as_deref().is_some_and(is_plain_site) && url.contains(['?', '#']);
+        !has_login && !may_have_token
+    };
     let tags = [
         ("channel", whole(&fields.channel).or_else(|| whole(&fields.uploader))),
-        ("channel-id", whole(&fields.channel_id)),
-        (SOURCE_TAG, whole(&fields.extractor_key).map(|key| key.to_lowercase())),
+        (CHANNEL_ID_TAG, whole(&fields.channel_id)),
+        (SOURCE_TAG, site.clone()),
         (SOURCE_ID_TAG, whole(&fields.id)),
         ("source-url", whole(&fields.webpage_url).filter(has_no_secret)),
     ];
@@ -84,6 +101,7 @@ fn parse(text: &str) -> Result<Download, String> {
             .filter(|ms| *ms > 0)
             .or_else(|| day_ms(&fields.upload_date)),
         chapters: chapters(&fields.chapters),
+        marks: marks(&fields),
         tags: tags.into_iter().filter_map(|(key, value)| Some((key, value?))).collect(),
     })
 }
@@ -117,6 +135,26 @@ fn chapters(listed: &Value) -> Vec<Chapter> {
     chapters
 }
 
+/// SponsorBlock's marks, and those of the chapters that overlap none of them.
+fn marks(fields: &Fields) -> Option<Vec<Mark>> {
+    let read = |segment: &Value| {
+        let is_skipped = segment["type"].as_str().is_none_or(|action| action == "skip");
+        Some(Mark {
+            kind: MarkKind::of_sponsorblock(segment["category"].as_str()?)
+                .filter(|_| is_skipped)?,
+            start_ms: milliseconds(&segment["start_time"])?,
+            end_ms: milliseconds(&segment["end_time"])?,
+        })
+    };
+    let listed =
+        tidy_marks(fields.sponsorblock_chapters.as_array()?.iter().filter_map(read).collect());
+
+    let mut of_chapters =
+        marks_of_chapters(&chapters(&fields.chapters), milliseconds(&fields.duration).unwrap_or(0));
+    of_chapters.retain(|mark| !listed.iter().any(|other| other.overlaps(*mark)));
+    (!listed.is_empty()).then(|| tidy_marks([listed, of_chapters].concat()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -131,6 +169,7 @@ mod tests {
         let chapter = |title: &str, start_us| Chapter { title: title.to_owned(), start_us };
         let tags = [("channel", "Shed"), ("source", "youtube"), ("source-id", "77")];
         let expected = Download {
+            marks: None,
             title: Some("A gate: hinges".to_owned()),
             description: None,
             published_ms: Some(1_552_348_800_000),
@@ -146,5 +185,21 @@ mod tests {
         for damaged in [r#""SECRET""#, r#"{"cookies": "SECRET"#, &"[".repeat(100_000)] {
             assert!(!parse(damaged).unwrap_err().contains("SECRET"));
         }
+    }
+
+    #[test]
+    fn sponsorblock_gives_the_marks_that_are_to_be_skipped() {
+        let file = r#"{"duration": 600, "chapters": [{"start_time": 0, "title": "Intro"}, {"start_time": 20, "title": "Sets"}],
+            "sponsorblock_chapters": [
+                {"start_time": 90.5, "end_time": 120, "category": "sponsor", "type": "skip"},
+                {"start_time": 200, "end_time": 201, "category": "poi_highlight", "type": "poi"},
+                {"start_time": 300, "end_time": 330, "category": "sponsor", "type": "mute"},
+                {"start_time": "soon", "category": "outro"}]}"#;
+
+        let marks = parse(file).unwrap().marks.unwrap();
+        let shown: Vec<_> =
+            marks.iter().map(|mark| (mark.kind, mark.start_ms, mark.end_ms)).collect();
+        assert_eq!(shown, [(MarkKind::Intro, 0, 20_000), (MarkKind::Sponsor, 90_500, 120_000)]);
+        assert_eq!(parse(r#"{"sponsorblock_chapters": []}"#).unwrap().marks, None);
     }
 }

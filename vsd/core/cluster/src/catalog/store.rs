@@ -88,7 +88,7 @@ pub struct AssetSummary {
     pub(super) pixels: u32,
     /// Of its audio tracks, as far as they are known.
     pub(super) languages: Box<[String]>,
-    pub(super) duration_ms: u64,
+    pub duration_ms: u64,
     /// By the tags of its container.
     pub(super) recorded: Option<Recording>,
 }
@@ -279,7 +279,7 @@ impl Catalog {
             .count()
     }
 
-    pub(super) fn video(&self, id: VideoId) -> Option<&VideoSummary> {
+    pub fn video(&self, id: VideoId) -> Option<&VideoSummary> {
         self.videos.get(self.ages.get(&id)?)
     }
 

@@ -2,14 +2,12 @@
 
 use std::collections::HashMap;
 
-use vs_core::id::VideoId;
+use vs_core::id::{AccountId, VideoId};
 
 use super::{caller::TokenHolder, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{
-        AccountRecord, ChannelRecord, FolderRules, Grant, Placed, TokenRecord, verdict::Verdict,
-    },
+    table::{AccountRecord, FolderRules, Grant, Placed, verdict::Verdict},
 };
 
 /// What decides who sees videos in one state. It is read once, and can then be asked about many
@@ -20,9 +18,10 @@ pub struct Audiences {
     accounts: Vec<AccountRecord>,
     /// A plan can change them, to find out what that would do.
     pub rules: FolderRules,
-    /// The links to folders and channels.
+    /// The links to folders, channels and playlists.
     wider_links: Vec<Visibility>,
-    video_links: HashMap<VideoId, Vec<TokenRecord>>,
+    /// The maker of each link to one video.
+    video_links: HashMap<VideoId, Vec<AccountId>>,
 }
 
 /// Who sees one video.
@@ -49,14 +48,12 @@ impl Audiences {
         };
 
         for link in view.tokens()?.into_iter().filter(|token| token.is_open_link(now_ms)) {
-            match link.grant {
-                Grant::Link { video, .. } => {
-                    audiences.video_links.entry(video).or_default().push(link);
-                }
-                _ => {
-                    let reach = audiences.reach_of(&link, view.channel_of(&link.grant)?.as_ref());
-                    audiences.wider_links.extend(reach);
-                }
+            let Some(maker) = audiences.account(link.account).cloned() else { continue };
+            if let Grant::Link { video, .. } = link.grant {
+                audiences.video_links.entry(video).or_default().push(maker.id);
+            } else {
+                let link = TokenHolder { token: link, account: maker };
+                audiences.wider_links.push(Visibility::of_link(view, &link, &audiences.rules)?);
             }
         }
         Ok(audiences)
@@ -77,17 +74,21 @@ impl Audiences {
     /// How many links play a video.
     #[must_use]
     pub fn links_to(&self, video: Placed<'_>) -> usize {
-        let own = self.video_links.get(&video.id).into_iter().flatten();
-        let own =
-            own.filter_map(|link| self.reach_of(link, None)).filter(|it| it.sees_placed(video));
+        let makers = self
+            .video_links
+            .get(&video.id)
+            .into_iter()
+            .flatten()
+            .filter_map(|id| self.account(Some(*id)));
+        let own = makers.filter(|maker| {
+            Visibility::of_video_link(maker, video.id, &self.rules).sees_placed(video)
+        });
         own.count() + self.wider_links.iter().filter(|link| link.sees_placed(video)).count()
     }
 
-    /// `None` if the account of the link was removed.
-    fn reach_of(&self, link: &TokenRecord, channel: Option<&ChannelRecord>) -> Option<Visibility> {
-        let account = self.accounts.iter().find(|account| Some(account.id) == link.account)?;
-        let link = TokenHolder { token: link.clone(), account: account.clone() };
-        Some(Visibility::of_any_link(&link, &self.rules, channel))
+    /// `None` if it was removed.
+    fn account(&self, id: Option<AccountId>) -> Option<&AccountRecord> {
+        self.accounts.iter().find(|account| Some(account.id) == id)
     }
 }
 

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use super::limits::RateLimit;
 use crate::meta::{
-    ChannelCommand, ChatCommand, Command, LibraryCommand, StreamCommand,
+    ChannelCommand, ChatCommand, Command, LibraryCommand, PlaylistCommand, StreamCommand,
     table::{AuditEntry, AuditFacts},
 };
 
@@ -87,6 +87,9 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::Stream { video, command } => format!("{video} {}", stream_change(command)?),
         Command::Chat { video, command } => format!("{video} {}", chat_change(command)?),
         Command::Channel { channel, command } => format!("{channel} {}", channel_change(command)?),
+        Command::Playlist { playlist, command } => {
+            format!("{playlist} {}", playlist_change(command)?)
+        }
         _ => return None,
     })
 }
@@ -111,6 +114,16 @@ fn channel_change(command: &ChannelCommand) -> Option<&'static str> {
         ChannelCommand::SetKey { .. } => Some("new key"),
         ChannelCommand::Remove => Some("remove"),
         ChannelCommand::Begin { .. } => None,
+    }
+}
+
+/// Adding a video shows it to others only through a link, and the service writes that down itself.
+fn playlist_change(command: &PlaylistCommand) -> Option<&'static str> {
+    match command {
+        PlaylistCommand::Create(playlist) if !playlist.is_personal() => Some("create"),
+        PlaylistCommand::Edit { .. } => Some("edit"),
+        PlaylistCommand::Delete => Some("delete"),
+        _ => None,
     }
 }
 

@@ -12,7 +12,10 @@ use vs_core::{
 use super::routes::Need;
 use crate::meta::{
     TableError, View,
-    table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, ViewerId},
+    table::{
+        AccountRecord, AccountRole, Grant, PlaylistRecord, Scope, TokenRecord, VideoAccess,
+        ViewerId,
+    },
 };
 
 /// The hint for a caller who has to log in.
@@ -123,6 +126,7 @@ impl Caller {
                     | Grant::Link { .. }
                     | Grant::FolderLink { .. }
                     | Grant::ChannelLink { .. }
+                    | Grant::PlaylistLink { .. }
                     | Grant::Invitation => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
@@ -169,6 +173,9 @@ impl Caller {
             }
             (Grant::ChannelLink { .. }, _) => {
                 return Err(denied("the link is only for watching its channel".to_owned()));
+            }
+            (Grant::PlaylistLink { .. }, _) => {
+                return Err(denied("the link is only for watching its playlist".to_owned()));
             }
             (Grant::Join { .. }, _) => {
                 return Err(
@@ -219,6 +226,25 @@ impl Caller {
     pub fn controls(&self, access: &VideoAccess) -> bool {
         let is_owner = access.owner == self.account();
         self.has(Scope::Operate) || (self.has(Scope::Upload) && is_owner)
+    }
+
+    /// Whether the caller may change a playlist that it sees: its own, and as an operator any.
+    #[must_use]
+    pub fn may_change_playlist(&self, playlist: &PlaylistRecord) -> bool {
+        let is_owner = self.viewer() == Some(playlist.owner);
+        if playlist.is_personal() {
+            is_owner
+        } else {
+            self.has(Scope::Operate) || (is_owner && self.may_make_playlists())
+        }
+    }
+
+    /// Every account may, but not with a token that was narrowed to reading.
+    #[must_use]
+    pub fn may_make_playlists(&self) -> bool {
+        let is_viewer =
+            self.holder().is_some_and(|holder| holder.account.role == AccountRole::Viewer);
+        self.has(if is_viewer { Scope::Read } else { Scope::Upload })
     }
 
     /// A caller that sees the videos that this account sees. It is only for reading.

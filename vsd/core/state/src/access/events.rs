@@ -23,6 +23,7 @@ pub fn may_follow(
         About::Cluster
         | About::Folder(_)
         | About::Channel { .. }
+        | About::Playlist { .. }
         | About::Node { .. }
         | About::Job { .. } => {
             return Ok(false);

@@ -5,9 +5,13 @@
 //! - A link reaches only what its account could share now. A link to a folder reaches no video that
 //!   has viewers of its own, or that is in a subfolder with viewers. A link to a channel reaches no
 //!   video in another folder with viewers, and none that has viewers unless the channel has too.
+//! - A playlist opens no video to an account. A link to it reaches a video with viewers, or in a folder
+//!   with viewers, only if that is of the link's own account.
+
+use std::collections::HashSet;
 
 use vs_core::{
-    id::{AccountId, ChannelId, VideoId},
+    id::{AccountId, ChannelId, PlaylistId, VideoId},
     library::folder::FolderPath,
 };
 
@@ -18,8 +22,8 @@ use super::{
 use crate::meta::{
     TableError, View,
     table::{
-        AccountRecord, AccountRole, ChannelRecord, FolderRule, FolderRules, Grant, Placed, Scope,
-        VideoRecord,
+        AccountRecord, AccountRole, ChannelRecord, FolderRule, FolderRules, Grant, Placed,
+        PlaylistRecord, Scope, VideoRecord, ViewerId,
     },
 };
 
@@ -53,12 +57,26 @@ enum LinkTarget {
     Video(VideoId),
     Folder(FolderPath),
     Channel { id: ChannelId, videos: Vec<VideoId>, is_private: bool },
+    Playlist { id: PlaylistId, maker: AccountId, videos: HashSet<VideoId> },
 }
 
 impl Visibility {
     /// # Errors
     /// When the tables cannot be read.
     pub fn new(view: &View<'_>, caller: &Caller) -> Result<Self, TableError> {
+        Self::for_video(view, caller, None)
+    }
+
+    /// The same if it is only asked about one video. A player asks for every piece, and its link may be
+    /// for a playlist of thousands.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn for_video(
+        view: &View<'_>,
+        caller: &Caller,
+        only: Option<VideoId>,
+    ) -> Result<Self, TableError> {
         if caller.has(Scope::Operate) {
             return Ok(Self::without_barriers(Reach::Everything));
         }
@@ -72,12 +90,7 @@ impl Visibility {
         let rules = view.folder_rules()?;
         if token.grant.is_link() {
             let token = view.token(token.hash)?.unwrap_or_else(|| token.clone());
-            let channel = view.channel_of(&token.grant)?;
-            return Ok(Self::of_any_link(
-                &TokenHolder { token, account },
-                &rules,
-                channel.as_ref(),
-            ));
+            return Self::of_link_for(view, &TokenHolder { token, account }, &rules, only);
         }
 
         // A token sees no more than its scopes allow, whatever the role of its account is.
@@ -95,26 +108,26 @@ impl Visibility {
         Self { barriers: Barriers::new(barriers), reach: Reach::Account(Box::new(account)) }
     }
 
-    /// What a link to a video or a folder reaches under these rules.
-    #[must_use]
-    pub fn of_link(link: &TokenHolder, rules: &FolderRules) -> Self {
-        Self::of_any_link(link, rules, None)
+    /// What a link reaches under these rules.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn of_link(
+        view: &View<'_>,
+        link: &TokenHolder,
+        rules: &FolderRules,
+    ) -> Result<Self, TableError> {
+        Self::of_link_for(view, link, rules, None)
     }
 
-    /// The same for a link that may be for this channel.
-    #[must_use]
-    pub fn of_any_link(
+    fn of_link_for(
+        view: &View<'_>,
         TokenHolder { token, account }: &TokenHolder,
         rules: &FolderRules,
-        channel: Option<&ChannelRecord>,
-    ) -> Self {
-        let shareable = match account.role {
-            AccountRole::Viewer => return Self::without_barriers(Reach::Nothing),
-            AccountRole::Uploader => Shareable::OwnedBy(account.id),
-            AccountRole::Editor | AccountRole::Operator | AccountRole::Admin => {
-                Shareable::Seen(Box::new(Self::of_account(account.clone(), rules)))
-            }
-        };
+        only: Option<VideoId>,
+    ) -> Result<Self, TableError> {
+        let nothing = Self::without_barriers(Reach::Nothing);
+        let Some(shareable) = Shareable::by(account, rules) else { return Ok(nothing) };
 
         // Whoever shares a folder that has viewers means to, as with a private video. What another
         // uploader has said of their own videos still holds.
@@ -124,21 +137,56 @@ impl Visibility {
         };
 
         let reach = |target| Reach::Link { target, shareable };
-        match &token.grant {
+        Ok(match &token.grant {
             Grant::Link { video, .. } => Self::without_barriers(reach(LinkTarget::Video(*video))),
             Grant::FolderLink { folder, .. } => Self {
                 reach: reach(LinkTarget::Folder(folder.clone())),
                 barriers: barriers_beside(folder),
             },
-            Grant::ChannelLink { .. } if let Some(channel) = channel => {
+            Grant::ChannelLink { channel, .. } if let Some(channel) = view.channel(*channel)? => {
                 let videos =
                     channel.open_streams.iter().copied().chain(channel.last_recording).collect();
                 let is_private = channel.access.viewers.is_some();
                 let reach = reach(LinkTarget::Channel { id: channel.id, videos, is_private });
                 Self { reach, barriers: barriers_beside(&channel.folder) }
             }
-            _ => Self::without_barriers(Reach::Nothing),
-        }
+            // Whoever may add to a playlist chooses what its links show, so only its owner has any.
+            &Grant::PlaylistLink { playlist: id, .. }
+                if view
+                    .playlist(id)?
+                    .is_some_and(|playlist| playlist.owner == ViewerId::of(account)) =>
+            {
+                let videos = match only {
+                    Some(video) => {
+                        HashSet::from_iter(view.playlist_has(id, video)?.then_some(video))
+                    }
+                    None => HashSet::from_iter(view.playlist_videos(id)?),
+                };
+                Self::of_playlist_link(account, id, videos, rules)
+            }
+            _ => nothing,
+        })
+    }
+
+    /// What a link to one video reaches, if this account has made it.
+    #[must_use]
+    pub fn of_video_link(maker: &AccountRecord, video: VideoId, rules: &FolderRules) -> Self {
+        let link = |shareable| Reach::Link { target: LinkTarget::Video(video), shareable };
+        Self::without_barriers(Shareable::by(maker, rules).map_or(Reach::Nothing, link))
+    }
+
+    /// What a link reaches that this account has made to a playlist with these videos.
+    #[must_use]
+    pub fn of_playlist_link(
+        maker: &AccountRecord,
+        id: PlaylistId,
+        videos: HashSet<VideoId>,
+        rules: &FolderRules,
+    ) -> Self {
+        let target = LinkTarget::Playlist { id, maker: maker.id, videos };
+        let reach = Shareable::by(maker, rules)
+            .map_or(Reach::Nothing, |shareable| Reach::Link { target, shareable });
+        Self { reach, barriers: Barriers::new(rules.rules.iter()) }
     }
 
     fn without_barriers(reach: Reach) -> Self {
@@ -178,7 +226,11 @@ impl Visibility {
                 target.includes(video)
                     && shareable.includes(video)
                     && !video.is_trashed
-                    && !self.barriers.around(video.folder).any(|rule| video.is_covered_by(rule))
+                    && (target.overrides_viewers_of(video)
+                        || !self
+                            .barriers
+                            .around(video.folder)
+                            .any(|rule| video.is_covered_by(rule)))
             }
         }
     }
@@ -192,6 +244,23 @@ impl Visibility {
                     && shareable.includes(channel.as_video())
             }
             _ => self.sees_placed(channel.as_video()),
+        }
+    }
+
+    /// Whether the caller is among those whom a playlist is for. It says nothing of its videos.
+    #[must_use]
+    pub fn sees_playlist(&self, caller: &Caller, playlist: &PlaylistRecord) -> bool {
+        match &self.reach {
+            _ if caller.viewer() == Some(playlist.owner) => true,
+            _ if playlist.is_personal() => false,
+            Reach::Nothing => false,
+            Reach::Everything => true,
+            Reach::Account(account) => {
+                playlist.viewers.as_ref().is_none_or(|viewers| account.named_in(viewers).is_some())
+            }
+            Reach::Link { target, .. } => {
+                matches!(target, LinkTarget::Playlist { id, .. } if *id == playlist.id)
+            }
         }
     }
 
@@ -213,6 +282,17 @@ impl Visibility {
 }
 
 impl Shareable {
+    /// `None` for an account that shares nothing.
+    fn by(maker: &AccountRecord, rules: &FolderRules) -> Option<Self> {
+        match maker.role {
+            AccountRole::Viewer => None,
+            AccountRole::Uploader => Some(Self::OwnedBy(maker.id)),
+            AccountRole::Editor | AccountRole::Operator | AccountRole::Admin => {
+                Some(Self::Seen(Box::new(Visibility::of_account(maker.clone(), rules))))
+            }
+        }
+    }
+
     fn includes(&self, video: Placed<'_>) -> bool {
         match self {
             Self::OwnedBy(maker) => video.access.owner == Some(*maker),
@@ -222,10 +302,20 @@ impl Shareable {
 }
 
 impl LinkTarget {
+    /// Whoever puts their own private video into a shared playlist means to. Another account may make its video
+    /// private later, and knows nothing of the link.
+    fn overrides_viewers_of(&self, video: Placed<'_>) -> bool {
+        matches!(self, Self::Playlist { maker, .. } if video.access.owner.is_none_or(|owner| owner == *maker))
+    }
+
     fn includes(&self, video: Placed<'_>) -> bool {
         match self {
             Self::Video(shared) => *shared == video.id,
             Self::Folder(shared) => video.access.viewers.is_none() && shared.contains(video.folder),
+            Self::Playlist { videos, .. } => {
+                videos.contains(&video.id)
+                    && (video.access.viewers.is_none() || self.overrides_viewers_of(video))
+            }
             Self::Channel { videos, is_private, .. } => {
                 videos.contains(&video.id) && (*is_private || video.access.viewers.is_none())
             }

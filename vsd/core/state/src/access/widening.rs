@@ -108,13 +108,13 @@ impl Widening {
                     accounts.iter().find(|(account, _)| Some(account.id) == token.account)
             {
                 let mut link = TokenHolder { token, account: maker.clone() };
-                let before = Visibility::of_link(&link, &rules_before);
+                let before = Visibility::of_link(view, &link, &rules_before)?;
 
                 link.account = maker_after.clone();
                 if let Some(rename) = rename {
                     rename.move_link(&mut link.token);
                 }
-                let after = Visibility::of_link(&link, &rules_after);
+                let after = Visibility::of_link(view, &link, &rules_after)?;
                 folder_links.push(FolderLink { hash: link.token.hash, before, after });
             }
         }

@@ -33,17 +33,19 @@ use super::{
         nodes::Nodes,
         notes::Notes,
         parts::{IndexPages, MisplacedRows, PartBytes, Parts},
+        playlists::{FavouriteCounts, PlaylistOrder, PlaylistRanks, Playlists},
         renditions::{Encodings, Workers},
         security::Security,
         settings::Settings,
         sinks::Sinks,
+        sources::PurgedSources,
         streams::{OpenStreams, Streams},
         tiers::{NightlyBackup, Tiers},
         tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
         videos::{ByAge, ByAsset, ByFileName, ByTitle, UploadedAgain, Videos},
-        watching::{ProgressByVideo, Progresses, ViewerLanguages},
+        watching::{ProgressByVideo, Progresses, ViewerLanguages, ViewerSkips},
     },
     table_def::{TableDef, check, damaged_error},
     view::View,
@@ -69,7 +71,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 52] = [
+const TABLES: [(u8, CheckRecord); 58] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -116,12 +118,18 @@ const TABLES: [(u8, CheckRecord); 52] = [
     table_check::<ProgressByVideo>(),
     table_check::<ViewerLanguages>(),
     table_check::<ViewDays>(),
+    table_check::<ViewerSkips>(),
     table_check::<Streams>(),
     table_check::<OpenStreams>(),
     table_check::<Chats>(),
     table_check::<Messages>(),
     table_check::<Channels>(),
     table_check::<RemovedChannels>(),
+    table_check::<Playlists>(),
+    table_check::<PlaylistOrder>(),
+    table_check::<PlaylistRanks>(),
+    table_check::<FavouriteCounts>(),
+    table_check::<PurgedSources>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

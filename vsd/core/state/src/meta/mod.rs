@@ -75,12 +75,18 @@
 //! | `71` | [`table::watching`], by video | video, viewer | - |
 //! | `72` | [`table::watching`], languages | viewer | preferred languages |
 //! | `73` | [`table::daily_views`] | video, day | [`DailyViews`](table::daily_views::DailyViews) |
+//! | `74` | [`table::watching`], skips | viewer | the kinds of marks that are skipped |
 //! | `80` | [`table::streams`] | video | [`StreamRecord`](table::streams::StreamRecord) |
 //! | `81` | [`table::streams`], open ones | video | - |
 //! | `82` | [`table::chats`] | video | [`ChatRecord`](table::chats::ChatRecord) |
 //! | `83` | [`table::chats`], messages | video, number | [`MessageRecord`](table::chats::MessageRecord) |
 //! | `84` | [`table::channels`] | channel | [`ChannelRecord`](table::ChannelRecord) |
 //! | `85` | [`table::channels`], removed ones | channel | - |
+//! | `90` | [`table::playlists`] | playlist | [`PlaylistRecord`](table::PlaylistRecord) |
+//! | `91` | [`table::playlists`], order | playlist, rank | video |
+//! | `92` | [`table::playlists`], ranks | playlist, video | rank |
+//! | `93` | [`table::playlists`], favourites | video | how many have it as a favourite |
+//! | `94` | [`table::sources`] | SHA-256 of owner and source | [`PurgedSource`](table::PurgedSource) |
 
 pub mod apply;
 mod asset_changes;
@@ -111,6 +117,7 @@ pub use crate::meta::command::live::{
 pub use crate::meta::command::piece::{
     DraftPlace, PieceChunks, PieceCommand, RunRequest, StoredPiece,
 };
+pub use crate::meta::command::playlist::PlaylistCommand;
 pub use crate::meta::command::restore::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use crate::meta::command::tier::TierCommand;
 pub use asset_changes::{AssetChanges, ChangeSet};

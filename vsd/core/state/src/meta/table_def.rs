@@ -7,8 +7,8 @@ use vs_core::{
     codec,
     hash::Hash,
     id::{
-        AccountId, AssetId, Ballot, ChannelId, DirId, Epoch, GroupId, JobId, NodeId, UploadId,
-        Version, VideoId,
+        AccountId, AssetId, Ballot, ChannelId, DirId, Epoch, GroupId, JobId, NodeId, PlaylistId,
+        UploadId, Version, VideoId,
     },
 };
 
@@ -150,8 +150,8 @@ macro_rules! wrapped_part {
 }
 
 wrapped_part!(
-    AccountId, AssetId, Ballot, ChannelId, DirId, Epoch, GroupId, Hash, JobId, NodeId, UploadId,
-    Version, VideoId
+    AccountId, AssetId, Ballot, ChannelId, DirId, Epoch, GroupId, Hash, JobId, NodeId, PlaylistId,
+    UploadId, Version, VideoId
 );
 
 impl KeyPart for [u8; 32] {

@@ -17,6 +17,7 @@ const FADE_SECONDS = '3';
 /** Buttons that have the focus stay for longer, since arrows are slower than a mouse. */
 const FOCUSED_FADE_SECONDS = '8';
 const SWIPE_PIXELS_MIN = 60;
+const OFFERED_SKIP = '#skip:not([hidden]) button:not([hidden])';
 
 const player = () => need('#player', HTMLElement);
 const buttonRow = () => need('.buttons', HTMLElement);
@@ -82,6 +83,9 @@ function actionsByKey(video) {
     ['n', () => click('[rel=next]')],
     ['p', () => click('[rel=prev]')],
     ['c', nextSubtitles],
+    ['s', () => click(OFFERED_SKIP)],
+    ['h', () => click('[data-playlist=favourites] button')],
+    ['w', () => click('[data-playlist=watch-later] button')],
     ['MediaPlayPause', () => togglePlay(video)],
     ['MediaPlay', () => play(video)],
     ['MediaPause', () => video.pause()],
@@ -169,8 +173,10 @@ function pressRemoteKey(video, key, focused) {
   if (isArrow(key)) return pressArrow(video, key, focused);
 
   if (['Back', 'Escape'].includes(key) && shownMenu()) closeMenu();
-  else if (key === 'Enter' && focused.matches('body, #player')) togglePlay(video);
-  else return false;
+  else if (key !== 'Enter' || !focused.matches('body, #player')) return false;
+  // A remote has only this key for the button that skips.
+  else if (!video.paused && document.querySelector(OFFERED_SKIP)) click(OFFERED_SKIP);
+  else togglePlay(video);
   return true;
 }
 

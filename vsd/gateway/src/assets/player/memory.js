@@ -1,6 +1,6 @@
-// Tells the library where the viewer is, for how long they watch, and which languages they have chosen.
+// Tells the library where the viewer is, for how long they watch, and what they have chosen.
 
-/** @import { VideoInfo, Languages } from './stream.js' */
+/** @import { VideoInfo, Languages, MarkKind } from './stream.js' */
 
 const REPORT_MS = 10_000;
 /** A video that plays tells its time more often than this. */
@@ -38,6 +38,14 @@ export const preferredLanguages = (info) => ({ ...info.languages, ...chosen });
 export function rememberLanguage(info, kind, language = 'und') {
   chosen[kind] = language;
   if (info.languages && language !== 'und') send('PATCH', '/languages', { [kind]: language });
+}
+
+/**
+ * @param {VideoInfo} info
+ * @param {MarkKind[]} kinds
+ */
+export function rememberSkips(info, kinds) {
+  if (info.skips) send('PUT', '/skips', { kinds });
 }
 
 /**

@@ -1,7 +1,7 @@
 // Goes on to the next episode or clip, or back. The video element stays, so that full screen and the browser's
 // permission to play do too.
 
-import { fetchPage, need } from '../dom.js';
+import { fetchPage, IS_EMBEDDED, need } from '../dom.js';
 import { focusPicture } from './input.js';
 
 const PAUSE_MS = 5000;
@@ -25,7 +25,8 @@ async function turnTo(url) {
   if (document.querySelector('#about:focus-within')) focusPicture();
   need('#about', HTMLElement).replaceWith(need('#about', HTMLElement, page));
   document.title = page.title;
-  history.replaceState(null, '', url);
+  // A frame in a sandbox may not change its address.
+  if (!IS_EMBEDDED) history.replaceState(null, '', url);
   return player;
 }
 

@@ -9,6 +9,7 @@ import { listenToKeys, listenToSwipes, listenToTaps } from './input.js';
 import { preferredLanguages, rememberWatching } from './memory.js';
 import { inLanguage, offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
 import { followWithNext } from './next.js';
+import { followMarks, offerSkips } from './skip.js';
 import { Hls, play, Stream, showRefusal, showTrouble } from './stream.js';
 
 /** @import { VideoInfo } from './stream.js' */
@@ -18,6 +19,7 @@ const COMMENTS_POLL_MS = 10_000;
 const controller = need('#player', HTMLElement);
 const video = need('video', HTMLVideoElement);
 const upNext = need('#up-next', HTMLElement);
+const skipBar = need('#skip', HTMLElement);
 /** Its signal ends all that belongs to the current video. */
 let current = new AbortController();
 
@@ -57,6 +59,7 @@ function streamWithMenus(info, signal) {
     offerQualities(stream);
     offerSpeeds(video);
     offerChapters(video, info, signal);
+    offerSkips(info);
   });
 }
 
@@ -87,6 +90,7 @@ function show(player) {
     show(next);
     play(video);
   });
+  followMarks(video, info, skipBar, signal);
   shareWithTime();
   if (document.querySelector('#chat')) {
     new Chat(info.base, new Gateways(info.gateways), video, signal).follow(COMMENTS_POLL_MS);
@@ -124,7 +128,7 @@ if (Hls.isSupported()) {
   if (!IS_EMBEDDED) video.addEventListener('play', showWhole, { once });
 } else {
   // Older iPhones play HLS only by themselves, and choose tracks in their own controls.
-  controller.replaceWith(video, need('#trouble', HTMLElement), upNext);
+  controller.replaceWith(video, need('#trouble', HTMLElement), skipBar, upNext);
 }
 show(controller);
 

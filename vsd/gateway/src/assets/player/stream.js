@@ -25,6 +25,8 @@ import {
  * @property {string[]} gateways The origins of other gateways.
  * @property {string | null} storyboard
  * @property {{startMs: number, label: string}[]} chapters
+ * @property {Mark[]} marks
+ * @property {MarkKind[] | null} skips What the viewer skips without being asked. It is null like `languages`.
  * @property {number} positionMs Where the viewer has left it.
  * @property {number} durationMs
  * @property {number} lookupMsMax Whoever begins elsewhere has to watch for this long to lose that place.
@@ -35,6 +37,8 @@ import {
  */
 
 /** @typedef {{audio?: string | null, subtitles?: string | null}} Languages */
+/** @typedef {'intro' | 'recap' | 'credits' | 'sponsor'} MarkKind */
+/** @typedef {{kind: MarkKind, startMs: number, endMs: number}} Mark */
 
 /** The class of hls.js, which its script has put there. */
 export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));

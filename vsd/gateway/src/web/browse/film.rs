@@ -27,6 +27,7 @@ use crate::{
     state::Shared,
     web::parts::{
         frame::Frame,
+        keep_buttons::keep_buttons,
         titles::dotted,
         urls::{self, ClipList},
         words::running_time,
@@ -36,7 +37,7 @@ use crate::{
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let state = gateway.library().freshest().await;
     let detail = gateway.library().detail(&call.caller, &name, Consistency::Stale).await?;
-    let film = &detail.video.unwrap_or_default();
+    let film = &detail.video.clone().unwrap_or_default();
     if film.video_kind() != VideoKind::Film || film.status() != VideoStatus::Ready {
         return Ok(Redirect::to(&urls::watch_page(&call, &film.id)).into_response());
     }
@@ -47,7 +48,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         listed.videos().partition(|video| video.video_kind() == VideoKind::Film);
     let cuts = Cuts::of(film, &others);
 
-    let about = &detail.about.unwrap_or_default();
+    let about = &detail.about.clone().unwrap_or_default();
     let (name, _) = film.film_name_and_cut();
     let duration_ms = cuts.parts.iter().map(|part| part.duration_ms).sum();
     let hero = Hero {
@@ -73,7 +74,8 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         }
         (related(&call, "Extras", &extras))
         (people(about))
-        p.row.closing {
+        div.row.closing {
+            @if call.caller.viewer().is_some() { (keep_buttons(film, &detail, &format!("/film/{}", film.id))) }
             @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open its folder" } }
             @if state.may_change(&call.caller, &film.id) {
                 a.button href={ "/share?video=" (film.id) } { "Share" }

@@ -25,13 +25,14 @@ use crate::{
 
 const ROW_CARDS: u32 = 12;
 /// The rows of the first page, each with its title and the page of its whole list.
-const ROWS: [(Shelf, Purpose, &str, &str); 7] = [
+const ROWS: [(Shelf, Purpose, &str, &str); 8] = [
     (Shelf::Live, Purpose::Playing, "Live now", "/live"),
     (Shelf::Continue, Purpose::Playing, "Continue watching", "/browse/continue"),
     (Shelf::NextEpisodes, Purpose::Playing, "Next episodes", "/browse/next"),
     (Shelf::NewTitles, Purpose::Browsing, "Recently added", "/browse/new"),
     (Shelf::Films, Purpose::Browsing, "Films", "/browse/films"),
     (Shelf::AllSeries, Purpose::Browsing, "Series", "/browse/series"),
+    (Shelf::FilledPlaylists, Purpose::Browsing, "Playlists", "/playlist"),
     (Shelf::Subfolders, Purpose::Browsing, "Folders", "/browse/folders"),
 ];
 const TRASH_TAB: &str = "trash";
@@ -49,6 +50,9 @@ pub(crate) struct Shown {
     /// `trash`, or how to sort, as `sort` of `/videos`.
     #[serde(skip_serializing_if = "String::is_empty")]
     tab: String,
+    /// Only the videos of this account.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    owner: String,
     /// A page token.
     page: Option<String>,
     /// How many matches of a search to skip.
@@ -73,6 +77,9 @@ impl Shown {
         } else {
             params.sort = self.tab.clone();
         }
+        if !self.owner.is_empty() {
+            params.filter += &format!(",owner={}", self.owner);
+        }
         params
     }
 }
@@ -85,7 +92,7 @@ pub(crate) async fn page(
     // Stale reads are then as new as can be, and the page also works without a quorum.
     gateway.library().freshest().await;
 
-    if !shown.tab.is_empty() || shown.page.is_some() {
+    if !shown.tab.is_empty() || !shown.owner.is_empty() || shown.page.is_some() {
         all_videos(&gateway, &call, &shown).await
     } else if shown.q.trim().is_empty() {
         first_page(&gateway, &call).await
@@ -127,11 +134,14 @@ async fn all_videos(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
 
     let content = html! {
         .heading {
-            h1 { @if shown.q.is_empty() { (title) } @else { "Videos with “" (shown.q) "”" } }
+            h1 {
+                @if shown.q.is_empty() { (title) } @else { "Videos with “" (shown.q) "”" }
+                @if !shown.owner.is_empty() { " of " (shown.owner) }
+            }
             @if !listed.items.is_empty() {
                 @if !is_trash {
-                    (orders(shown))
-                } @else if shown.q.is_empty() {
+                    (orders(call, shown))
+                } @else if shown.q.is_empty() && shown.owner.is_empty() {
                     (empty_trash_button(shown))
                 }
                 (selection_bar(call, &shown.url(), is_trash))
@@ -156,14 +166,22 @@ fn empty_trash_button(shown: &Shown) -> Markup {
     }
 }
 
-fn orders(shown: &Shown) -> Markup {
+/// The tabs for the order, and for whoever uploads one for their own videos.
+fn orders(call: &Call, shown: &Shown) -> Markup {
+    let first_page = Shown { page: None, ..shown.clone() };
+    let uploader = call.caller.holder().filter(|_| call.caller.has(Scope::Upload));
     html! {
         nav.tabs aria-label="Order" {
             @for (label, tab) in ORDERS {
-                @let target = Shown { q: shown.q.clone(), tab: tab.to_owned(), ..Shown::default() };
+                @let target = Shown { tab: tab.to_owned(), ..first_page.clone() };
                 a href=(target.url()) aria-current=[(tab == shown.tab).then_some("page")] {
                     (label)
                 }
+            }
+            @if !shown.owner.is_empty() {
+                a href=(Shown { owner: String::new(), ..first_page }.url()) { "Everybody’s" }
+            } @else if let Some(uploader) = uploader {
+                a href=(Shown { owner: uploader.account.name.clone(), ..first_page }.url()) { "Only mine" }
             }
         }
     }
@@ -174,6 +192,8 @@ fn why_empty(call: &Call, shown: &Shown) -> Markup {
         .empty {
             @if !shown.q.is_empty() {
                 p { "No video has all these words." }
+            } @else if !shown.owner.is_empty() {
+                p { "You see no such video of " (shown.owner) "." }
             } @else if shown.tab == TRASH_TAB {
                 p { "The trash is empty." }
             } @else {

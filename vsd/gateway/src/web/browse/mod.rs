@@ -4,6 +4,7 @@ pub(super) mod film;
 mod hero;
 pub(super) mod library;
 pub(super) mod lists;
+pub(super) mod playlist;
 mod read;
 mod search;
 mod sections;

@@ -3,6 +3,8 @@
 mod audience;
 pub(super) mod edit;
 pub(super) mod folder;
+pub(super) mod playlist;
+pub(super) mod playlists;
 pub(super) mod selection;
 pub(super) mod share;
 pub(super) mod trim;

@@ -21,7 +21,7 @@ use vsd_base::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::library::change::{Change, Edit};
 
-use super::{edit::own_video, folder::folder_field, share};
+use super::{edit::own_video, folder::folder_field, playlists, share};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
@@ -39,6 +39,8 @@ const TRASH_PAGE: &str = "/?tab=trash";
 enum Action {
     Watched,
     Unwatched,
+    /// Asks for the playlist to add them to.
+    Playlist,
     Move,
     Tag,
     Share,
@@ -90,6 +92,9 @@ pub(crate) async fn act(
 
     if matches!(selection.action, Action::Watched | Action::Unwatched) {
         return mark(&gateway, &call, selection).await;
+    }
+    if selection.action == Action::Playlist {
+        return playlists::ask_about(&gateway, &call, &selection.video, &selection.back).await;
     }
 
     let own = changeable(&gateway, &call, &selection).await?;
@@ -231,7 +236,7 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         (Action::Trash, _) => (Change::Trash, TRASH_PAGE),
         (Action::Restore, _) => (Change::Restore, back),
         (Action::Purge, _) => (Change::Purge, back),
-        (Action::Watched | Action::Unwatched | Action::Empty, _) => {
+        (Action::Watched | Action::Unwatched | Action::Playlist | Action::Empty, _) => {
             unreachable!("`act` does these")
         }
     };

@@ -1,4 +1,4 @@
-//! The pages that make links to videos, folders and channels, and that list and end them.
+//! The pages that make links to videos, folders, playlists and channels, and that list and end them.
 
 use std::time::Duration;
 
@@ -10,8 +10,10 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
+    embed::FrameSite,
     error::{ErrorCode, Failure},
     library::folder::FolderPath,
+    limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX},
     text::counted,
     unit::{format_length, human_ago},
 };
@@ -38,7 +40,6 @@ use crate::{
     },
 };
 
-const VIDEOS_MAX: usize = 20;
 const DEFAULT_DAYS: u32 = 7;
 const LIFETIMES: [(u32, &str); 5] = [
     (1, "For a day"),
@@ -51,10 +52,13 @@ const LIFETIMES: [(u32, &str); 5] = [
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct ShareForm {
-    /// At most 20 ids. Each gets a link of its own.
+    /// At most 1,000 ids. Several become a playlist, which gets the link.
     video: Vec<String>,
-    /// One of these two can be in place of videos.
+    /// The name of that playlist.
+    name: String,
+    /// One of these three can be in place of videos.
     folder: String,
+    playlist: String,
     channel: String,
     /// 7 by default; with 0 the link does not expire.
     days: Option<u32>,
@@ -76,7 +80,7 @@ pub(crate) struct EndedLink {
     confirmed: bool,
 }
 
-/// One thing that is shared.
+/// What is shared.
 struct Target {
     title: String,
     /// Its page for those who need no link.
@@ -84,50 +88,122 @@ struct Target {
     /// The page with only its player, for the same people. A folder has none.
     player: Option<String>,
     grant: Grant,
+    /// What its link will not show, or will show although it is private.
+    notes: Vec<String>,
 }
 
 impl ShareForm {
-    /// What the form shares: a folder, a channel, or at least one video.
-    async fn targets(&self, gateway: &Gateway, call: &Call) -> Result<Vec<Target>, Failure> {
+    /// What the form shares: a folder, a playlist, a channel or one video.
+    async fn target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
         let download = self.download;
         if !self.folder.is_empty() {
-            let grant =
-                Grant::FolderLink(v1::FolderLinkGrant { folder: self.folder.clone(), download });
-            return Ok(vec![Target {
-                title: self.folder.clone(),
-                page: urls::folder_page(&self.folder),
-                player: None,
-                grant,
-            }]);
+            return self.folder_target(gateway, call).await;
+        }
+        if !self.playlist.is_empty() {
+            let (playlist, notes) =
+                gateway.library().playlist_to_share(&call.caller, &self.playlist).await?;
+            let id = playlist.id.to_string();
+            return Ok(Target {
+                title: playlist.name,
+                page: urls::playlist_page(call, &id),
+                player: Some(urls::embedded_playlist(call, &id)),
+                grant: Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist: id, download }),
+                notes,
+            });
         }
         if !self.channel.is_empty() {
             let v1::Channel { id, name, .. } =
                 gateway.node.live.channel(call, &self.channel).await?;
-            return Ok(vec![Target {
+            return Ok(Target {
                 title: name,
                 page: urls::channel_page(&id),
                 player: Some(urls::embedded_channel(call, &id)),
                 grant: Grant::ChannelLink(v1::ChannelLinkGrant { channel: id, download }),
-            }]);
-        }
-        if !(1..=VIDEOS_MAX).contains(&self.video.len()) {
-            return Err(invalid(format!("share between 1 and {VIDEOS_MAX} videos at a time"))
-                .hint("to share more, move them into a folder and share that"));
-        }
-
-        let mut targets = Vec::new();
-        for name in &self.video {
-            let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
-            let page = urls::watch_page(call, &id);
-            targets.push(Target {
-                title,
-                page,
-                player: Some(urls::embedded_video(call, &id)),
-                grant: Grant::Link(v1::LinkGrant { video: id, download }),
+                notes: Vec::new(),
             });
         }
-        Ok(targets)
+
+        let name = self.video.first().ok_or_else(wrong_count)?;
+        let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
+        Ok(Target {
+            title,
+            page: urls::watch_page(call, &id),
+            player: Some(urls::embedded_video(call, &id)),
+            grant: Grant::Link(v1::LinkGrant { video: id, download }),
+            notes: Vec::new(),
+        })
     }
+
+    async fn folder_target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
+        let (reached, all) = gateway
+            .library()
+            .reach_of_link(&call.caller, &FolderPath::of_tag(&self.folder))
+            .await?;
+        let note = format!(
+            "The link will show {reached} of {}. The others are private, or not yours to share",
+            counted(all, "video")
+        );
+        Ok(Target {
+            title: self.folder.clone(),
+            page: urls::folder_page(&self.folder),
+            player: None,
+            grant: Grant::FolderLink(v1::FolderLinkGrant {
+                folder: self.folder.clone(),
+                download: self.download,
+            }),
+            notes: Vec::from_iter((reached < all).then_some(note)),
+        })
+    }
+
+    /// Puts its videos into a private playlist, and returns the id of that. The same nonce gives the same one.
+    async fn make_playlist(&self, gateway: &Gateway, call: &Call) -> Result<String, Failure> {
+        if self.video.len() > PAGE_ITEMS_MAX as usize {
+            return Err(wrong_count());
+        }
+        for name in &self.video {
+            own_video(gateway, call, name).await?;
+        }
+
+        let nonce =
+            Some(self.nonce.clone()).filter(|nonce| !nonce.is_empty()).unwrap_or_else(new_nonce);
+        let request = v1::CreatePlaylistRequest {
+            name: Some(self.name.trim().to_owned())
+                .filter(|name| !name.is_empty())
+                .unwrap_or_else(|| self.usual_name()),
+            viewers: call.caller.account().map(|_| v1::Viewers::default()),
+            source: format!("selection {nonce}"),
+            dry_run: false,
+        };
+        // The audit log has room for one subject, which is to be the link.
+        let mut unaudited = Call::default();
+        unaudited.caller = call.caller.clone();
+        let id = gateway.library().create_playlist(&unaudited, request).await?.id;
+        gateway
+            .library()
+            .change_playlist(
+                &unaudited,
+                v1::ChangePlaylistRequest::setting(&id, self.video.clone(), true),
+            )
+            .await?;
+        Ok(id)
+    }
+
+    fn usual_name(&self) -> String {
+        format!(
+            "{}, {}",
+            counted(self.video.len(), "video"),
+            date(wall_ms(), DAY).unwrap_or_default()
+        )
+    }
+}
+
+fn wrong_count() -> Failure {
+    invalid(format!("share between 1 and {PAGE_ITEMS_MAX} videos at a time"))
+        .hint("to share more, make a playlist and share that")
+}
+
+fn new_nonce() -> String {
+    format!("{:032x}", rand::random::<u128>())
 }
 
 pub(crate) async fn page(
@@ -144,44 +220,50 @@ pub(super) async fn ask_about(gateway: &Gateway, call: &Call, videos: &[String])
 }
 
 async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
-    let targets = form.targets(gateway, call).await?;
-    let title = match &targets[..] {
-        [only] => format!("Share “{}”", only.title),
-        _ => format!("Share {}", counted(targets.len(), "video")),
-    };
-
-    let (reached, all) = match form.folder.as_str() {
-        "" => (0, 0),
-        folder => {
-            gateway.library().reach_of_link(&call.caller, &FolderPath::of_tag(folder)).await?
-        }
+    let target = form.target(gateway, call).await?;
+    let has_several = form.video.len() > 1;
+    let title = if has_several {
+        format!("Share {}", counted(form.video.len(), "video"))
+    } else {
+        format!("Share “{}”", target.title)
     };
 
     let base = gateway.access.link_base(call);
     let content = html! {
         @if call.caller.account().is_some() {
-            @if reached < all {
-                p.note {
-                    "The link will show " (reached) " of " (counted(all, "video")) ". "
-                    "The others are private, or not yours to share."
-                }
-            }
-            (options(form, &targets[0].page))
+            @for note in &target.notes { p.note.sentence { (note) "." } }
+            (options(form, &target.page))
+        } @else if has_several {
+            form.fields method="post" action="/share" { (what_is_shared(form)) (buttons("Make the playlist", &target.page)) }
         } @else {
             p {
                 "This library has no accounts, so whoever can open this address can see and "
                 "change all of it."
             }
             (caveat_note(call, &base))
-            @for target in &targets {
-                (link_box(&target.title, &format!("{}{}", base.url, target.page)))
-                @if let Some(player) = &target.player {
-                    (embed_box(&target.title, &format!("{}{player}", base.url), &[]))
-                }
+            (link_box(&target.title, &format!("{}{}", base.url, target.page)))
+            @if let Some(player) = &target.player {
+                (embed_box(&target.title, &format!("{}{player}", base.url), &[]))
             }
         }
     };
     Ok(Frame::titled(&title).narrow(call, content))
+}
+
+fn what_is_shared(form: &ShareForm) -> Markup {
+    html! {
+        @for video in &form.video { input type="hidden" name="video" value=(video); }
+        input type="hidden" name="folder" value=(form.folder);
+        input type="hidden" name="playlist" value=(form.playlist);
+        input type="hidden" name="channel" value=(form.channel);
+        input type="hidden" name="nonce" value=(new_nonce());
+        @if form.video.len() > 1 {
+            label {
+                "They become a playlist, which is called"
+                input name="name" value=(form.usual_name()) maxlength=(PLAYLIST_NAME_CHARS_MAX);
+            }
+        }
+    }
 }
 
 fn options(form: &ShareForm, back: &str) -> Markup {
@@ -198,16 +280,10 @@ fn options(form: &ShareForm, back: &str) -> Markup {
             @if !form.channel.is_empty() {
                 " It shows what is live or comes next, and the last recording."
             }
-            @if form.video.len() > 1 {
-                " Each video gets its own link. For one link, move them into a folder and share "
-                "that."
-            }
+            @if !form.playlist.is_empty() { " It also shows videos that are added later." }
         }
         form.fields method="post" action="/share" {
-            @for video in &form.video { input type="hidden" name="video" value=(video); }
-            input type="hidden" name="folder" value=(form.folder);
-            input type="hidden" name="channel" value=(form.channel);
-            input type="hidden" name="nonce" value=(format!("{:032x}", rand::random::<u128>()));
+            (what_is_shared(form))
             label {
                 "The link works"
                 select name="days" {
@@ -241,50 +317,52 @@ fn options(form: &ShareForm, back: &str) -> Markup {
 pub(crate) async fn create(
     State(gateway): Shared,
     call: Call,
-    Fields(form): Fields<ShareForm>,
+    Fields(mut form): Fields<ShareForm>,
 ) -> Reply {
-    let targets = form.targets(&gateway, &call).await?;
+    if form.video.len() > 1 {
+        // A mistyped site must not leave a playlist behind.
+        FrameSite::parse_all(std::slice::from_ref(&form.sites))?;
+        form.playlist = form.make_playlist(&gateway, &call).await?;
+        if call.caller.account().is_none() {
+            return Ok(Redirect::to(&format!("/share?playlist={}", form.playlist)).into_response());
+        }
+    }
+
+    let target = form.target(&gateway, &call).await?;
     let days = form.days.unwrap_or(DEFAULT_DAYS);
     let lifetime = (days > 0).then(|| Duration::from_secs(86_400) * days);
-    let start = if form.t > 0 { format!("?t={}", form.t) } else { String::new() };
+    let label = match form.whom.trim() {
+        "" => target.title.clone(),
+        whom => format!("{:.150}, for {whom:.40}", target.title),
+    };
+
+    let new = NewToken {
+        grant: target.grant.clone(),
+        lifetime,
+        label,
+        frame_sites: vec![form.sites.clone()],
+    };
+    let (link, secret) = match form.nonce.as_str() {
+        "" => gateway.access.issue(&call, new).await?,
+        nonce => gateway.access.issue_once(&call, nonce, new).await?,
+    };
+    if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
+        let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
+        return Err(ended.hint("choose Share again for a new one").into());
+    }
+
     let base = gateway.access.link_base(&call);
-    if targets.len() > 1 {
-        call.audit(format!("links {}", form.video.join(",")));
-    }
-
-    let mut boxes = Vec::new();
-    for target in &targets {
-        let label = match form.whom.trim() {
-            "" => target.title.clone(),
-            whom => format!("{:.150}, for {whom:.40}", target.title),
-        };
-        let frame_sites = vec![form.sites.clone()];
-        let new = NewToken { grant: target.grant.clone(), lifetime, label, frame_sites };
-        let (link, secret) = match form.nonce.as_str() {
-            "" => gateway.access.issue(&call, new).await?,
-            nonce => gateway.access.issue_once(&call, nonce, new).await?,
-        };
-        if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
-            let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
-            return Err(ended.hint("choose Share again for a new one").into());
-        }
-
-        let url = format!("{}/s/{}", base.url, secret.reveal());
-        boxes.push(link_box(&target.title, &format!("{url}{start}")));
-        if target.player.is_some() {
-            boxes.push(embed_box(
-                &target.title,
-                &format!("{url}/embed{start}"),
-                &notes_on_embedding(&link),
-            ));
-        }
-    }
-
+    let url = format!("{}/s/{}", base.url, secret.reveal());
+    let start = if form.t > 0 { format!("?t={}", form.t) } else { String::new() };
     let content = html! {
         p { "Copy it now, because it is shown only once. You can always make another." }
+        @for note in &target.notes { p.note.sentence { (note) "." } }
         (caveat_note(&call, &base))
-        @for link in boxes { (link) }
-        p.row { a.button href=(targets[0].page) { "Done" } a href="/links" { "All shared links" } }
+        (link_box(&target.title, &format!("{url}{start}")))
+        @if target.player.is_some() {
+            (embed_box(&target.title, &format!("{url}/embed{start}"), &notes_on_embedding(&link)))
+        }
+        p.row { a.button href=(target.page) { "Done" } a href="/links" { "All shared links" } }
     };
     Ok(Frame::titled("Your link").narrow(&call, content))
 }
@@ -329,6 +407,8 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                 p.muted {
                     @if !link.folder.is_empty() {
                         "Folder " (link.folder)
+                    } @else if !link.playlist.is_empty() {
+                        "Playlist"
                     } @else if !link.channel.is_empty() {
                         "Channel"
                     } @else {

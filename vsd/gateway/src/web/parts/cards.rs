@@ -1,7 +1,8 @@
-//! The cards of films, series, clips and folders, and how a list of them is laid out.
+//! The cards of films, series, clips, folders and playlists, and how a list of them is laid out.
 
 use maud::{Markup, html};
 use vs_core::{
+    id::PlaylistId,
     library::{artwork::PictureRole, folder::FolderPath, naming::VideoKind, watching::is_begun},
     text::counted,
     unit::format_length,
@@ -30,6 +31,8 @@ pub(crate) enum Purpose {
     Timeline,
     /// The same on the page of a film or a series, whose name the cards do not repeat.
     PartOfTitle,
+    /// Every video is a still, and is followed by the next one of this playlist.
+    Playlist(PlaylistId),
 }
 
 /// Draws the cards of one caller.
@@ -47,6 +50,7 @@ enum Subject<'a> {
     /// With the folder that it stands for, if any.
     Series(&'a v1::Series, Option<&'a v1::Folder>),
     Folder(&'a v1::Folder),
+    Playlist(&'a v1::Playlist),
 }
 
 /// The shape of a picture. The policy allows no styles in the markup, so each has a class.
@@ -83,16 +87,19 @@ impl Subject<'_> {
                     Some(155..) | None => Shape::Wide,
                 }
             }
-            Self::Video(_) | Self::Folder(_) => Shape::Wide,
+            Self::Video(_) | Self::Folder(_) | Self::Playlist(_) => Shape::Wide,
         }
     }
 
-    /// `None` for a series, whose episodes may differ.
+    /// `None` for a series, whose episodes may differ, and for a personal playlist, which always is.
     fn is_private(self) -> Option<bool> {
         match self {
             Self::Video(video) | Self::Film(video) => Some(video.private),
             Self::Folder(folder) | Self::Series(_, Some(folder)) => Some(folder.viewers.is_some()),
-            Self::Series(_, None) => None,
+            Self::Playlist(playlist) if playlist.kind() == v1::PlaylistKind::Named => {
+                Some(playlist.viewers.is_some())
+            }
+            Self::Series(_, None) | Self::Playlist(_) => None,
         }
     }
 }
@@ -152,6 +159,7 @@ impl<'a> Cards<'a> {
         match item {
             Item::Video(video) => self.subject_of_video(video),
             Item::Series(series) => Subject::Series(series, None),
+            Item::Playlist(playlist) => Subject::Playlist(playlist),
             // A visitor has no page of a film or a series, and would miss what else the folder has.
             Item::Folder(folder) if self.call.link.is_some() => Subject::Folder(folder),
             Item::Folder(folder) => match (&folder.film, &folder.series) {
@@ -190,6 +198,7 @@ impl<'a> Cards<'a> {
             Subject::Film(film) => self.film_card(film),
             Subject::Series(series, _) => self.series_card(series),
             Subject::Folder(folder) => self.folder_card(folder),
+            Subject::Playlist(playlist) => self.playlist_card(playlist),
         };
 
         // The text comes first, so that the name of the link begins with the title.
@@ -198,7 +207,7 @@ impl<'a> Cards<'a> {
                 a href=(card.url) {
                     strong dir="auto" { (card.title) }
                     span.muted dir="auto" { (card.second_line) }
-                    .poster.stack[matches!(subject, Subject::Folder(_))] {
+                    .poster.stack[matches!(subject, Subject::Folder(_) | Subject::Playlist(_))] {
                         @if let Some(picture) = card.picture { img src=(picture) alt="" loading="lazy"; }
                         .marks {
                             @if card.is_watched { span.watched { "Watched" } }
@@ -221,7 +230,10 @@ impl<'a> Cards<'a> {
     }
 
     fn video_card(self, video: &v1::Video) -> Card {
-        let list = ClipList { timeline: self.purpose == Purpose::Timeline, all: false };
+        let list = match self.purpose {
+            Purpose::Playlist(id) => ClipList { playlist: Some(id), ..ClipList::default() },
+            purpose => ClipList { timeline: purpose == Purpose::Timeline, ..ClipList::default() },
+        };
         let url = match &video.best_moment {
             Some(moment) => urls::watch_page_at(self.call, &video.id, moment.start_ms),
             None => urls::play(self.call, &video.id, list),
@@ -305,6 +317,18 @@ impl<'a> Cards<'a> {
         }
     }
 
+    fn playlist_card(self, playlist: &v1::Playlist) -> Card {
+        let owner = if playlist.is_own { "" } else { &playlist.owner };
+        Card {
+            url: urls::playlist_page(self.call, &playlist.id),
+            title: playlist.name.clone(),
+            second_line: dotted([&counted(playlist.videos, "video"), owner]),
+            picture: self.picture(&playlist.cover, PictureRole::Still),
+            overlay: Markup::default(),
+            is_watched: false,
+        }
+    }
+
     fn picture(self, video: &str, role: PictureRole) -> Option<String> {
         (!video.is_empty()).then(|| urls::picture(self.call, video, role))
     }
@@ -375,7 +399,7 @@ pub(crate) fn play_all_button(call: &Call, listed: &v1::BrowseResponse, timeline
 
     html! {
         @if let [first, _, ..] = clips[..] {
-            a.button.primary href=(urls::play(call, &first.id, ClipList { timeline, all: true })) {
+            a.button.primary href=(urls::play(call, &first.id, ClipList { timeline, all: true, playlist: None })) {
                 "Play all"
             }
         }

@@ -27,8 +27,9 @@ const MAIN_PAGES: [Destination; 6] = [
     ("Timeline", "/browse/timeline", Scope::Read),
     ("Upload", "/upload", Scope::Upload),
 ];
-const MENU_PAGES: [Destination; 4] = [
+const MENU_PAGES: [Destination; 5] = [
     ("All videos", "/?tab=recent", Scope::Read),
+    ("Playlists", "/playlist", Scope::Read),
     ("Live", "/live", Scope::Read),
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),

@@ -6,6 +6,7 @@ pub(crate) mod chat;
 pub(crate) mod errors;
 pub(super) mod forms;
 pub(super) mod frame;
+pub(super) mod keep_buttons;
 pub(super) mod seen_by;
 pub(super) mod selection_bar;
 pub(super) mod share_link;

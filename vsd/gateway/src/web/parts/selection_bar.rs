@@ -19,7 +19,11 @@ pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Markup {
                 ("trash", "Trash"),
             ]);
         }
-        actions.extend([("watched", "Watched"), ("unwatched", "Not watched")]);
+        actions.extend([
+            ("playlist", "Add to playlist"),
+            ("watched", "Watched"),
+            ("unwatched", "Not watched"),
+        ]);
     }
 
     html! {

@@ -2,11 +2,14 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::library::{artwork::PictureRole, folder::FolderPath};
+use vs_core::{
+    id::PlaylistId,
+    library::{artwork::PictureRole, folder::FolderPath},
+};
 use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::Grant};
 
-/// Among which others a clip is played. It is the query string of the page of a video.
+/// Among which others a video is played. It is the query string of the page of a video.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct ClipList {
@@ -16,6 +19,10 @@ pub(crate) struct ClipList {
     /// The next clip follows by itself.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) all: bool,
+    /// The id of the playlist that has the next video, which follows by itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
+    pub(crate) playlist: Option<PlaylistId>,
 }
 
 pub(crate) fn with_query(path: &str, pairs: &[(&str, &str)]) -> String {
@@ -32,6 +39,28 @@ pub(crate) fn shared_folder(call: &Call) -> Option<&FolderPath> {
         Grant::FolderLink { folder, .. } => Some(folder),
         _ => None,
     }
+}
+
+/// The playlist that the caller's link is for.
+pub(crate) fn shared_playlist(call: &Call) -> Option<PlaylistId> {
+    match call.caller.holder()?.token.grant {
+        Grant::PlaylistLink { playlist, .. } => Some(playlist),
+        _ => None,
+    }
+}
+
+pub(crate) fn playlist_page(call: &Call, id: &str) -> String {
+    call.link.clone().unwrap_or_else(|| format!("/playlist/{id}"))
+}
+
+/// What the URLs of the player and the M3U of a playlist begin with.
+pub(crate) fn playlist_files(call: &Call, id: &str) -> String {
+    call.link.clone().unwrap_or_else(|| format!("/playlists/{id}"))
+}
+
+/// The page that has only the player of a playlist.
+pub(crate) fn embedded_playlist(call: &Call, id: &str) -> String {
+    format!("{}/embed", playlist_files(call, id))
 }
 
 /// The page on which the caller sees a folder. For a visitor that is below their link.
@@ -85,7 +114,7 @@ pub(crate) fn video_files(call: &Call, id: &str) -> String {
 }
 
 /// Whether other sites may show the players of this call. They may if it has no log-in, and reaches no
-/// more than the link to a video or a channel does, or the library has no accounts.
+/// more than the link to a video, a playlist or a channel does, or the library has no accounts.
 pub(crate) fn may_be_embedded(call: &Call) -> bool {
     match call.caller.holder() {
         Some(holder) => holder.token.grant.may_be_embedded(),

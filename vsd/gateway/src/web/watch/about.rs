@@ -14,6 +14,7 @@ use vsd_core_state::access::routes::Need;
 
 use crate::web::parts::{
     errors::for_people,
+    keep_buttons::keep_buttons,
     titles::{season_name, short_title, when_made},
     urls::{self, ClipList, with_query},
 };
@@ -30,7 +31,7 @@ pub(super) enum Sequel {
 
 impl Sequel {
     /// As `assets/player/next.js` reads it.
-    fn as_str(self) -> &'static str {
+    pub(super) fn as_str(self) -> &'static str {
         match self {
             Self::Offered => "offered",
             Self::Announced => "announced",
@@ -45,11 +46,18 @@ pub(super) struct Around {
     pub(super) neighbours: v1::Neighbours,
     pub(super) sequel: Sequel,
     pub(super) list: ClipList,
+    /// The playlist that they are of, if any.
+    pub(super) playlist: Option<v1::Playlist>,
 }
 
 impl Around {
     pub(super) fn nothing(list: ClipList) -> Self {
-        Self { neighbours: v1::Neighbours::default(), sequel: Sequel::Offered, list }
+        Self {
+            neighbours: v1::Neighbours::default(),
+            sequel: Sequel::Offered,
+            list,
+            playlist: None,
+        }
     }
 }
 
@@ -65,7 +73,7 @@ pub(super) struct About<'a> {
 impl About<'_> {
     pub(super) fn markup(&self, call: &Call) -> Markup {
         let video = self.video;
-        let Around { neighbours, sequel, .. } = self.around;
+        let Around { neighbours, sequel, playlist, .. } = self.around;
         let is_listed = video.status() != VideoStatus::Trashed;
         // Whoever came by a link can open no other page, and wants nothing but the video.
         let is_member = call.link.is_none();
@@ -79,11 +87,15 @@ impl About<'_> {
             p.muted {
                 @if !video.stream().is_open() { (format_length(video.duration_ms)) " · " }
                 (when_made(video))
-                @if *sequel != Sequel::Announced && neighbours.count > 1 {
+                @if (playlist.is_some() || *sequel != Sequel::Announced) && neighbours.count > 1 {
                     " · " (neighbours.number) " of " (neighbours.count)
                 }
                 @if is_member {
                     " · " (counted(video.views, "view"))
+                    @if video.favourites > 0 { " · " (counted(video.favourites, "favourite")) }
+                    @if !video.owner.is_empty() {
+                        " · " a href=(with_query("/", &[("owner", &video.owner), ("tab", "recent")])) { "by " (video.owner) }
+                    }
                     @if video.watched { " · Watched" }
                     @if video.private { " · Private" }
                 }
@@ -91,7 +103,7 @@ impl About<'_> {
             @if video.damaged {
                 p.note { "Parts of this video are lost. Uploading its file again repairs it." }
             }
-            @if is_listed { p.row { (self.buttons(call)) } }
+            @if is_listed { .row.actions { (self.buttons(call)) } }
             @if !video.description.is_empty() { p.description dir="auto" { (video.description) } }
             @if is_member && is_listed {
                 p.row { (tags(video)) }
@@ -104,7 +116,7 @@ impl About<'_> {
         }
     }
 
-    /// A link to the film, the series, the timeline or the folder.
+    /// A link to the playlist, the film, the series, the timeline or the folder.
     fn way_back(&self, call: &Call) -> Markup {
         let video = self.video;
         let folder = video.folder();
@@ -112,7 +124,9 @@ impl About<'_> {
             || html! { a href=(urls::folder_page_for(call, &folder)) { (folder.name()) } };
 
         html! {
-            @if call.link.is_some() {
+            @if let Some(playlist) = &self.around.playlist {
+                a href=(urls::playlist_page(call, &playlist.id)) { (playlist.name) }
+            } @else if call.link.is_some() {
                 @if urls::shared_folder(call).is_some() { (to_folder()) }
             } @else if !video.series.is_empty() {
                 a href=(urls::series_page(&video.series)) { (video.series) } " › " (season_name(video.season))
@@ -128,7 +142,7 @@ impl About<'_> {
 
     fn buttons(&self, call: &Call) -> Markup {
         let id = &self.video.id;
-        let Around { neighbours, sequel, list } = self.around;
+        let Around { neighbours, sequel, list, .. } = self.around;
         let may_download = call.caller.require(Need::Download).is_ok();
         let original =
             self.detail.tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
@@ -147,6 +161,7 @@ impl About<'_> {
                     a.button href=(urls::play(call, id, ClipList { all: true, ..*list })) { "Play all" }
                 }
             }
+            @if call.caller.viewer().is_some() { (keep_buttons(self.video, self.detail, &urls::watch_page(call, id))) }
             @if self.may_change {
                 @if self.video.stream().is_open() {
                     a.button href={ "/live/" (id) } { "Send or end" }

@@ -3,6 +3,7 @@
 mod about;
 pub(super) mod channel;
 mod player;
+pub(super) mod playlist;
 pub(super) mod screen;
 mod stream;
 
@@ -14,7 +15,11 @@ use maud::html;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
-use vs_core::{error::Failure, library::naming::VideoKind, unit::format_length};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::naming::VideoKind,
+    unit::format_length,
+};
 use vs_wire::v1::{self, VideoStatus};
 use vsd_base::{
     call::Call,
@@ -43,10 +48,13 @@ pub(crate) async fn page(
 ) -> Reply {
     let screen = Screen::of(&gateway, &call, &name, Setting::Page).await?;
     let video = &screen.video;
-    let mut around = Around::nothing(list);
-    if video.status() == VideoStatus::Ready {
-        around = videos_around(&gateway, &call, video, list).await?;
-    }
+    let around = match in_playlist(&gateway, &call, video, list).await? {
+        Some(around) => around,
+        None if video.status() == VideoStatus::Ready => {
+            videos_around(&gateway, &call, video, ClipList { playlist: None, ..list }).await?
+        }
+        None => Around::nothing(list),
+    };
 
     let summary = format!("{} {}", format_length(video.duration_ms), video.description);
     let base = gateway.access.link_base(&call);
@@ -68,6 +76,30 @@ pub(crate) async fn embedded(
     Ok(screen.frame(&screen.video.title).embedded(&call, screen.markup.clone()))
 }
 
+/// The videos around one that is played in a playlist. `None` if the playlist is gone, or no longer has it.
+async fn in_playlist(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    list: ClipList,
+) -> Result<Option<Around>, Failure> {
+    let Some(id) = urls::shared_playlist(call).or(list.playlist) else { return Ok(None) };
+    let playlist = match gateway.library().playlist(&call.caller, &id.to_string()).await {
+        Err(failure) if failure.code == ErrorCode::NotFound => return Ok(None),
+        found => found?,
+    };
+
+    let neighbours = gateway.library().neighbours_in(&call.caller, &playlist, &video.id)?;
+    let sequel =
+        if video.video_kind() == VideoKind::Clip { Sequel::AtOnce } else { Sequel::Announced };
+    Ok((neighbours.count > 0).then_some(Around {
+        neighbours,
+        sequel,
+        list,
+        playlist: Some(playlist.described),
+    }))
+}
+
 /// The episodes or parts around a video, or else the clips around it.
 async fn videos_around(
     gateway: &Gateway,
@@ -82,7 +114,7 @@ async fn videos_around(
         // A clip may be one of several parts, such as the first disc of a wedding.
         let neighbours = library.neighbours(&call.caller, &video.id).await?;
         if !is_clip || neighbours.count > 1 {
-            return Ok(Around { neighbours, sequel: Sequel::Announced, list });
+            return Ok(Around { neighbours, sequel: Sequel::Announced, list, playlist: None });
         }
     }
 
@@ -91,7 +123,7 @@ async fn videos_around(
     let in_folder = (!list.timeline).then_some(order);
     let neighbours = library.neighbours_of_clip(&call.caller, &video.id, in_folder).await?;
     let sequel = if list.all { Sequel::AtOnce } else { Sequel::Offered };
-    Ok(Around { neighbours, sequel, list })
+    Ok(Around { neighbours, sequel, list, playlist: None })
 }
 
 /// What the forms on the page of a video send.

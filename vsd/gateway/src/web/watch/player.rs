@@ -5,6 +5,7 @@ use serde::Serialize;
 use vs_core::{
     library::{
         artwork::PictureRole,
+        marks::{MarkKind, Skips},
         naming::VideoKind,
         watching::{Languages, is_begun, lookup_ms_max},
     },
@@ -23,6 +24,9 @@ pub(super) struct Player<'a> {
     pub(super) gateways: &'a [String],
     /// The languages that the caller prefers, or `None` if nothing is remembered.
     pub(super) languages: Option<Languages>,
+    pub(super) marks: &'a [v1::Mark],
+    /// The kinds of marks that the caller skips, or `None` in the same case.
+    pub(super) skips: Option<Skips>,
 }
 
 /// What the player's script is told about a video. The type of the same name in
@@ -36,6 +40,8 @@ struct VideoInfo<'a> {
     gateways: &'a [String],
     storyboard: Option<String>,
     chapters: Vec<Chapter>,
+    marks: Vec<Mark>,
+    skips: Option<&'a Skips>,
     position_ms: u64,
     duration_ms: u64,
     lookup_ms_max: u64,
@@ -50,6 +56,14 @@ struct VideoInfo<'a> {
 struct Chapter {
     start_ms: u64,
     label: String,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Mark {
+    kind: MarkKind,
+    start_ms: u64,
+    end_ms: u64,
 }
 
 impl Player<'_> {
@@ -76,6 +90,12 @@ impl Player<'_> {
             label: format!("{} {}", format_length(chapter.start_ms), chapter.title),
         };
 
+        let mark = |mark: &v1::Mark| Mark {
+            kind: mark.kind().into(),
+            start_ms: mark.start_ms,
+            end_ms: mark.end_ms,
+        };
+
         // The smallest picture is the quickest to decode.
         let smallest =
             self.presentation.video(Audience::Browsers).pop().map(|stream| &stream.track);
@@ -87,6 +107,8 @@ impl Player<'_> {
             storyboard: smallest
                 .map(|track| format!("{base}/{}/storyboard.vtt", self.presentation.path_of(track))),
             chapters: self.chapters.iter().map(chapter).collect(),
+            marks: self.marks.iter().map(mark).collect(),
+            skips: self.skips.as_ref(),
             position_ms: if resumes { position_ms } else { 0 },
             duration_ms,
             lookup_ms_max: lookup_ms_max(duration_ms),
@@ -126,6 +148,7 @@ pub(super) fn controls() -> Markup {
                 media-fullscreen-button notooltip {}
             }
         }
+        #skip.row noautohide hidden { button data-skip {} button.primary data-next {} }
         #up-next noautohide hidden {
             p role="status" dir="auto" {}
             .row { button.primary { "Play now" } button data-cancel { "Cancel" } }

@@ -75,6 +75,9 @@ impl Screen {
                     chapters,
                     gateways: &gateways,
                     languages,
+                    // Whoever looks for the place to cut must be able to play all of it.
+                    marks: if setting == Setting::Trimming { &[] } else { &detail.marks },
+                    skips: library.skips(caller)?.filter(|_| setting == Setting::Page),
                 };
                 (player.markup(call), Some("player/player.js"))
             }

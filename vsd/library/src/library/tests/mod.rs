@@ -10,6 +10,7 @@ mod household;
 mod limits;
 mod lists;
 mod names;
+mod playlists;
 mod support;
 mod titles;
 mod tracks;

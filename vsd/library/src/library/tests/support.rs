@@ -104,6 +104,10 @@ impl TempLibrary {
     /// Makes a link to a folder, and returns a call by that link.
     pub(super) async fn share_folder(&self, maker: &Call, folder: &str) -> Call {
         let grant = Grant::FolderLink { folder: FolderPath::of_tag(folder), may_download: false };
+        self.share(maker, grant).await
+    }
+
+    pub(super) async fn share(&self, maker: &Call, grant: Grant) -> Call {
         let link = token(maker.caller.account().expect("it has an account"), grant);
         propose_accepted(&self.meta, AccessCommand::TokenAdd(link.clone()).into()).await;
 

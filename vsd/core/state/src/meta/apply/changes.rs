@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, AssetId, ChannelId, DirId, GroupId, JobId, NodeId, VideoId},
+    id::{AccountId, AssetId, ChannelId, DirId, GroupId, JobId, NodeId, PlaylistId, VideoId},
     library::folder::FOLDER_TAG,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -27,6 +27,7 @@ use crate::meta::{
         jobs::{JobNote, JobState, Jobs},
         journal::{About, Changed, Report},
         nodes::Nodes,
+        playlists::Playlists,
         streams::{StreamRecord, Streams},
         videos::{VideoRecord, Videos},
     },
@@ -50,6 +51,7 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             [Folders::TAG, ..] => found.folder_rules()?,
             [Streams::TAG, ..] => found.stream(id_of::<Streams>(key)?)?,
             [Channels::TAG, ..] => found.channel(id_of::<Channels>(key)?)?,
+            [Playlists::TAG, ..] => found.playlist(id_of::<Playlists>(key)?)?,
             [Chats::TAG, ..] => found.chat(id_of::<Chats>(key)?)?,
             _ => {}
         }
@@ -97,6 +99,7 @@ impl Comparison<'_> {
             (Changed::Tags, tags_without_folder(old).ne(tags_without_folder(new))),
             (Changed::Folder, old.folder() != new.folder()),
             (Changed::Details, has_other_details(old, new)),
+            (Changed::Marks, old.facts.marks != new.facts.marks),
             (Changed::Owner, old.access.owner != new.access.owner),
             (Changed::Viewers, old.access.viewers != new.access.viewers),
             (Changed::Content, old.asset != new.asset),
@@ -221,6 +224,20 @@ impl Comparison<'_> {
             _ => return Ok(()),
         };
         self.report(kind, About::Channel { id, name, folder });
+        Ok(())
+    }
+
+    /// A personal playlist is as private as a position, which is no event either.
+    fn playlist(&mut self, id: PlaylistId) -> Result<(), TableError> {
+        let (kind, playlist) = match (self.before.playlist(id)?, self.after.playlist(id)?) {
+            (None, Some(new)) => (EventType::PlaylistAdded, new),
+            (Some(old), Some(new)) if old != new => (EventType::PlaylistChanged, new),
+            (Some(old), None) => (EventType::PlaylistRemoved, old),
+            _ => return Ok(()),
+        };
+        if !playlist.is_personal() {
+            self.report(kind, About::Playlist { id, name: playlist.name });
+        }
         Ok(())
     }
 
@@ -408,6 +425,7 @@ fn has_other_details(old: &VideoRecord, new: &VideoRecord) -> bool {
     let mut old_facts = old.facts.clone();
     old_facts.source_folder.clone_from(&new.facts.source_folder);
     old_facts.peak_viewers = new.facts.peak_viewers;
+    old_facts.marks.clone_from(&new.facts.marks);
     if old.title != new.title {
         old_facts.is_title_set = new.facts.is_title_set;
     }

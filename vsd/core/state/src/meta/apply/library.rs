@@ -60,6 +60,8 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::ContentReplace(new) => return self.replace_content(new),
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
+            LibraryCommand::SkipsSet { viewer, skips } => self.skips_set(*viewer, skips)?,
+            LibraryCommand::PurgedSourcesAdd { sources } => self.purged_sources_add(sources)?,
             LibraryCommand::LanguagesSet { viewer, languages } => {
                 self.languages_set(*viewer, languages)?;
             }

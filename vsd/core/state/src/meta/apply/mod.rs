@@ -35,6 +35,7 @@ mod objects;
 pub(crate) mod parts;
 mod pieces;
 pub(crate) mod placed;
+mod playlists;
 pub mod publish;
 mod recording;
 pub(crate) mod rejoin;
@@ -42,6 +43,7 @@ mod replacement;
 mod reprocess;
 mod restore;
 mod sinks;
+mod sources;
 mod stream_times;
 mod stream_upkeep;
 mod streams;
@@ -266,6 +268,7 @@ impl ApplyContext<'_, '_> {
             Tier(command) => self.tier_command(command),
             Stream { video, command } => self.stream_command(*video, command),
             Channel { channel, command } => self.channel_command(*channel, command),
+            Playlist { playlist, command } => self.playlist_command(*playlist, command),
             Chat { video, command } => self.chat_command(*video, command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),

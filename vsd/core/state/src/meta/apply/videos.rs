@@ -152,6 +152,7 @@ impl ApplyContext<'_, '_> {
         self.forget_video(video.id)?;
         self.forget_stream(video.id)?;
         self.forget_chat(video.id)?;
+        self.remember_source(&video)?;
         self.keep_last_days(video.id, 0)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
         self.update_usage(&video.access, |owner| {

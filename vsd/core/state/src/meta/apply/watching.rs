@@ -1,7 +1,9 @@
-//! Positions and languages of viewers. They are no events, and change no revision.
+//! Positions, languages and skips of viewers. They are no events, and change no revision.
 
 use vs_core::{
-    id::VideoId, library::watching::Languages, limit::CAPTION_CHARS_MAX,
+    id::VideoId,
+    library::{marks::Skips, watching::Languages},
+    limit::CAPTION_CHARS_MAX,
     media::kept_range::KeptRange,
 };
 
@@ -13,6 +15,7 @@ use crate::meta::{
         videos::Videos,
         watching::{
             PROGRESS_BATCH_MAX, Progress, ProgressByVideo, Progresses, ViewerId, ViewerLanguages,
+            ViewerSkips,
         },
     },
     table_def::{key, page},
@@ -62,6 +65,16 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    pub(super) fn skips_set(&mut self, viewer: ViewerId, skips: &Skips) -> Result<(), ApplyError> {
+        self.view().upgrade()?.require_playlists().map_err(ApplyError::Rejected)?;
+        if !self.has_viewer(viewer)? {
+            return reject(Reason::NoAccount);
+        }
+
+        self.txn.put::<ViewerSkips>(&viewer, skips);
+        Ok(())
+    }
+
     /// Moves everybody's positions in a video that is trimmed. One that was cut away becomes its start.
     pub(super) fn move_positions(
         &mut self,
@@ -87,7 +100,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Removes the positions and languages of an account that is removed.
+    /// Removes the positions, the preferences and the personal playlists of an account that is removed.
     pub(super) fn forget_viewer(&mut self, viewer: ViewerId) -> Result<(), ApplyError> {
         // An older node deletes nothing, and all nodes have to write the same (CON-2).
         if !self.view().upgrade()?.has_library_commands() {
@@ -99,6 +112,11 @@ impl ApplyContext<'_, '_> {
             self.forget(viewer, video);
         }
         self.txn.delete::<ViewerLanguages>(&viewer);
+
+        if self.view().upgrade()?.has_playlists() {
+            self.txn.delete::<ViewerSkips>(&viewer);
+            self.delete_personal_playlists(viewer)?;
+        }
         Ok(())
     }
 
@@ -107,7 +125,7 @@ impl ApplyContext<'_, '_> {
         self.txn.delete::<ProgressByVideo>(&(video, viewer));
     }
 
-    fn has_viewer(&self, viewer: ViewerId) -> Result<bool, ApplyError> {
+    pub(super) fn has_viewer(&self, viewer: ViewerId) -> Result<bool, ApplyError> {
         Ok(viewer == ViewerId::FIRST || self.view().account(viewer.0)?.is_some())
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, UploadId, VideoId},
-    library::{folder::FolderPath, naming::VideoFacts, watching::Languages},
+    library::{folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages},
     media::kept_range::KeptRange,
 };
 
@@ -13,6 +13,7 @@ use crate::meta::table::{
     accounts::Principals,
     edit_basis::EditBasis,
     folders::FolderRename,
+    sources::PurgedSource,
     watching::{Progress, ViewerId},
 };
 
@@ -71,6 +72,14 @@ pub enum LibraryCommand {
         listed_ms: u64,
     },
     ContentReplace(Box<ContentReplacement>),
+    SkipsSet {
+        viewer: ViewerId,
+        skips: Skips,
+    },
+    /// Adds at most a page of the sources that a backup knows to be purged.
+    PurgedSourcesAdd {
+        sources: Vec<PurgedSource>,
+    },
 }
 
 /// Gives a video the content of another one. It keeps its id, and so its links.
@@ -96,6 +105,9 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::SkipsSet { .. } | Self::PurgedSourcesAdd { .. } => 21,
+            Self::ContentReplace(new) if new.facts.marks.is_some() => 21,
+            Self::VideoEdit { facts, .. } if facts.marks.is_some() => 21,
             Self::ContentReplace(_) => 20,
             Self::VideoEdit { facts, .. } if facts.needs_channels() => 20,
             Self::VideoEdit { facts, .. } if facts.needs_kinds() => 19,

@@ -11,6 +11,7 @@ pub(crate) mod events;
 pub(crate) mod library;
 pub(crate) mod live;
 pub(crate) mod piece;
+pub(crate) mod playlist;
 pub(crate) mod restore;
 pub(crate) mod tier;
 
@@ -20,7 +21,10 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, ChannelId, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{
+        AssetId, Ballot, ChannelId, ClusterId, Epoch, JobId, NodeId, PlaylistId, UploadId, Version,
+        VideoId,
+    },
     layout::{DesiredState, Layout, Scheme},
     library::{artwork::Artwork, naming::VideoFacts},
     manifest::{Track, TrackKind},
@@ -39,6 +43,7 @@ use super::{
         library::LibraryCommand,
         live::{ChatCommand, StreamCommand},
         piece::PieceCommand,
+        playlist::PlaylistCommand,
         restore::RestoreCommand,
         tier::TierCommand,
     },
@@ -454,6 +459,10 @@ pub enum Command {
         channel: ChannelId,
         command: Box<ChannelCommand>,
     },
+    Playlist {
+        playlist: PlaylistId,
+        command: Box<PlaylistCommand>,
+    },
     Chat {
         video: VideoId,
         command: ChatCommand,
@@ -489,6 +498,10 @@ impl Command {
         Self::Channel { channel, command: Box::new(command) }
     }
 
+    pub fn playlist(playlist: PlaylistId, command: PlaylistCommand) -> Self {
+        Self::Playlist { playlist, command: Box::new(command) }
+    }
+
     pub fn piece(rendition: &RenditionKey, command: PieceCommand) -> Self {
         Self::Piece { rendition: rendition.clone(), command: Box::new(command) }
     }
@@ -498,6 +511,8 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
+            Self::Playlist { .. } => 21,
+            Self::UploadBegin(begin) if begin.facts.marks.is_some() => 21,
             Self::Channel { .. } => 20,
             Self::UploadBegin(begin) if begin.facts.needs_channels() => 20,
             _ if self.needs_kinds() => 19,

@@ -15,7 +15,6 @@ use super::{
     accounts::VideoAccess,
     chats::ChatMode,
     streams::{StreamRecord, StreamState},
-    tokens::Grant,
     verdict::Placed,
 };
 use crate::meta::{
@@ -109,14 +108,6 @@ impl View<'_> {
     /// Whether the library has this channel, or has removed it.
     pub fn has_had_channel(&self, id: ChannelId) -> Read<bool> {
         Ok(self.channel(id)?.is_some() || load::<RemovedChannels>(self.tables, &id)?.is_some())
-    }
-
-    /// The channel that a link is for.
-    pub fn channel_of(&self, grant: &Grant) -> Read<Option<ChannelRecord>> {
-        match grant {
-            Grant::ChannelLink { channel, .. } => self.channel(*channel),
-            _ => Ok(None),
-        }
     }
 
     /// What is on and comes next at this wall time: the live stream first, and then the scheduled ones by

@@ -8,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, ChannelId, GroupId, INCARNATION_BIT, JobId, NodeId, VideoId},
+    id::{AccountId, ChannelId, GroupId, INCARNATION_BIT, JobId, NodeId, PlaylistId, VideoId},
     library::{folder::FolderPath, naming::VideoFacts},
     manifest::TrackKind,
 };
@@ -93,6 +93,7 @@ pub enum About {
     Account { id: AccountId, name: String, role: AccountRole },
     Group { id: GroupId, name: String },
     Channel { id: ChannelId, name: String, folder: FolderPath },
+    Playlist { id: PlaylistId, name: String },
 }
 
 /// Enough of a video to name it and to tell who saw it, even after it is purged.
@@ -139,6 +140,8 @@ pub enum Changed {
     /// The video has moved to another asset.
     Content,
     Chapters,
+    /// The marks to skip.
+    Marks,
     /// Who may write messages.
     Chat,
     Redundancy,

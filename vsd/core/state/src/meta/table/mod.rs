@@ -25,6 +25,7 @@ pub mod layouts;
 pub mod nodes;
 pub mod notes;
 pub mod parts;
+pub mod playlists;
 pub(crate) mod rejection;
 pub mod renditions;
 pub(crate) mod response;
@@ -32,6 +33,7 @@ pub mod sealed;
 pub mod security;
 pub mod settings;
 pub mod sinks;
+pub mod sources;
 pub mod streams;
 pub mod tiers;
 pub mod tokens;
@@ -60,10 +62,12 @@ pub use jobs::{
     JobState,
 };
 pub use nodes::{NODES_MAX, NodeRecord, NodeSpec, Role};
+pub use playlists::{PlaylistKind, PlaylistRecord};
 pub use rejection::{Reason, Rejection, Subject};
 pub use response::Response;
 pub use security::{SecurityRecord, TlsStage};
 pub use settings::{SettingName, SettingUnit};
+pub use sources::PurgedSource;
 pub use tokens::{Grant, TokenRecord};
 pub use upgrade::{COMMAND_VERSION, UpgradeRecord};
 pub use uploads::{OnDuplicate, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord};

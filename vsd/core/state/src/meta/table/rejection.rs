@@ -116,6 +116,12 @@ reasons! {
     AuthorMuted = Denied, "the owner of this video has muted you";
     NoMessage { number: u64 } = NotFound, "the video has no message {number}";
 
+    // playlists
+    NoPlaylist = NotFound, "the playlist does not exist";
+    PlaylistExists { name: String } = Conflict, "its owner has a playlist `{name}`";
+    PersonalPlaylist = Invalid, "Favourites and Watch later cannot be renamed, shared or deleted";
+    NotInPlaylist { video: VideoId } = NotFound, "video {video} is not in the playlist";
+
     // repairs by upload
     TrackNotRescued { track: String } = Integrity, "the repair would lose the track {track}";
     NothingToRepair = Integrity, "the video was purged or repaired meanwhile";
@@ -446,6 +452,11 @@ subjects! {
     Takes = "connections of a publisher in one stream";
     Channels = "channels";
     ChannelName = "name of the channel";
+    Playlists = "playlists";
+    OwnPlaylists = "playlists of one account";
+    PlaylistName = "name of the playlist";
+    PlaylistVideos = "videos in one playlist";
+    Source = "name of the source";
     Message = "message";
     Messages = "messages beside one video";
     Author = "name";

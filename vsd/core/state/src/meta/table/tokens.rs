@@ -7,7 +7,7 @@ use uuid::Uuid;
 use vs_core::{
     embed::FrameSite,
     hash::Hash,
-    id::{AccountId, ChannelId, VideoId},
+    id::{AccountId, ChannelId, PlaylistId, VideoId},
     library::folder::FolderPath,
 };
 
@@ -40,6 +40,8 @@ pub enum Grant {
     FolderLink { folder: FolderPath, may_download: bool },
     /// Lets its holder play the open streams of a channel, and its last recording.
     ChannelLink { channel: ChannelId, may_download: bool },
+    /// Lets its holder list and play the videos of a playlist of its account.
+    PlaylistLink { playlist: PlaylistId, may_download: bool },
     /// Lets its holder choose the password of its account, once.
     Invitation,
 }
@@ -47,13 +49,19 @@ pub enum Grant {
 impl Grant {
     #[must_use]
     pub fn is_link(&self) -> bool {
-        matches!(self, Self::Link { .. } | Self::FolderLink { .. } | Self::ChannelLink { .. })
+        matches!(
+            self,
+            Self::Link { .. }
+                | Self::FolderLink { .. }
+                | Self::ChannelLink { .. }
+                | Self::PlaylistLink { .. }
+        )
     }
 
     /// A link to a folder may not, since the page around one video would publish all of them.
     #[must_use]
     pub fn may_be_embedded(&self) -> bool {
-        matches!(self, Self::Link { .. } | Self::ChannelLink { .. })
+        matches!(self, Self::Link { .. } | Self::ChannelLink { .. } | Self::PlaylistLink { .. })
     }
 
     #[must_use]
@@ -63,12 +71,14 @@ impl Grant {
             Self::Link { may_download: true, .. }
                 | Self::FolderLink { may_download: true, .. }
                 | Self::ChannelLink { may_download: true, .. }
+                | Self::PlaylistLink { may_download: true, .. }
         )
     }
 
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::PlaylistLink { .. } => 21,
             Self::ChannelLink { .. } => 20,
             Self::Api { scopes } if scopes.contains(&Scope::Edit) => 16,
             Self::FolderLink { .. } | Self::Invitation => 10,
@@ -120,7 +130,11 @@ impl TokenRecord {
     /// The command version that a node needs to decode its grant and its sites.
     #[must_use]
     pub fn version(&self) -> u32 {
-        if self.frame_sites.is_empty() { self.grant.version() } else { 20 }
+        if self.frame_sites.is_empty() {
+            self.grant.version()
+        } else {
+            self.grant.version().max(20)
+        }
     }
 
     /// Whether it is a link that still plays its video.

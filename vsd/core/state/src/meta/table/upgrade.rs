@@ -5,8 +5,8 @@ use vs_core::{
     id::VideoId,
     limit::{
         CHANNELS_VERSION, EDIT_BASIS_VERSION, EVENTS_VERSION, FIRST_HELD_VERSION, GROUPS_VERSION,
-        KINDS_VERSION, LIBRARY_VERSION, LIVE_VERSION, PIECES_VERSION, RECOVERY_VERSION,
-        TIERS_VERSION, TRACKS_MAX,
+        KINDS_VERSION, LIBRARY_VERSION, LIVE_VERSION, PIECES_VERSION, PLAYLISTS_VERSION,
+        RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
     },
 };
 
@@ -20,7 +20,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 20;
+pub const COMMAND_VERSION: u32 = 21;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -55,6 +55,18 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// Whether the state has what [`PLAYLISTS_VERSION`] adds.
+    #[must_use]
+    pub fn has_playlists(&self) -> bool {
+        self.version >= PLAYLISTS_VERSION
+    }
+
+    /// # Errors
+    /// Unless it [has that](Self::has_playlists).
+    pub fn require_playlists(&self) -> Result<(), Rejection> {
+        self.require(PLAYLISTS_VERSION)
     }
 
     /// Whether the state has what [`CHANNELS_VERSION`] adds.

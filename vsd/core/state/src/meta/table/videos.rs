@@ -8,6 +8,7 @@ use vs_core::{
     id::{AssetId, InvalidId, VideoId},
     library::{
         folder::{FOLDER_TAG, FolderPath},
+        marks::{Mark, marks_of_chapters},
         naming::{Naming, StoredNames, VideoFacts},
     },
     media::details::Chapter,
@@ -98,6 +99,15 @@ impl VideoRecord {
     #[must_use]
     pub fn chapters<'a>(&'a self, in_file: &'a [Chapter]) -> &'a [Chapter] {
         if in_file.is_empty() { &self.facts.chapters } else { in_file }
+    }
+
+    /// The marks that were set, or else those that its chapters stand for.
+    #[must_use]
+    pub fn marks(&self, chapters_in_file: &[Chapter], duration_ms: u64) -> Vec<Mark> {
+        self.facts
+            .marks
+            .clone()
+            .unwrap_or_else(|| marks_of_chapters(self.chapters(chapters_in_file), duration_ms))
     }
 
     /// Its place in the list by age.

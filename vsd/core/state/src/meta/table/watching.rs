@@ -1,10 +1,10 @@
-//! What each viewer has watched, and in which languages.
+//! What each viewer has watched, in which languages, and which marks they skip.
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     id::{AccountId, VideoId},
-    library::watching::Languages,
+    library::{marks::Skips, watching::Languages},
     limit::PAGE_ITEMS_MAX,
 };
 
@@ -80,6 +80,14 @@ impl TableDef for ViewerLanguages {
     type Value = Languages;
 }
 
+pub(crate) struct ViewerSkips;
+
+impl TableDef for ViewerSkips {
+    const TAG: u8 = 0x74;
+    type Id = ViewerId;
+    type Value = Skips;
+}
+
 impl View<'_> {
     pub fn progress(&self, viewer: ViewerId, video: VideoId) -> Read<Option<Progress>> {
         load::<Progresses>(self.tables, &(viewer, video))
@@ -106,6 +114,19 @@ impl View<'_> {
             found.extend(self.progress(viewer, video)?.map(|progress| (viewer, progress)));
         }
         Ok(found)
+    }
+
+    pub fn skips(&self, viewer: ViewerId) -> Read<Skips> {
+        Ok(load::<ViewerSkips>(self.tables, &viewer)?.unwrap_or_default())
+    }
+
+    /// The account of a viewer, if the library has accounts and has not removed this one.
+    pub fn account_of_viewer(&self, viewer: ViewerId) -> Read<Option<AccountRecord>> {
+        if viewer == ViewerId::FIRST {
+            self.account_named(FIRST_ACCOUNT)
+        } else {
+            self.account(viewer.0)
+        }
     }
 
     pub fn languages(&self, viewer: ViewerId) -> Read<Languages> {

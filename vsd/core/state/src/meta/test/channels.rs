@@ -122,11 +122,9 @@ impl TestMeta {
         let view = self.view();
         let owner = view.account(account(2)).expect("it is readable").expect("it exists");
         let rules = view.folder_rules().expect("they are readable");
-        let reach = Visibility::of_any_link(
-            &TokenHolder { token: link(), account: owner },
-            &rules,
-            Some(&self.room()),
-        );
+        let reach =
+            Visibility::of_link(&view, &TokenHolder { token: link(), account: owner }, &rules)
+                .expect("it is readable");
         reach.sees(&view.video(video_id(n)).expect("it is readable").expect("it exists"))
     }
 }

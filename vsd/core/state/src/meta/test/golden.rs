@@ -23,7 +23,7 @@ use vs_core::{
 
 use super::{
     access, channels, content, daily_views, derived, edit_basis, events, groups, kinds, library,
-    live, pieces, recovery, restore, tiers,
+    live, pieces, playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -378,6 +378,7 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&kinds::entries(), include_bytes!("../golden/commands-v19.bin"));
     let version_20 = [channels::entries(), content::entries()].concat();
     assert_written_as(&version_20, include_bytes!("../golden/commands-v20.bin"));
+    assert_written_as(&playlists::entries(), include_bytes!("../golden/commands-v21.bin"));
 }
 
 #[test]

@@ -18,6 +18,7 @@ mod nodes;
 mod organisation;
 mod pieces;
 mod placement;
+mod playlists;
 mod recovery;
 mod restore;
 mod rules;

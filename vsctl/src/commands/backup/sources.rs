@@ -1,0 +1,76 @@
+//! Where trashed and purged videos were downloaded from, so that an import into a restored library does
+//! not fetch them again. Only an admin saves or restores this.
+
+use serde::{Deserialize, Serialize};
+use vs_client::rpc;
+use vs_core::{
+    error::Failure,
+    limit::{PAGE_ITEMS_MAX, PLAYLISTS_VERSION},
+};
+use vs_wire::v1;
+
+use super::{
+    access::is_admin,
+    contents::{Backup, read_checked, write_checked},
+    medium::folder::FileMode,
+};
+use crate::{app::App, commands::listing::sources};
+
+const FILE: &str = "sources.json";
+/// The JSON key of the content in its file.
+const KEY: &str = "sources";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct RemovedSource {
+    source: String,
+    /// These three say for whom it counts.
+    folder: String,
+    owner: String,
+    private: bool,
+}
+
+pub(super) fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
+    let path = backup.own_path(FILE);
+    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+}
+
+pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
+    if app.stale_status().await?.cluster_version < PLAYLISTS_VERSION {
+        return Ok(());
+    }
+
+    let mut removed = sources(false, app).await?;
+    removed.retain(|source| source.video.is_empty());
+    removed.extend(sources(true, app).await?);
+    if removed.is_empty() && !backup.has_own(FILE) {
+        return Ok(());
+    }
+
+    let saved =
+        removed.into_iter().map(|v1::VideoSource { source, folder, owner, private, .. }| {
+            RemovedSource { source, folder, owner, private }
+        });
+    write_checked(backup, &backup.own_path(FILE), KEY, &Vec::from_iter(saved), FileMode::OwnerOnly)
+        .await
+}
+
+pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
+    if app.dry_run || !backup.has_own(FILE) || !is_admin(app).await? {
+        return Ok(());
+    }
+
+    app.require_playlists_version("imports").await?;
+    for page in read(backup)?.chunks(PAGE_ITEMS_MAX as usize) {
+        let to_wire = |RemovedSource { source, folder, owner, private }| v1::VideoSource {
+            source,
+            folder,
+            owner,
+            private,
+            ..Default::default()
+        };
+        let request =
+            v1::RestoreSourcesRequest { items: page.iter().cloned().map(to_wire).collect() };
+        app.query(request, rpc!(backup.restore_sources)).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,112 @@
+//! `vsctl import`: has the user's yt-dlp fetch videos, and uploads each as soon as it is complete.
+//!
+//! yt-dlp notes a video in its archive before anybody has stored it. So the library is the only record of
+//! what was fetched: each run writes a new archive from the tags of the videos, and throws it away.
+//!
+//! Invariants:
+//! - A video counts as fetched once the library has it, and no sooner.
+//! - yt-dlp waits while a video is uploaded, so the disk holds one video at a time.
+//! - Only this process runs yt-dlp. A node never gets an address to fetch, or a cookie.
+
+mod entry;
+mod importer;
+mod known;
+mod lists;
+mod notes;
+mod playlist;
+mod report;
+mod work_dir;
+mod yt_dlp;
+
+use std::{ffi::OsString, path::PathBuf};
+
+use clap::Args;
+use clap_complete::{ArgValueCompleter, PathCompleter};
+use vs_core::{error::Exit, library::folder::FolderPath};
+
+use super::upload::find_cluster;
+use crate::app::App;
+use importer::Importer;
+use known::Known;
+use lists::{Subscription, read_archive, read_subscriptions};
+use report::Report;
+use work_dir::WorkDir;
+use yt_dlp::YtDlp;
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl import https://videos.example/@physics --folder Lectures/Physics
+  vsctl import --from-file subscriptions.txt -- --sponsorblock-mark all
+
+The same command fetches only what is new, and never what was trashed or purged.
+A channel becomes a folder, and a playlist also a playlist. It needs yt-dlp.
+Exits 9 when only some videos were imported.";
+
+/// Fetch videos, playlists and channels from the web
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct ImportArgs {
+    /// Of a video, a playlist, a channel or a feed
+    #[arg(value_name = "URL", required_unless_present = "from_file")]
+    urls: Vec<String>,
+    /// Also those in this file; a line is URL [FOLDER]
+    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
+    from_file: Option<PathBuf>,
+    /// Put the videos into this folder [default: the channel's]
+    #[arg(long, value_name = "PATH", value_parser = FolderPath::parse)]
+    folder: Option<FolderPath>,
+    /// Other accounts do not see them
+    #[arg(long)]
+    private: bool,
+    /// Leave out what this archive file of yt-dlp lists
+    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
+    archive: Option<PathBuf>,
+    /// Also fetch what was purged
+    #[arg(long)]
+    again: bool,
+    /// Download here [default: below ~/.local/state]
+    #[arg(long, value_name = "DIR", add = ArgValueCompleter::new(PathCompleter::dir()))]
+    work_dir: Option<PathBuf>,
+    /// Options for yt-dlp
+    #[arg(value_name = "OPTION", last = true)]
+    options: Vec<OsString>,
+}
+
+/// Runs `vsctl import`.
+pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
+    let report = Report::new(app)?;
+    let yt_dlp = YtDlp::new(args.options)?;
+    let archived = args.archive.as_deref().map(read_archive).transpose()?.unwrap_or_default();
+
+    let mut subscriptions: Vec<_> = args
+        .urls
+        .into_iter()
+        .map(|url| Subscription { url, folder: args.folder.clone() })
+        .collect();
+    if let Some(path) = &args.from_file {
+        subscriptions.extend(read_subscriptions(path, args.folder.as_ref())?);
+    }
+
+    app.require_playlists_version("imports").await?;
+    let cluster = find_cluster(app).await?;
+    // What the library has is asked only now, since the import that was waited for has added to it.
+    let work_dir = WorkDir::open(args.work_dir, &cluster, app).await?;
+    let known = Known::fetch(archived, work_dir.read_notes(), args.again, app).await?;
+
+    let progress = app.progress_reporter();
+    let mut importer = Importer {
+        app,
+        yt_dlp,
+        work_dir,
+        known,
+        report,
+        progress,
+        cluster,
+        is_private: args.private,
+    };
+    app.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
+    let outcome = Box::pin(importer.import_all(&subscriptions)).await;
+
+    drop(importer.progress);
+    importer.report.finish(outcome).await
+}

@@ -1,0 +1,193 @@
+//! `vsctl video mark` and `vsctl video skip`: the parts of a video that players offer to skip, and the
+//! kinds that they skip without asking.
+
+use std::time::Duration;
+
+use clap::{ArgGroup, Args};
+use clap_complete::ArgValueCompleter;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    library::marks::{Mark, MarkKind, Skips, check_marks},
+    text::sanitize,
+    unit::parse_position,
+};
+use vs_json::video::MarkRow;
+use vs_wire::v1;
+
+use crate::{
+    app::{App, millis},
+    completion,
+    output::{
+        self,
+        schema::{Schema, keys, row},
+    },
+    tables::library::MARKS,
+};
+
+const MARK_AFTER_HELP: &str = "\
+Examples:
+  vsctl video mark @last intro --from 0:30 --to 1:45
+  vsctl video mark @last credits --from 41:10
+  vsctl video mark @last sponsor --rm
+
+Without a kind it lists the marks. A new mark replaces those that it overlaps,
+and any other of its kind but `sponsor`. Nothing is cut from the video.";
+const SKIP_AFTER_HELP: &str = "\
+Examples:
+  vsctl video skip intro,sponsor
+  vsctl video skip --nothing
+
+This holds for your account, in vsplay and in the pages. Without an argument
+it prints your choice.";
+
+/// Mark an intro, a recap, credits or a sponsor
+#[derive(Args, Debug)]
+#[command(after_help = MARK_AFTER_HELP, group = ArgGroup::new("change").multiple(true).requires("kind"))]
+pub(crate) struct MarkArgs {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    id: String,
+    /// intro, recap, credits or sponsor
+    #[arg(value_parser = MarkKind::parse, requires = "change")]
+    kind: Option<MarkKind>,
+    /// It begins here, as in 1:30 or 90s [default: the start]
+    #[arg(long, value_name = "TIME", value_parser = parse_position, group = "change")]
+    from: Option<Duration>,
+    /// It ends here [default: the end]
+    #[arg(long, value_name = "TIME", value_parser = parse_position, group = "change")]
+    to: Option<Duration>,
+    /// Remove the marks of this kind
+    #[arg(long, group = "change", conflicts_with_all = ["from", "to"])]
+    rm: bool,
+}
+
+/// Choose the marks that your players skip by themselves
+#[derive(Args, Debug)]
+#[command(after_help = SKIP_AFTER_HELP)]
+pub(crate) struct SkipArgs {
+    /// Some of intro, recap, credits and sponsor
+    #[arg(value_delimiter = ',', value_parser = |name: &str| MarkKind::parse(name.trim()))]
+    kinds: Vec<MarkKind>,
+    /// Players only offer to skip
+    #[arg(long, conflicts_with = "kinds")]
+    nothing: bool,
+}
+
+row! {
+    /// The kinds of marks that an account skips.
+    struct SkipsRow(skips: &Skips) {
+        kinds: Vec<&'static str> = skips.iter().map(|kind| kind.as_str()).collect(),
+    }
+}
+
+static SKIPS: Schema = Schema { id: "kinds", keys: keys::<SkipsRow>, columns: &[] };
+
+/// Runs `vsctl video mark`.
+pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
+    MARKS.check(&app.style)?;
+    app.require_playlists_version("marks").await?;
+
+    let request =
+        v1::GetVideoRequest { video: app.resolve_video(&args.id).await?, ..Default::default() };
+    let detail = app.query(request, rpc!(meta.get_video)).await?;
+    let video = detail.video.unwrap_or_default();
+    let title = sanitize(&video.title);
+    let mut marks: Vec<Mark> = detail.marks.iter().map(Into::into).collect();
+
+    match args.kind {
+        None if marks.is_empty() && app.style.is_plain() => {
+            app.print_message(&format!("{title} has no marks"))
+        }
+        None => {}
+        Some(kind) if args.rm => {
+            if marks.extract_if(.., |mark| mark.kind == kind).count() == 0 {
+                return Err(Failure::new(
+                    ErrorCode::NotFound,
+                    format!("{title} has no mark of the kind {kind}"),
+                )
+                .into());
+            }
+            store(&marks, &video, app).await?;
+            let what = format!("the marks of the kind {kind} from {title}");
+            app.print_change(&format!("remove {what}"), &format!("removed {what}"));
+        }
+        Some(kind) => {
+            let end_ms = args.to.map_or(video.duration_ms, millis).min(video.duration_ms);
+            let new = Mark { kind, start_ms: args.from.map_or(0, millis), end_ms };
+            check_marks(&[new])?;
+
+            marks = with_mark(marks, new);
+            store(&marks, &video, app).await?;
+            app.print_change(
+                &format!("mark the {new} in {title}"),
+                &format!("marked the {new} in {title}"),
+            );
+        }
+    }
+
+    let rows: Vec<_> = marks.into_iter().map(|mark| MarkRow::new(&mark.into())).collect();
+    output::list(&app.style, &MARKS, &rows, None)?;
+    Ok(Exit::Ok)
+}
+
+fn with_mark(mut marks: Vec<Mark>, new: Mark) -> Vec<Mark> {
+    let is_replaced =
+        |old: &Mark| old.overlaps(new) || (old.kind == new.kind && new.kind != MarkKind::Sponsor);
+    marks.retain(|old| !is_replaced(old));
+    marks.push(new);
+    marks.sort_by_key(|mark| mark.start_ms);
+    marks
+}
+
+async fn store(marks: &[Mark], video: &v1::Video, app: &App) -> Result<(), Failure> {
+    let marks = v1::Marks { items: marks.iter().copied().map(Into::into).collect() };
+    let request = v1::EditVideoRequest {
+        video: video.id.clone(),
+        facts: Some(v1::VideoFacts { marks: Some(marks), ..Default::default() }),
+        if_revision: video.revision,
+        dry_run: app.dry_run,
+        ..Default::default()
+    };
+    app.mutate(request, rpc!(meta.edit_video)).await.map(drop)
+}
+
+/// Runs `vsctl video skip`.
+pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
+    SKIPS.check(&app.style)?;
+    app.require_playlists_version("marks").await?;
+
+    let chosen = (args.nothing || !args.kinds.is_empty()).then(|| Skips::from_iter(args.kinds));
+    let request =
+        v1::ChooseSkipsRequest { skips: chosen.clone().filter(|_| !app.dry_run).map(Into::into) };
+    let stored = app.query(request, rpc!(library.choose_skips)).await?;
+
+    let row = SkipsRow::new(&chosen.clone().unwrap_or_else(|| stored.into()));
+    let kinds = if row.kinds.is_empty() { "nothing".to_owned() } else { row.kinds.join(", ") };
+    if chosen.is_some() {
+        app.print_change(
+            &format!("have your players skip {kinds}"),
+            &format!("your players skip {kinds} by themselves"),
+        );
+        output::data(&app.style, &SKIPS, &row)?;
+    } else {
+        output::item(&app.style, &SKIPS, &row, |_, _| kinds + "\n")?;
+    }
+    Ok(Exit::Ok)
+}
+
+#[cfg(test)]
+mod tests {
+    use vs_core::library::marks::MarkKind::{Intro, Recap, Sponsor};
+
+    use super::*;
+
+    #[test]
+    fn a_new_mark_replaces_what_it_overlaps_and_the_only_one_of_its_kind() {
+        let mark = |kind, start_ms| Mark { kind, start_ms, end_ms: start_ms + 10 };
+        let old = vec![mark(Intro, 0), mark(Recap, 20), mark(Sponsor, 40)];
+
+        assert_eq!(with_mark(old.clone(), mark(Intro, 25)), [mark(Intro, 25), mark(Sponsor, 40)]);
+        assert_eq!(with_mark(old, mark(Sponsor, 10)).len(), 4);
+    }
+}

@@ -1,0 +1,27 @@
+//! Asks before a change by which more people would see a video.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
+
+use crate::app::App;
+
+/// Makes a change. If more people would then see a video, it asks, and then calls
+/// `change` again with `true`.
+pub(super) async fn asking_if_wider<T>(
+    app: &App,
+    change: impl AsyncFn(bool) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    let consequence = match Box::pin(change(false)).await {
+        Err(failure) if failure.code == ErrorCode::NotConfirmed => sanitize(&failure.what),
+        result => return result,
+    };
+
+    if app.dry_run {
+        app.print_message(&format!("! {consequence}"));
+    } else {
+        app.confirm(&format!("{consequence}; go on?")).await?;
+    }
+    Box::pin(change(true)).await
+}

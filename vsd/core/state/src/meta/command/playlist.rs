@@ -1,0 +1,38 @@
+//! The commands about playlists, which all need command version 21.
+
+use serde::{Deserialize, Serialize};
+use vs_core::id::VideoId;
+
+use crate::meta::table::{PlaylistRecord, Principals};
+
+/// A change of one playlist. A command names at most a page of videos, except for a restore.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PlaylistCommand {
+    /// Changes nothing if the playlist exists.
+    Create(PlaylistRecord),
+    Edit {
+        name: String,
+        viewers: Option<Principals>,
+    },
+    /// Adds videos before another one, or at the end. Those that it has keep their places.
+    Add {
+        videos: Vec<VideoId>,
+        before: Option<VideoId>,
+    },
+    /// The same for videos that it has.
+    Move {
+        videos: Vec<VideoId>,
+        before: Option<VideoId>,
+    },
+    /// Videos that it does not have are ignored.
+    Remove {
+        videos: Vec<VideoId>,
+    },
+    /// Deletes it, and revokes its links. Its videos stay in the library.
+    Delete,
+    /// Stores it as a backup has it. The videos need not exist.
+    Restore {
+        playlist: PlaylistRecord,
+        videos: Vec<VideoId>,
+    },
+}

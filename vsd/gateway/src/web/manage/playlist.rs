@@ -1,0 +1,242 @@
+//! The page that edits one playlist, and all forms that change one.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::PLAYLIST_NAME_CHARS_MAX,
+    unit::format_length,
+};
+use vs_wire::v1::{self, PlaylistKind, Shelf, change_playlist_request::Change, edit_playlist};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::Reply,
+        request::{InPath, Params},
+    },
+};
+use vsd_core_state::meta::table::Scope;
+
+use super::audience::{Audience, audience_fields};
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        cards::more_button,
+        forms::{Fields, Question, buttons},
+        frame::Frame,
+        urls::{self, on_this_site},
+    },
+};
+
+const PAGE_LINES: u32 = 100;
+
+/// The query string of the page.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Shown {
+    /// How many videos to skip.
+    from: u64,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum Action {
+    Add,
+    Remove,
+    Move,
+    Save,
+    Delete,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct PlaylistForm {
+    action: Action,
+    /// At most 1,000 ids.
+    #[serde(default)]
+    video: Vec<String>,
+    /// Where a move puts them, from 1.
+    position: Option<u64>,
+    name: Option<String>,
+    audience: Option<Audience>,
+    #[serde(default)]
+    viewer: Vec<String>,
+    #[serde(default)]
+    confirmed: bool,
+    /// The page to return to; that of the playlist by default.
+    #[serde(default)]
+    back: String,
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(Shown { from }): Params<Shown>,
+) -> Reply {
+    let request = v1::BrowseRequest {
+        offset: from,
+        ..v1::BrowseRequest::of(Shelf::Playlist, &name, PAGE_LINES)
+    };
+    let listed = gateway.library().browse(&call.caller, request).await?;
+    let Some(playlist) = listed.playlist.as_ref().filter(|playlist| playlist.may_change) else {
+        return Err(Failure::new(
+            ErrorCode::Denied,
+            "only its owner or an operator changes a playlist",
+        )
+        .into());
+    };
+
+    let path = urls::playlist_page(&call, &playlist.id);
+    let url = |from: u64| format!("{path}/edit?from={from}");
+    let details = details_form(&gateway, &call, playlist, &path).await?;
+    let content = html! {
+        ol.lines.order {
+            @for (position, video) in (from + 1..).zip(listed.videos()) {
+                (line(video, position, playlist.videos, &path, &url(from)))
+            }
+        }
+        (more_button(listed.next_offset(from).map(url)))
+        (details)
+    };
+    Ok(Frame::titled(&format!("Edit “{}”", playlist.name)).narrow(&call, content))
+}
+
+fn line(video: &v1::Video, position: u64, count: u64, action: &str, back: &str) -> Markup {
+    let fields = html! {
+        input type="hidden" name="video" value=(video.id);
+        input type="hidden" name="back" value={ (back) "#line-" (position.saturating_sub(2)) };
+    };
+
+    html! {
+        li id={ "line-" (position) } {
+            div { strong dir="auto" { (position) ". " (video.title) } p.muted { (format_length(video.duration_ms)) } }
+            .row {
+                form.row method="post" action=(action) {
+                    (fields)
+                    input type="hidden" name="action" value="move";
+                    button name="position" value=(position - 1) disabled[position == 1]
+                        aria-label={ "Move up " (video.title) } { "↑" }
+                    button name="position" value=(position + 1) disabled[position == count]
+                        aria-label={ "Move down " (video.title) } { "↓" }
+                }
+                form method="post" action=(action) {
+                    (fields)
+                    button name="action" value="remove" aria-label={ "Remove " (video.title) } { "Remove" }
+                }
+            }
+        }
+    }
+}
+
+/// The name and the viewers of a playlist. A personal one has neither.
+async fn details_form(
+    gateway: &Gateway,
+    call: &Call,
+    playlist: &v1::Playlist,
+    path: &str,
+) -> Result<Markup, Failure> {
+    if playlist.kind() != PlaylistKind::Named {
+        return Ok(html! { p { a.button href=(path) { "Done" } } });
+    }
+
+    // Only those who upload are told which accounts there are.
+    let (audience, ticked) = Audience::of(playlist.viewers.clone());
+    let viewers = if call.caller.has(Scope::Upload) {
+        audience_fields(gateway, call, Some(audience), &ticked).await?
+    } else {
+        let choices = [
+            ("everyone", Audience::Everyone, "Everyone with an account"),
+            ("chosen", Audience::Chosen, "It is private"),
+        ];
+        html! {
+            @for name in &ticked { input type="hidden" name="viewer" value=(name); }
+            fieldset {
+                legend { "Who may see it" }
+                @for (value, choice, label) in choices {
+                    label.row { input type="radio" name="audience" value=(value) checked[audience == choice]; (label) }
+                }
+            }
+        }
+    };
+
+    Ok(html! {
+        form.fields method="post" action=(path) {
+            input type="hidden" name="action" value="save";
+            label { "Name" input name="name" value=(playlist.name) required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
+            (viewers)
+            (buttons("Save", path))
+        }
+        form method="post" action=(path) { p { button name="action" value="delete" { "Delete the playlist" } } }
+    })
+}
+
+pub(crate) async fn change(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<PlaylistForm>,
+) -> Reply {
+    let back = match form.back.as_str() {
+        "" => urls::playlist_page(
+            &call,
+            &gateway.library().playlist(&call.caller, &name).await?.described.id,
+        ),
+        back => on_this_site(back).to_owned(),
+    };
+    let confirmed = PlaylistForm { confirmed: true, ..form.clone() };
+    if matches!(form.action, Action::Delete) && !form.confirmed {
+        let consequence = "its links end, and its videos stay in the library";
+        return Ok(Question {
+            title: "Delete this playlist?",
+            consequence,
+            yes: "Delete",
+            back: &back,
+        }
+        .ask(&call, &confirmed));
+    }
+
+    let next_page = if matches!(form.action, Action::Delete) { "/playlist" } else { &back };
+    match gateway
+        .library()
+        .change_playlist(&call, v1::ChangePlaylistRequest::of(&name, form.into_change()))
+        .await
+    {
+        Ok(_) => Ok(Redirect::to(next_page).into_response()),
+        Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+            Ok(Question::about_move(&refusal, &back).ask(&call, &confirmed))
+        }
+        Err(failure) => Err(failure.into()),
+    }
+}
+
+impl PlaylistForm {
+    fn into_change(self) -> Change {
+        let Self { action, video: videos, position, name, audience, viewer, confirmed, .. } = self;
+        let place = |videos| v1::PlaceVideos {
+            videos,
+            position: position.unwrap_or(0),
+            may_widen: confirmed,
+            ..Default::default()
+        };
+        let audience_of = |chosen: Audience| {
+            chosen
+                .viewers(&viewer)
+                .map_or(edit_playlist::Audience::Everyone(true), edit_playlist::Audience::Viewers)
+        };
+
+        match action {
+            Action::Add => Change::Add(place(videos)),
+            Action::Move => Change::Move(place(videos)),
+            Action::Remove => Change::Remove(v1::RemoveVideos { videos }),
+            Action::Save => {
+                Change::Edit(v1::EditPlaylist { name, audience: audience.map(audience_of) })
+            }
+            Action::Delete => Change::Delete(v1::DeletePlaylist {}),
+        }
+    }
+}

@@ -1,0 +1,349 @@
+//! Makes, changes and deletes playlists.
+//!
+//! Invariant: a video is added to a playlist that has a link only by somebody who could share that video,
+//! and a private one only after that was confirmed.
+
+use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{PlaylistId, VideoId},
+    limit::PAGE_ITEMS_MAX,
+    text::counted,
+};
+use vs_wire::v1::{self, change_playlist_request::Change, edit_playlist::Audience};
+use vsd_base::{
+    boxed,
+    call::{Call, CommandOrigin},
+    rpc::{find_viewers, previous_response},
+    system::wall_ms,
+};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::{
+        Command, PlaylistCommand, View,
+        table::{
+            Directory, Grant, PlaylistKind, PlaylistRecord, Reason, Rejection, TokenRecord,
+            VideoRecord,
+        },
+    },
+};
+
+use super::{
+    find::{find_playable, find_video},
+    playlists::{OpenedPlaylist, free_name, personal_kind},
+    service::Library,
+};
+
+/// A change as it goes to the log, with the number of videos that it is about.
+struct Planned {
+    command: PlaylistCommand,
+    changed: usize,
+}
+
+impl Library {
+    #[boxed]
+    pub async fn create_playlist(
+        &self,
+        call: &Call,
+        request: v1::CreatePlaylistRequest,
+    ) -> Result<v1::Playlist, Failure> {
+        let caller = &call.caller;
+        let owner =
+            caller.viewer().filter(|_| caller.may_make_playlists()).ok_or_else(only_for_reading)?;
+        let state = self.meta.read().await?;
+        let view = state.view();
+        view.upgrade()?.require_playlists()?;
+
+        // A repeated call arrives at the same id.
+        let seed = match call.origin {
+            CommandOrigin::Client(client, number) => format!("{client:?} {number}").into_bytes(),
+            _ => rand::random::<[u8; 16]>().to_vec(),
+        };
+        let mut playlist = PlaylistRecord {
+            id: PlaylistRecord::id_of(owner, &seed),
+            kind: PlaylistKind::Named,
+            name: request.name.trim().to_owned(),
+            owner,
+            viewers: request
+                .viewers
+                .map(|viewers| find_viewers(&view, &viewers.names))
+                .transpose()?,
+            source: Some(request.source).filter(|source| !source.is_empty()),
+            created_ms: 0,
+            changed_ms: 0,
+        };
+
+        if playlist.source.is_some() {
+            let is_same =
+                |other: &PlaylistRecord| other.owner == owner && other.source == playlist.source;
+            if let Some(present) = view.playlists()?.into_iter().find(is_same) {
+                return self.describe_playlist(caller, present).await;
+            }
+            playlist.name = free_name(&view, &playlist)?;
+        }
+        check_not_personal(&playlist.name)?;
+
+        self.commit_to_playlist(
+            call,
+            playlist.id,
+            PlaylistCommand::Create(playlist.clone()),
+            request.dry_run,
+        )
+        .await?;
+        self.describe_playlist(caller, playlist).await
+    }
+
+    #[boxed]
+    pub async fn change_playlist(
+        &self,
+        call: &Call,
+        request: v1::ChangePlaylistRequest,
+    ) -> Result<v1::ChangePlaylistResponse, Failure> {
+        let state = self.meta.read().await?;
+        let view = state.view();
+        view.upgrade()?.require_playlists()?;
+        let found = self.playlist(&call.caller, &request.playlist).await;
+        if let Some(answered) = previous_response(&view, call)? {
+            answered.into_result()?;
+            return Ok(v1::ChangePlaylistResponse {
+                playlist: found.ok().map(|it| it.described),
+                ..Default::default()
+            });
+        }
+
+        let playlist = found?;
+        let record = &playlist.record;
+        if !playlist.described.may_change {
+            let of_another =
+                Failure::new(ErrorCode::Denied, "only its owner or an operator changes a playlist");
+            return Err(if playlist.described.is_own { only_for_reading() } else { of_another });
+        }
+        let change =
+            request.change.ok_or_else(|| Failure::new(ErrorCode::Invalid, "no change is named"))?;
+        let links = open_links(&view, record)?;
+        let Planned { command, changed } = plan(&view, call, &playlist, change, links > 0)?;
+
+        // A personal playlist is stored when it is first used.
+        let is_stored = view.playlist(record.id)?.is_some();
+        if !is_stored && !request.dry_run {
+            self.meta
+                .change_as_node(Command::playlist(
+                    record.id,
+                    PlaylistCommand::Create(record.clone()),
+                ))
+                .await?;
+        }
+        if is_stored || !request.dry_run {
+            self.commit_to_playlist(call, record.id, command, request.dry_run).await?;
+        }
+
+        let afterwards = self.meta.local().view().playlist(record.id)?;
+        let playlist = match afterwards {
+            Some(changed) => self.describe_playlist(&call.caller, changed).await?,
+            None => playlist.described,
+        };
+        Ok(v1::ChangePlaylistResponse {
+            playlist: Some(playlist),
+            changed: changed as u64,
+            links: links as u64,
+        })
+    }
+
+    async fn commit_to_playlist(
+        &self,
+        call: &Call,
+        id: PlaylistId,
+        command: PlaylistCommand,
+        dry_run: bool,
+    ) -> Result<(), Failure> {
+        self.meta.change(call, Command::playlist(id, command), dry_run).await?;
+        self.playlist_changes.fetch_add(u64::from(!dry_run), Relaxed);
+        Ok(())
+    }
+
+    async fn describe_playlist(
+        &self,
+        caller: &Caller,
+        playlist: PlaylistRecord,
+    ) -> Result<v1::Playlist, Failure> {
+        Ok(self.with_playlists(caller, |shown| shown.open(playlist)).await?.1.described)
+    }
+}
+
+fn plan(
+    view: &View<'_>,
+    call: &Call,
+    playlist: &OpenedPlaylist,
+    change: Change,
+    has_links: bool,
+) -> Result<Planned, Failure> {
+    let record = &playlist.record;
+    match change {
+        Change::Add(place) => {
+            let mut new = Vec::new();
+            for video in videos_named(view, &call.caller, &place.videos)? {
+                new.extend((!view.playlist_has(record.id, video.id)?).then_some(video));
+            }
+            if has_links && !new.is_empty() {
+                check_may_share(view, &call.caller, record, &new, place.may_widen)?;
+                call.audit(format!("{} add {}", record.id, counted(new.len(), "video")));
+            }
+
+            let videos: Vec<_> = new.iter().map(|video| video.id).collect();
+            let before = video_after(view, &call.caller, playlist, &place, &videos)?;
+            Ok(Planned { changed: videos.len(), command: PlaylistCommand::Add { videos, before } })
+        }
+        Change::Move(place) => {
+            let videos = Vec::from_iter(
+                videos_named(view, &call.caller, &place.videos)?.iter().map(|video| video.id),
+            );
+            let before = video_after(view, &call.caller, playlist, &place, &videos)?;
+            Ok(Planned { changed: videos.len(), command: PlaylistCommand::Move { videos, before } })
+        }
+        Change::Remove(v1::RemoveVideos { videos: names }) => {
+            check_count(&names)?;
+            let mut videos = BTreeSet::new();
+            for name in &names {
+                // A whole id also names a video that the caller no longer sees.
+                let id = name
+                    .parse()
+                    .or_else(|_| find_video(view, &call.caller, name).map(|video| video.id))?;
+                videos.extend(view.playlist_has(record.id, id)?.then_some(id));
+            }
+            Ok(Planned {
+                changed: videos.len(),
+                command: PlaylistCommand::Remove { videos: Vec::from_iter(videos) },
+            })
+        }
+        Change::Edit(_) | Change::Delete(_) if record.is_personal() => {
+            Err(Rejection::from(Reason::PersonalPlaylist).into())
+        }
+        Change::Edit(v1::EditPlaylist { name, audience }) => {
+            let name = name.map_or_else(|| record.name.clone(), |name| name.trim().to_owned());
+            check_not_personal(&name)?;
+            let viewers = match audience {
+                Some(Audience::Viewers(viewers)) => Some(find_viewers(view, &viewers.names)?),
+                Some(Audience::Everyone(true)) => None,
+                Some(Audience::Everyone(false)) | None => record.viewers.clone(),
+            };
+            Ok(Planned { changed: 0, command: PlaylistCommand::Edit { name, viewers } })
+        }
+        Change::Delete(_) => Ok(Planned { changed: 0, command: PlaylistCommand::Delete }),
+    }
+}
+
+/// Each of them once, in the order of the names.
+fn videos_named(
+    view: &View<'_>,
+    caller: &Caller,
+    names: &[String],
+) -> Result<Vec<VideoRecord>, Failure> {
+    check_count(names)?;
+    let mut videos = names
+        .iter()
+        .map(|name| find_playable(view, caller, name))
+        .collect::<Result<Vec<_>, _>>()?;
+
+    let mut seen = BTreeSet::new();
+    videos.retain(|video| seen.insert(video.id));
+    Ok(videos)
+}
+
+/// The video that is to follow those that are placed. `None` puts them at the end.
+fn video_after(
+    view: &View<'_>,
+    caller: &Caller,
+    playlist: &OpenedPlaylist,
+    place: &v1::PlaceVideos,
+    placed: &[VideoId],
+) -> Result<Option<VideoId>, Failure> {
+    let invalid = |what| Err(Failure::new(ErrorCode::Invalid, what));
+    match (place.before.as_str(), place.position) {
+        ("", 0) => Ok(None),
+        ("", position) => {
+            let mut others = playlist.videos.iter().filter(|video| !placed.contains(video));
+            Ok(others.nth(usize::try_from(position - 1).unwrap_or(usize::MAX)).copied())
+        }
+        (name, 0) => match find_video(view, caller, name)?.id {
+            video if placed.contains(&video) => invalid("a video cannot come before itself"),
+            video => Ok(Some(video)),
+        },
+        _ => invalid("a place is either a position or before a video"),
+    }
+}
+
+fn open_links(view: &View<'_>, of: &PlaylistRecord) -> Result<usize, Failure> {
+    if of.is_personal() {
+        return Ok(0);
+    }
+    let is_its_link = |token: &&TokenRecord| matches!(token.grant, Grant::PlaylistLink { playlist, .. } if playlist == of.id);
+    Ok(view
+        .tokens()?
+        .iter()
+        .filter(is_its_link)
+        .filter(|link| link.is_open_link(wall_ms()))
+        .count())
+}
+
+fn check_may_share(
+    view: &View<'_>,
+    caller: &Caller,
+    playlist: &PlaylistRecord,
+    videos: &[VideoRecord],
+    may_widen: bool,
+) -> Result<(), Failure> {
+    let Some(maker) = view.account_of_viewer(playlist.owner)? else { return Ok(()) };
+    let rules = view.folder_rules()?;
+    let directory = Directory::default();
+    let link = Visibility::of_playlist_link(
+        &maker,
+        playlist.id,
+        videos.iter().map(|video| video.id).collect(),
+        &rules,
+    );
+
+    let mut private = 0;
+    for video in videos.iter().filter(|video| link.sees(video)) {
+        if !caller.may_change(&video.access) {
+            let what = format!("this token cannot share {}", video.naming().title);
+            return Err(Failure::new(ErrorCode::Denied, what)
+                .because("a link to the playlist would play it"));
+        }
+        private +=
+            usize::from(rules.viewers(view, &directory, &video.folder(), &video.access)?.is_some());
+    }
+
+    if private > 0 && !may_widen {
+        let what = format!(
+            "whoever has a link to {} would see {}",
+            playlist.name,
+            counted(private, "private video")
+        );
+        return Err(Failure::new(ErrorCode::NotConfirmed, what));
+    }
+    Ok(())
+}
+
+fn check_count(videos: &[String]) -> Result<(), Failure> {
+    if videos.len() > PAGE_ITEMS_MAX as usize {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("one call names at most {PAGE_ITEMS_MAX} videos"),
+        ));
+    }
+    Ok(())
+}
+
+fn check_not_personal(name: &str) -> Result<(), Failure> {
+    if personal_kind(name).is_some() {
+        let what = format!("every account has a playlist `{name}` already");
+        return Err(Failure::new(ErrorCode::Conflict, what).hint("choose another name"));
+    }
+    Ok(())
+}
+
+fn only_for_reading() -> Failure {
+    Failure::new(ErrorCode::Denied, "this token is only for reading")
+        .hint("make another: `vsctl token create --scope upload`")
+}
