@@ -134,7 +134,7 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
         // These need a publisher, and answer like the other routes of a stream.
         (_, "/streams/{id}/break" | "/streams/{id}/resume") => return None,
         (_, "/videos/{id}/replace") => {
-            let corrected = node.tools().upload(&vs_tests::media::Clip::Short.path(), &[]).id;
+            let corrected = node.tools().upload(&Clip::Short.path(), &[]).id;
             return Some(format!(r#"{{"source":"{corrected}"}}"#).into());
         }
         _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,

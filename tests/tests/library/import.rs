@@ -198,8 +198,10 @@ fn a_feed_gives_only_what_is_new_and_never_what_was_removed() {
 
     must(tools, "rm a b");
     must(tools, "purge a --yes");
+    must(tools, "folder rename Physics Waves");
     site.put_feed(&["e", "d", "c", "b", "a"]);
-    import(tools, &[&feed]).ok().says(&["2 imported, 1 already"]);
+    import(tools, &[&feed]).ok().says(&["2 imported, 1 already", "left out 2 videos"]);
+    assert_eq!(tools.show("e")["folder"], "Waves");
     must(tools, "playlist rm Physics e");
     import(tools, &[&feed]).ok().says(&["0 imported, 3 already"]);
     assert_eq!(in_playlist(tools), ["d", "c"]);

@@ -10,7 +10,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     library::marks::{Mark, MarkKind, Skips, check_marks},
     text::sanitize,
-    unit::parse_position,
+    unit::{format_position, parse_position},
 };
 use vs_json::video::MarkRow;
 use vs_wire::v1;
@@ -113,22 +113,37 @@ pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
             app.print_change(&format!("remove {what}"), &format!("removed {what}"));
         }
         Some(kind) => {
-            let end_ms = args.to.map_or(video.duration_ms, millis).min(video.duration_ms);
-            let new = Mark { kind, start_ms: args.from.map_or(0, millis), end_ms };
-            check_marks(&[new])?;
-
-            marks = with_mark(marks, new);
+            let new = new_mark(kind, &args, video.duration_ms)?;
+            let before = std::mem::take(&mut marks);
+            marks = with_mark(before.clone(), new);
             store(&marks, &video, app).await?;
             app.print_change(
                 &format!("mark the {new} in {title}"),
                 &format!("marked the {new} in {title}"),
             );
+            for replaced in before.iter().filter(|old| !marks.contains(old)) {
+                app.print_message(&format!("! it takes the place of the {replaced}"));
+            }
         }
     }
 
     let rows: Vec<_> = marks.into_iter().map(|mark| MarkRow::new(&mark.into())).collect();
     output::list(&app.style, &MARKS, &rows, None)?;
     Ok(Exit::Ok)
+}
+
+fn new_mark(kind: MarkKind, args: &MarkArgs, duration_ms: u64) -> Result<Mark, Failure> {
+    let start_ms = args.from.map_or(0, millis);
+    if start_ms >= duration_ms {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("--from is not in the video, which ends at {}", format_position(duration_ms)),
+        ));
+    }
+
+    let mark =
+        Mark { kind, start_ms, end_ms: args.to.map_or(duration_ms, millis).min(duration_ms) };
+    check_marks(&[mark]).map(|()| mark)
 }
 
 fn with_mark(mut marks: Vec<Mark>, new: Mark) -> Vec<Mark> {

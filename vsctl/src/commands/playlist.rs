@@ -4,7 +4,8 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
-    error::{Exit, Failure},
+    error::{ErrorCode, Exit, Failure},
+    limit::PLAYLIST_VIDEOS_MAX,
     text::{counted, sanitize},
 };
 use vs_json::{library::PlaylistRow, video::VideoRow};
@@ -144,7 +145,7 @@ pub(crate) struct PlaceArgs {
     #[command(flatten)]
     videos: VideosArgs,
     /// The first of them gets this number, from 1
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=PLAYLIST_VIDEOS_MAX as u64))]
     position: Option<u64>,
     /// They come before this video
     #[arg(long, value_name = "ID", conflicts_with = "position")]
@@ -291,6 +292,11 @@ async fn rm(args: VideosArgs, app: &App) -> Result<v1::Playlist, Failure> {
         removed += answer.changed;
     }
 
+    if removed == 0 {
+        let what = format!("{} has none of these videos", playlist.name);
+        return Err(Failure::new(ErrorCode::NotFound, what)
+            .hint(format!("vsctl playlist show {}", short_id(&playlist.id))));
+    }
     let what = format!("{} out of {}", counted(removed, "video"), sanitize(&playlist.name));
     app.print_change(&format!("take {what}"), &format!("took {what}"));
     Ok(playlist)

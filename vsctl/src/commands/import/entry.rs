@@ -28,7 +28,7 @@ pub(super) struct Entry {
     /// Once it is complete.
     pub(super) filepath: Text,
     channel: Text,
-    pub(super) channel_id: Text,
+    channel_id: Text,
     uploader: Text,
     uploader_id: Text,
     playlist_id: Text,
@@ -130,6 +130,13 @@ impl Entry {
             name: name.unwrap_or_else(|| "Imported".to_owned()),
             source: format!("web {}", Hash::of(key.as_bytes())),
         })
+    }
+
+    /// The value of the tag `channel-id`. A feed or a page stands in for a channel that is not named.
+    pub(super) fn channel_id(&self, url: &str) -> Option<String> {
+        let has_name = self.channel.get().or(self.uploader.get()).is_some();
+        let of_site = self.channel_id.get().and_then(|id| one_line(id, TAG_CHARS_MAX));
+        of_site.or_else(|| Some(self.playlist(url).filter(|_| !has_name)?.source))
     }
 
     /// The folder that is named after its channel, or else after its playlist.

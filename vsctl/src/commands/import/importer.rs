@@ -5,7 +5,7 @@ use std::{collections::HashSet, path::Path};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{SOURCE_ID_TAG, SOURCE_TAG},
+    library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG},
     text::{counted, sanitize},
 };
 use vs_wire::v1;
@@ -59,16 +59,7 @@ impl Importer<'_> {
         }
 
         for subscription in subscriptions {
-            let outcome = Box::pin(self.import(subscription)).await;
-
-            // The videos of another address may be small enough.
-            let failure = outcome.as_ref().err().and_then(|error| error.downcast_ref::<Failure>());
-            match failure.filter(|failure| failure.code == ErrorCode::NoSpace) {
-                Some(failure) => {
-                    self.report.add_failure(&subscription.shown_url(), failure.to_string())?
-                }
-                None => outcome?,
-            }
+            Box::pin(self.import(subscription)).await?;
         }
         Ok(())
     }
@@ -88,7 +79,9 @@ impl Importer<'_> {
         // A list that an option has cut short does not show that there is nothing new.
         let is_cut_short = !ending.is_whole && !entries.is_empty();
         if !new.is_empty() || is_cut_short {
-            ending = Box::pin(self.fetch(subscription, &mut entries)).await?;
+            ending = Box::pin(self.fetch(subscription, &mut entries))
+                .await
+                .or_else(ending_without_space)?;
             self.work_dir.clear()?;
         }
         self.report.add_ending(url, ending)?;
@@ -98,6 +91,9 @@ impl Importer<'_> {
         let videos = sources.filter_map(|source| self.known.video_of(&source).cloned());
         let videos: Vec<_> = videos.filter(|video| seen.insert(video.clone())).collect();
         self.report.add_present(&videos);
+        let is_left_out =
+            |source: &Source| self.known.has(source) && self.known.video_of(source).is_none();
+        self.report.add_left_out(entries.iter().filter_map(Entry::source).filter(is_left_out));
 
         if let Some(of_site) =
             entries.first().and_then(|entry| entry.playlist(url)).filter(|_| !videos.is_empty())
@@ -128,8 +124,9 @@ impl Importer<'_> {
     }
 
     fn print_plan(&self, url: &str, new: &[&Entry], all: usize) {
+        let doubt = if new.iter().any(|entry| entry.source().is_none()) { "at most " } else { "" };
         self.app.print_plan(&sanitize(&format!(
-            "plan: fetch {} of {} from {url}",
+            "plan: fetch {doubt}{} of {} from {url}",
             new.len(),
             counted(all, "video")
         )));
@@ -162,10 +159,9 @@ impl Importer<'_> {
                 }
                 Message::Fetched(entry) => {
                     download = None;
-                    let folder = subscription
-                        .folder
-                        .clone()
-                        .unwrap_or_else(|| self.known.folder_for(&entry));
+                    let folder = subscription.folder.clone().unwrap_or_else(|| {
+                        self.known.folder_for(&entry, &subscription.shown_url())
+                    });
                     let folder = existing_spelling(folder, self.app).await;
                     let pending = Pending {
                         url: subscription.shown_url(),
@@ -261,10 +257,18 @@ impl Importer<'_> {
     }
 
     fn transfer_options(&self, pending: &Pending, source: &Source) -> TransferOptions {
+        let mut tags = tags_of(source);
+        tags.extend(
+            pending
+                .entry
+                .channel_id(&pending.url)
+                .map(|value| v1::Tag { key: CHANNEL_ID_TAG.to_owned(), value }),
+        );
+
         let options = VideoOptions {
             title: None,
             description: String::new(),
-            tags: tags_of(source),
+            tags,
             keep_original: true,
             renditions: "none".to_owned(),
             redundancy: Redundancy::Auto,
@@ -286,6 +290,20 @@ impl Importer<'_> {
             session: None,
             encoding: None,
         }
+    }
+}
+
+/// A video for which the library has no room ends its address, since those of the next may be smaller.
+fn ending_without_space(error: anyhow::Error) -> anyhow::Result<Ending> {
+    match error.downcast_ref::<Failure>() {
+        Some(failure) if failure.code == ErrorCode::NoSpace => {
+            let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
+            Ok(Ending {
+                errors: vec![format!("{failure}{hint}; the videos after it were not tried")],
+                ..Ending::default()
+            })
+        }
+        _ => Err(error),
     }
 }
 

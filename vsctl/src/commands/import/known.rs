@@ -82,10 +82,10 @@ impl Known {
     }
 
     /// The folder that has most of its channel, so that neither that nor the folder has to keep its name.
-    pub(super) fn folder_for(&self, entry: &Entry) -> FolderPath {
-        let fullest = self
-            .folders
-            .get(&entry.channel_id.0)
+    pub(super) fn folder_for(&self, entry: &Entry, url: &str) -> FolderPath {
+        let fullest = entry
+            .channel_id(url)
+            .and_then(|id| self.folders.get(&id))
             .and_then(|folders| folders.iter().max_by_key(|(_, videos)| **videos));
         fullest.map_or_else(|| entry.usual_folder(), |(folder, _)| FolderPath::of_tag(folder))
     }

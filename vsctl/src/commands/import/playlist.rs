@@ -39,7 +39,9 @@ pub(super) async fn complete(
     let listed = browse(Shelf::Playlist, &id, 0, u32::MAX, app).await?;
     let present: HashSet<_> = listed.videos().map(|video| &video.id).collect();
     let mut wanted = videos.to_vec();
-    wanted.retain(|video| present.contains(video) || !placed.contains(video));
+
+    // A playlist that was deleted comes back whole with its next video.
+    wanted.retain(|video| present.is_empty() || present.contains(video) || !placed.contains(video));
 
     let mut changed = None;
     for gap in gaps(&wanted, &present) {

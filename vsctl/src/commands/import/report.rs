@@ -63,6 +63,8 @@ pub(super) struct Report<'a> {
     rows: Vec<ImportRow>,
     /// The videos of the addresses that the library has now, new or not.
     present: HashSet<String>,
+    /// The sources of those that are not wanted.
+    left_out: HashSet<String>,
     /// What yt-dlp has warned of where it has failed.
     warnings: Vec<String>,
 }
@@ -70,7 +72,13 @@ pub(super) struct Report<'a> {
 impl<'a> Report<'a> {
     pub(super) fn new(app: &'a App) -> Result<Self, Failure> {
         IMPORTS.check(&app.style)?;
-        Ok(Self { app, rows: Vec::new(), present: HashSet::new(), warnings: Vec::new() })
+        Ok(Self {
+            app,
+            rows: Vec::new(),
+            present: HashSet::new(),
+            left_out: HashSet::new(),
+            warnings: Vec::new(),
+        })
     }
 
     pub(super) fn add_upload(
@@ -119,6 +127,10 @@ impl<'a> Report<'a> {
         self.present.extend(videos.iter().cloned());
     }
 
+    pub(super) fn add_left_out(&mut self, sources: impl Iterator<Item = Source>) {
+        self.left_out.extend(sources.map(|source| source.line()));
+    }
+
     pub(super) fn add_playlist(
         &mut self,
         url: &str,
@@ -158,7 +170,7 @@ impl<'a> Report<'a> {
 
     /// `outcome` is an error if the import was stopped before its end.
     pub(super) async fn finish(self, outcome: anyhow::Result<()>) -> anyhow::Result<Exit> {
-        let Self { app, rows, mut present, warnings } = self;
+        let Self { app, rows, mut present, left_out, warnings } = self;
         if is_written_at_the_end(app) {
             output::list(&app.style, &IMPORTS, &rows, None)?;
         }
@@ -187,6 +199,10 @@ impl<'a> Report<'a> {
             ));
             seen_by::print_for_videos(&imported, app).await;
         }
+        if !left_out.is_empty() {
+            let videos = counted(left_out.len(), "video");
+            app.print_message(&format!("  left out {videos} that you have trashed, purged or archived; see `vsctl trash` and `--again`"));
+        }
         for warning in &warnings {
             app.print_message(&sanitize(&format!("! yt-dlp: {warning}")));
         }
@@ -204,7 +220,6 @@ impl<'a> Report<'a> {
         } else {
             Failure::new(ErrorCode::Partial, "not everything was imported")
         };
-        let hint = "the same command tries again; if a site has changed, a newer yt-dlp may help";
-        Err(reasons.into_iter().fold(failure, Failure::because).hint(hint).into())
+        Err(reasons.into_iter().fold(failure, Failure::because).into())
     }
 }

@@ -93,9 +93,14 @@ pub(crate) fn watch_page(call: &Call, id: &str) -> String {
 
 /// The URL that plays a video at once, from where it was left.
 pub(crate) fn play(call: &Call, id: &str, list: ClipList) -> String {
+    watch_page_in(call, id, list) + "#autoplay"
+}
+
+/// The same page, where the video waits to be started.
+pub(crate) fn watch_page_in(call: &Call, id: &str, list: ClipList) -> String {
     let query = serde_urlencoded::to_string(list).unwrap_or_default();
     let separator = if query.is_empty() { "" } else { "?" };
-    format!("{}{separator}{query}#autoplay", watch_page(call, id))
+    format!("{}{separator}{query}", watch_page(call, id))
 }
 
 /// The URL that plays a video from a position. It plays from the whole second before, so that no
