@@ -89,6 +89,7 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     assert.equal((await live(node, 'show', 'Lecture')).viewers, 0);
     await page.locator('#screen').click();
     await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
+    await page.locator('#camera').waitFor();
     await page.getByRole('button', { name: 'Take a break' }).click();
     await page.getByText('It ends when you send again').waitFor();
     assert(await page.locator('video').isHidden());

@@ -201,7 +201,10 @@ impl<'a> Report<'a> {
         }
         if !left_out.is_empty() {
             let videos = counted(left_out.len(), "video");
-            app.print_message(&format!("  left out {videos} that you have trashed, purged or archived; see `vsctl trash` and `--again`"));
+            let see = "see `vsctl trash` and `--again`";
+            app.print_message(&format!(
+                "  left out {videos} that you have trashed, purged or archived; {see}"
+            ));
         }
         for warning in &warnings {
             app.print_message(&sanitize(&format!("! yt-dlp: {warning}")));

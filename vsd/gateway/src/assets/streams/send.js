@@ -17,6 +17,9 @@ const QUICK_START = 'x-google-start-bitrate=1500;';
 const NEEDS_HTTPS =
   'Browsers allow camera and screen only over HTTPS, or on the machine that runs the library. ' +
   'Open this page by its https:// address, or send from OBS.';
+/** What was sent before a break is recorded within this time. */
+const LAST_PICTURES_MS = 30_000;
+
 const NEEDS_H264 =
   'This browser cannot send H.264. In Firefox, turn on the plug-in OpenH264 under about:addons. ' +
   'Otherwise use another browser, or send from OBS.';
@@ -31,6 +34,8 @@ let onAir = null;
 let senders = {};
 /** What went wrong last, until it works again. */
 let problem = '';
+/** @type {{length_ms: number, calledAt: number} | null} The break for which this page has just stopped sending. */
+let lastBreak = null;
 
 /**
  * Returns the new picture, if there is one.
@@ -171,7 +176,26 @@ async function control(action, body) {
 /** The camera stays on if there is no break, or the stream would end while its owner is away. */
 async function takeBreak() {
   const length_ms = Number(need('#breaks select', HTMLSelectElement).value);
-  if ((await control('break', { length_ms })) && onAir) stop();
+  if (!(await control('break', { length_ms })) || !onAir) return;
+
+  stop();
+  lastBreak = { length_ms, calledAt: performance.now() };
+}
+
+/**
+ * The first pictures of a connection end a break. If this page has only just begun to send, they may be recorded after
+ * its own break, which is then called once more.
+ *
+ * @param {StreamStatus} stream
+ */
+async function keepBreak({ state, on_break }) {
+  if (lastBreak && (onAir || performance.now() - lastBreak.calledAt > LAST_PICTURES_MS))
+    lastBreak = null;
+  if (!lastBreak || on_break || state !== 'live') return;
+
+  const { length_ms } = lastBreak;
+  lastBreak = null;
+  await control('break', { length_ms });
 }
 
 async function keepReporting() {
@@ -186,6 +210,7 @@ async function keepReporting() {
       onAir = null;
       location.assign(`/watch/${id}`);
     }
+    if (stream) await keepBreak(stream);
 
     need('#breaks', HTMLElement).hidden = stream?.state !== 'live' || !!stream.on_break;
     need('#resume', HTMLElement).hidden = !stream?.on_break || stream.reconnecting;
