@@ -16,6 +16,7 @@
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
 #   make import                 imports with yt-dlp, which it installs, from pages and feeds on loopback
+#   make apps                   Jellyfin's mpv shim and its libraries for Python and TypeScript, which it installs
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
@@ -32,7 +33,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -131,7 +132,7 @@ fix: need-lint
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
-	  --skip live::encoders:: --skip library::import:: --skip operations::soak::
+	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@$(CARGO) sim
 
 soak: test-build
@@ -168,6 +169,10 @@ speech: test-build
 import: test-build
 	@.dev/servers.sh install yt-dlp
 	@$(CARGO) $(BLACK_BOX) --ignored library::import::
+
+apps: need-tests test-build
+	@.dev/servers.sh install jellyfin-clients && .dev/servers.sh install mpv
+	@$(CARGO) $(BLACK_BOX) --ignored apps::clients::
 
 encoders: test-build
 	@.dev/need.sh encoders && .dev/servers.sh install ffmpeg

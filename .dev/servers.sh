@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Installs and runs the outside programs that tests and benchmarks need.
-# They come from conda-forge, Debian, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
+# They come from conda-forge, Debian, PyPI, npm and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model, yt-dlp or python; prints the folder
+#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model, yt-dlp, jellyfin-clients or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
@@ -11,6 +11,8 @@
 #   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
 #   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
 #   servers.sh python ARGUMENTS        with the clients of RabbitMQ, Kafka and Standard Webhooks
+#   servers.sh jellyfin-mpv-shim ARGUMENTS
+#   servers.sh jellyfin-python|jellyfin-node SCRIPT ARGUMENTS      with Jellyfin's library for that language
 set -euo pipefail
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/servers"
 
@@ -26,6 +28,9 @@ install_once() {
         "$prefix/bin/pip" install --quiet pika confluent-kafka standardwebhooks numpy safetensors huggingface_hub
     elif [ "$1" = yt-dlp ]; then
       python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet yt-dlp
+    elif [ "$1" = jellyfin-clients ]; then
+      python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet jellyfin-mpv-shim jellyfin-apiclient-python &&
+        npm install --silent --prefix "$prefix" @jellyfin/sdk axios
     elif [ "$1" = whisper-model ]; then
       mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
     elif [ "$1" = nginx ]; then
@@ -158,6 +163,18 @@ run_rclone() {
     RCLONE_CONFIG_S3_SECRET_ACCESS_KEY=$s3_secret AWS_EC2_METADATA_DISABLED=true HOME="$HOME" rclone "${@:2}"
 }
 
+# Node looks for the imports of a script on its standard input in the current folder.
+run_jellyfin_node() {
+  exec < "$1"
+  cd "$(install_once jellyfin-clients)"
+  exec node --input-type=module - "${@:2}"
+}
+
+# The shim needs mpv 0.41, which is newer than Debian's.
+run_jellyfin_mpv_shim() {
+  PATH="$(install_once mpv)/bin:$PATH" exec "$(install_once jellyfin-clients)/bin/jellyfin-mpv-shim" "$@"
+}
+
 case "${1:-}" in
   install) install_once "$2" ;;
   rabbitmq) run_rabbitmq "$2" "$3" ;;
@@ -168,5 +185,8 @@ case "${1:-}" in
   prometheus) run_prometheus "$2" "$3" ;;
   rclone) run_rclone "${@:2}" ;;
   python) exec "$(install_once python)/bin/python" "${@:2}" ;;
+  jellyfin-mpv-shim) run_jellyfin_mpv_shim "${@:2}" ;;
+  jellyfin-python) exec "$(install_once jellyfin-clients)/bin/python" "${@:2}" ;;
+  jellyfin-node) run_jellyfin_node "${@:2}" ;;
   *) sed -n 's/^#   //p' "$0" >&2 && exit 2 ;;
 esac

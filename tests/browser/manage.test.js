@@ -106,6 +106,8 @@ async function changeSeveral(page, node) {
   for (const step of ['End the link to Garden', 'End']) await press(page, step);
   await page.goto(link);
   await inspect(page, 'The link was revoked');
+  await page.goto(`${node.url}/apps`);
+  await inspect(page, 'Apps');
 
   await page.goto(`${node.url}/?q=green`);
   await withAll(page, 'Trash');

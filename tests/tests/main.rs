@@ -1,6 +1,7 @@
 //! The black-box tests, with a module for each subject. They are one program, since every further
 //! one takes seconds to link after each change.
 
+mod apps;
 mod browsing;
 mod compatibility;
 mod consensus;

@@ -81,6 +81,8 @@ pub const KINDS_VERSION: u32 = 19;
 pub const CHANNELS_VERSION: u32 = 20;
 /// The command version that has playlists and marks to skip, and remembers the sources of purged videos.
 pub const PLAYLISTS_VERSION: u32 = 21;
+/// The command version that has the log-ins of Jellyfin's apps.
+pub const APPS_VERSION: u32 = 22;
 /// Most videos of one playlist.
 pub const PLAYLIST_VIDEOS_MAX: usize = 10_000;
 /// Longest name of a playlist, in characters.

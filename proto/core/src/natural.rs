@@ -32,6 +32,12 @@ impl NaturalKey {
         Self(key.into())
     }
 
+    /// The same for all ways to write one name.
+    #[must_use]
+    pub fn as_bytes(&self) -> &[u8] {
+        &self.0
+    }
+
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

@@ -98,6 +98,7 @@ named_states! {
     TokenKind {
         Api = "api",
         Session = "session",
+        App = "app",
         Join = "join",
         Link = "link",
         Invitation = "invitation",

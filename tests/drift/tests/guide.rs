@@ -178,6 +178,7 @@ const NAMES: &[(&str, &str)] = &[
     ("broker.example.org", "127.0.0.1:$PORT"),
     ("0.0.0.0:7400", "0.0.0.0:$PORT"),
     ("0.0.0.0:7480", "127.0.0.1:0"),
+    ("0.0.0.0:8096", "127.0.0.1:0"),
     ("10.0.0.11:7400", "$N1"),
     ("10.0.0.12:7400", "$N2"),
     ("10.0.0.13:7400", "$N3"),
@@ -416,6 +417,7 @@ macro_rules! test_pages {
 
 test_pages! {
     readme: "README.md",
+    apps: "man/guide/apps.md",
     architecture: "man/guide/architecture.md",
     backup: "man/guide/backup.md",
     browsing: "man/guide/browsing.md",

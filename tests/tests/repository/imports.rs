@@ -118,6 +118,7 @@ const FLAT: &[&str] = &[
     "vsd/access/src",
     "vsd/events/src",
     "vsd/gateway/src",
+    "vsd/jellyfin/src",
     "vsd/live/src",
     "vsd/search/src",
     "vsplay/core/src",

@@ -188,14 +188,16 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
     }
 }
 
+/// A check that passes is listed only if `--fix` has changed something, or if it tells the address
+/// for apps.
+fn is_listed(row: &CheckRow) -> bool {
+    row.status() != CheckStatus::Ok || row.detail.starts_with("fixed:") || row.check == "apps"
+}
+
 fn render_text(rows: &[CheckRow], app: &App) -> String {
     let mut text = String::new();
     for status in [CheckStatus::Failed, CheckStatus::Warning, CheckStatus::Ok] {
-        // A check that passes is listed only if `--fix` has changed something.
-        for row in rows.iter().filter(|row| {
-            row.status() == status
-                && (status != CheckStatus::Ok || row.detail.starts_with("fixed:"))
-        }) {
+        for row in rows.iter().filter(|row| row.status() == status && is_listed(row)) {
             let place = format!("{} {}", row.node.as_deref().unwrap_or("cluster"), row.check);
             text += &format!(
                 "{}{}{place}: {}\n",

@@ -66,6 +66,8 @@ pub enum Credential {
     Cookie(Hash),
     /// In the path, behind `/s/`.
     Link(Hash),
+    /// At `gateway.jellyfin_listen`: the token of an app, or the one that an item key names.
+    App(Hash),
     /// A password that was found to be right. It only reads, and ends when the password changes.
     Password {
         account: AccountId,
@@ -108,7 +110,7 @@ impl Credential {
     /// The key of its record in the table of tokens, and of its limits.
     pub fn hash(self) -> Hash {
         match self {
-            Self::Bearer(hash) | Self::Cookie(hash) | Self::Link(hash) => hash,
+            Self::Bearer(hash) | Self::Cookie(hash) | Self::Link(hash) | Self::App(hash) => hash,
             Self::Password { stamp, .. } => stamp,
             Self::Signed(token) => token.session,
             Self::External { account, .. } => provider_token_hash(account),
@@ -160,6 +162,7 @@ impl Credential {
                 return external_in(view, account, role, expires_ms);
             }
             Self::Signed(_) => ("session", "log in again"),
+            Self::App(_) => ("log-in of this app", "log in again"),
             Self::Link(_) => ("link", "ask for a new one"),
             Self::Bearer(_) | Self::Cookie(_) => ("token", LOGIN_HINT),
             Self::Password { account, stamp } => return reader_in(view, account, stamp),
@@ -179,7 +182,8 @@ impl Credential {
     fn can_carry(self, grant: &Grant) -> bool {
         let is_link = grant.is_link();
         match self {
-            Self::Bearer(_) => !is_link && *grant != Grant::Invitation,
+            Self::Bearer(_) => !is_link && !matches!(grant, Grant::Invitation | Grant::App),
+            Self::App(_) => *grant == Grant::App,
             Self::Cookie(_) | Self::Signed(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
             Self::Password { .. } | Self::External { .. } => false,

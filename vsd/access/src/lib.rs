@@ -13,6 +13,7 @@
 //! is revoked meanwhile.
 
 pub mod accounts;
+pub mod app_logins;
 pub mod app_sessions;
 pub(crate) mod audit;
 pub mod basic;
@@ -24,6 +25,7 @@ pub mod first_login;
 pub mod groups;
 pub mod grpc;
 pub mod invitations;
+pub mod item_keys;
 pub mod jwt;
 pub mod logins;
 mod names;

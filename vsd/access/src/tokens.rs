@@ -54,6 +54,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             "session",
             account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
         ),
+        Grant::App => ("app", vec!["watch".to_owned()]),
         Grant::Invitation => ("invitation", vec!["password".to_owned()]),
         Grant::Join { is_reusable, .. } => {
             ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])

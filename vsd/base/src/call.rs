@@ -92,7 +92,7 @@ impl Call {
 }
 
 /// Whether an address cannot be reached from the internet.
-pub(crate) fn is_private(ip: IpAddr) -> bool {
+pub fn is_private(ip: IpAddr) -> bool {
     match ip.to_canonical() {
         IpAddr::V4(ip) => {
             // VPNs such as Tailscale use the range of RFC 6598.

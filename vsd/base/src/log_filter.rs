@@ -23,6 +23,7 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::gateway", "vsd_gateway"),
     ("vsd::gc", "vsd_cluster::gc"),
     ("vsd::http", "vsd_base::http"),
+    ("vsd::jellyfin", "vsd_jellyfin"),
     ("vsd::join", "vsd_cluster::join"),
     ("vsd::library", "vsd_library::library"),
     ("vsd::live", "vsd_live"),

@@ -29,6 +29,9 @@ pub struct WebAddress {
     /// The port without TLS, if links should lead there.
     plain_port: Option<SocketAddr>,
     has_own_certificate: bool,
+    jellyfin_port: Option<SocketAddr>,
+    /// `gateway.jellyfin_url`.
+    jellyfin_url: Option<String>,
     /// The address of this machine in its network.
     machine: String,
 }
@@ -101,6 +104,8 @@ impl WebAddress {
             advertised: given(&config.node.advertise),
             plain_port: config.gateway.http_listen.parse().ok().filter(is_for_links),
             has_own_certificate,
+            jellyfin_port: config.jellyfin_port(),
+            jellyfin_url: given(config.gateway.jellyfin_url.trim_end_matches('/')),
             machine: machine_address(),
         }
     }
@@ -124,6 +129,22 @@ impl WebAddress {
             None
         };
         LinkBase { url, caveat }
+    }
+
+    /// What to type into one of Jellyfin's apps. `used_host` is the name or address at which
+    /// somebody has reached this node. `None` if there is no port for them.
+    pub fn for_apps(&self, used_host: Option<&str>) -> Option<String> {
+        if self.jellyfin_url.is_some() {
+            return self.jellyfin_url.clone();
+        }
+
+        // The port has no TLS, so a name on the internet is not suggested.
+        let port = self.jellyfin_port?;
+        let suits_apps = |host: &&str| host.contains('.') && is_at_home(host) && !is_loopback(host);
+        Some(match used_host.filter(suits_apps) {
+            Some(host) if port.ip().is_unspecified() => format!("http://{host}:{}", port.port()),
+            _ => format!("http://{}", self.outside_address(port)),
+        })
     }
 
     /// The address that the caller has used is the best guess, since it is right behind a router or

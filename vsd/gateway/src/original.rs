@@ -17,6 +17,7 @@ use vs_core::{
     text::sanitize,
 };
 use vsd_base::{
+    boxed,
     call::Call,
     http::{
         problem::{Problem, Reply, invalid, not_found},
@@ -40,16 +41,26 @@ pub(crate) async fn stream(
     headers: HeaderMap,
 ) -> Reply {
     let media = gateway.open(&call.caller, &name).await?;
+    send_original(&gateway, &media, &method, &headers).await
+}
+
+/// Answers a `GET` or a `HEAD` with the uploaded file, or with the recording of a stream.
+#[boxed]
+pub async fn send_original(
+    gateway: &Gateway,
+    media: &Arc<Media>,
+    method: &Method,
+    headers: &HeaderMap,
+) -> Reply {
     if let Some(recording) = media.recording() {
         let name = portable_name(&media.manifest().video.title) + ".mp4";
-        return send_file(&gateway, &media, &recording.as_original(), &name, &method, &headers)
-            .await;
+        return send_file(gateway, media, &recording.as_original(), &name, method, headers).await;
     }
 
     let track = media
         .first(TrackKind::Original)
         .ok_or_else(|| not_found("original").because("it was not kept"))?;
-    send_file(&gateway, &media, track, &media.manifest().video.file_name, &method, &headers).await
+    send_file(gateway, media, track, &media.manifest().video.file_name, method, headers).await
 }
 
 /// Answers a `GET` or a `HEAD` with the original, subtitles or the poster.

@@ -14,6 +14,7 @@ use vs_core::{
     subtitles::webvtt,
 };
 use vsd_base::{
+    boxed,
     call::Call,
     http::{
         problem::{Reply, not_found},
@@ -36,7 +37,7 @@ use crate::{
 };
 
 pub(crate) const DASH: &str = "application/dash+xml";
-const VTT: &str = "text/vtt; charset=utf-8";
+pub const VTT: &str = "text/vtt; charset=utf-8";
 
 /// `master.m3u8`: the tracks that browsers can decode, with all renditions. If there is no such
 /// track, it offers one of the uploaded file.
@@ -171,7 +172,23 @@ pub(crate) async fn track_file(
     call: Call,
     InPath([video, track_name, version, file_name]): InPath<[String; 4]>,
 ) -> Reply {
-    let wanted = TrackRequest { gateway: &gateway, call: &call, track_name, version, file_name };
+    send_track_file(&gateway, &call, TrackPath { video, track_name, version, file_name }).await
+}
+
+/// What the URL of a file of a track names.
+#[derive(Debug)]
+pub struct TrackPath {
+    pub video: String,
+    pub track_name: String,
+    pub version: String,
+    pub file_name: String,
+}
+
+/// Answers with a file of a track, whichever route has asked for it.
+#[boxed]
+pub async fn send_track_file(gateway: &Gateway, call: &Call, path: TrackPath) -> Reply {
+    let TrackPath { video, track_name, version, file_name } = path;
+    let wanted = TrackRequest { gateway, call, track_name, version, file_name };
 
     // A player asks for many pieces, so this node's own state is tried first.
     if let Ok(media) = gateway.open_again(&call.caller, &video).await

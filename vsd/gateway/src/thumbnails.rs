@@ -98,7 +98,8 @@ async fn jpeg_of(
     }
 }
 
-async fn send_unless_cached(
+/// Answers with the picture that `read` makes of `source`, unless the client has it already.
+pub async fn send_unless_cached(
     headers: &HeaderMap,
     source: &Track,
     media_type: &'static str,

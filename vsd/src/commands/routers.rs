@@ -18,6 +18,7 @@ use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddres
 use vsd_cluster::{cluster::chunks::ChunkSender, gc::collector::GarbageCollector};
 use vsd_core_state::{access::caller::Caller, meta::table::Role};
 use vsd_gateway::{routes, state::Gateway};
+use vsd_jellyfin::server::JellyfinServer;
 use vsd_store::{
     faults::injector::{FaultInjector, FaultService},
     storage::{http, reserve::MetaReserve},
@@ -42,6 +43,7 @@ struct Scrape {
     node: Node,
     logins: Arc<Logins>,
     gateway: Option<Arc<Gateway>>,
+    apps: Option<Arc<JellyfinServer>>,
 }
 
 /// The routers that the gate sends requests to.
@@ -65,15 +67,23 @@ pub(super) fn routers(
 
     let is_gateway = config.node.roles.contains(&Role::Gateway);
     let gateway = is_gateway.then(|| Arc::new(Gateway::new(access, operations)));
+    let apps = gateway.clone().filter(|_| config.jellyfin_port().is_some());
+    let apps = apps.map(|gateway| Arc::new(JellyfinServer::new(config, gateway)));
 
-    let scrape = Scrape { counters, node: node.clone(), logins, gateway: gateway.clone() };
+    let scrape = Scrape {
+        counters,
+        node: node.clone(),
+        logins,
+        gateway: gateway.clone(),
+        apps: apps.clone(),
+    };
     let rebuilder = Arc::new(node.admin.unstored_chunks.clone());
     let mut http = http::router(node.store.clone(), node.id, rebuilder)
         .merge(probes::router(probes_of(node, scrape)));
     if let Some(gateway) = &gateway {
         http = http.merge(routes::router(gateway.clone()));
     }
-    Ok(Routers { grpc, http, refusals: gateway.map(routes::refusals) })
+    Ok(Routers { grpc, http, refusals: gateway.map(routes::refusals), apps })
 }
 
 fn probes_of(node: Node, scrape: Scrape) -> Probes {
@@ -93,7 +103,7 @@ fn probes_of(node: Node, scrape: Scrape) -> Probes {
 
 impl Scrape {
     async fn metrics(self: Arc<Self>) -> Metrics {
-        let Self { counters, node, logins, gateway } = &*self;
+        let Self { counters, node, logins, gateway, apps } = &*self;
         // Metrics name no video, and count all of them whoever asks.
         let health = Health::of(node, &Caller::Node(node.id)).await;
         let index = node.search.index().await;
@@ -120,6 +130,9 @@ impl Scrape {
             }
             if let Some(gateway) = gateway {
                 gateway.metrics(to);
+            }
+            if let Some(apps) = apps {
+                apps.metrics(to);
             }
             if let Ok(health) = &health {
                 health.metrics(to);

@@ -44,6 +44,7 @@ use vsd_core_state::{
     timing::Timing,
 };
 use vsd_events::{alarms, sinks::supervisor};
+use vsd_jellyfin::discovery;
 use vsd_library::{
     encode::{EncodeTasks, whisper::Whisper},
     upload::sessions::{Uploader, UploaderOptions},
@@ -84,6 +85,7 @@ use super::{
 };
 use crate::port::{
     gate::{Gate, Routers},
+    identify::Port,
     listen,
 };
 
@@ -145,8 +147,7 @@ async fn run_node(
     let logins = Arc::new(Logins::new(config)?);
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
 
-    let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
-    let web_listener = bind_web_port(config).await?;
+    let listeners = bind_ports(config).await?;
 
     let seeds = tokio::select! {
         seeds = find_cluster(&mut data, config, mode.members(), marker.as_ref()) => seeds?,
@@ -160,10 +161,8 @@ async fn run_node(
     // The ports are served before the node is ready, since it needs other nodes to get ready.
     let (closing, closed) = watch::channel(false);
     let gate = Arc::new(Gate::new(config, meta.clone(), logins));
-    let ports =
-        std::iter::once((listener, false)).chain(web_listener.map(|listener| (listener, true)));
-    let serving = ports.map(|(listener, is_web_port)| {
-        listen::serve(listener, is_web_port, gate.clone(), wait_until_closed(closed.clone()))
+    let serving = listeners.into_iter().map(|(port, listener)| {
+        listen::serve(listener, port, gate.clone(), wait_until_closed(closed.clone()))
     });
     let server = tokio::spawn(futures::future::join_all(serving));
 
@@ -417,6 +416,7 @@ fn spawn_background(
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
         tokio::spawn(node.search.clone().run()),
         tokio::spawn(node.live.clone().run()),
         tokio::spawn(alarms::keep_watching(meta.clone(), node.admin.repair.repairer.clone())),
@@ -556,22 +556,31 @@ fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
     });
 }
 
-/// Binds `gateway.http_listen`, if it is an address and this node is a gateway.
-async fn bind_web_port(config: &Config) -> Result<Option<TcpListener>, Failure> {
-    match config.gateway.http_listen.parse::<SocketAddr>() {
-        Ok(addr) if config.node.roles.contains(&Role::Gateway) => {
-            Ok(Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?))
+/// Binds the main port, and on a gateway the others that are configured.
+async fn bind_ports(config: &Config) -> Result<Vec<(Port, TcpListener)>, Failure> {
+    let is_gateway = config.node.roles.contains(&Role::Gateway);
+    let web_port = config.gateway.http_listen.parse().ok().filter(|_| is_gateway);
+
+    let mut listeners = Vec::new();
+    for (port, addr, flag) in [
+        (Port::Main, Some(config.node.listen), "--listen "),
+        (Port::Web, web_port, "--set gateway.http_listen="),
+        (Port::Apps, config.jellyfin_port(), "--set gateway.jellyfin_listen="),
+    ] {
+        if let Some(addr) = addr {
+            listeners.push((port, bind(addr, flag).await?));
         }
-        _ => Ok(None),
     }
+    Ok(listeners)
 }
 
-/// Listens on an address. `other` is the flag that the error suggests for choosing another port.
-async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
+/// Listens on an address. `flag` is what precedes such an address on the command line.
+async fn bind(addr: SocketAddr, flag: &str) -> Result<TcpListener, Failure> {
+    let other = SocketAddr::new(addr.ip(), addr.port().wrapping_add(10));
     TcpListener::bind(addr).await.map_err(|error| {
         Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
             .because(error)
-            .hint(format!("name another port with `{other}`"))
+            .hint(format!("name another port with `{flag}{other}`"))
     })
 }
 

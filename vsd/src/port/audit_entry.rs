@@ -3,6 +3,7 @@
 use tokio::sync::oneshot;
 use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::AuditFacts};
+use vsd_jellyfin::routes::PASSWORD_LOGIN;
 
 use super::{pass::Pass, permissions::LOGIN_ROUTES};
 
@@ -59,7 +60,7 @@ impl<'a> PendingEntry<'a> {
             Caller::Token(holder) => holder.account.name.clone(),
             Caller::Node(node) => format!("node {node}"),
             // The subject of a log-in is the name of its account.
-            _ if LOGIN_ROUTES.contains(&self.pass.route) => {
+            _ if LOGIN_ROUTES.contains(&self.pass.route) || self.pass.route == PASSWORD_LOGIN => {
                 self.call.audit_subject().unwrap_or("").to_owned()
             }
             Caller::Nobody | Caller::Anybody => String::new(),

@@ -31,12 +31,13 @@ use vsd_base::{
 };
 use vsd_core_state::access::limits::address_group;
 use vsd_gateway::{dav, tus};
+use vsd_jellyfin::{routes, server::JellyfinServer};
 use vsd_meta::Meta;
 use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use super::{
     audit_entry::PendingEntry,
-    identify::Connection,
+    identify::{Connection, Port},
     linger::lingering,
     metered::metered,
     pass::{Pass, Rules},
@@ -55,6 +56,8 @@ pub(crate) struct Routers {
     pub(crate) http: Router,
     /// On a gateway: answers refused requests, with a page if a browser asks.
     pub(crate) refusals: Option<Router>,
+    /// On a gateway with `gateway.jellyfin_listen`: answers all requests to that port.
+    pub(crate) apps: Option<Arc<JellyfinServer>>,
 }
 
 /// The one way into a node, for gRPC and HTTP.
@@ -117,14 +120,14 @@ impl Gate {
 
         let (from, uses_tls) = connection.origin(request.headers(), &self.proxies);
         let mut call = Call::arriving(from, uses_tls);
-        call.is_on_web_port = connection.is_web_port;
+        call.is_on_web_port = connection.port == Port::Web;
         call.host = host_of(&request).and_then(|host| host.parse().ok());
         let mut pass = Pass::new(self.rules.clone(), address_group(from));
         let admitted = pass.admit(connection, &mut call, &mut request, is_grpc).await;
         let pass = Arc::new(pass);
         let mut entry = PendingEntry::new(&call, &pass);
         let kind = Kind::of(&call.caller, pass.route, request.uri().path());
-        let span = traced::span_of(pass.route, kind, &request, began);
+        let span = traced::span_of(pass.route, kind, connection.port, &request, began);
 
         // The handlers take the call from here, and give it to the services.
         request.extensions_mut().insert(call.clone());
@@ -138,7 +141,8 @@ impl Gate {
         }
 
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
-        let mut response = span.clone().around(self.route(admitted, request, is_grpc)).await;
+        let routed = self.route(connection.port, admitted, request, is_grpc);
+        let mut response = span.clone().around(routed).await;
         if pass.route == DAV {
             dav::ask_for_password(&mut response);
         }
@@ -165,12 +169,17 @@ impl Gate {
 
     async fn route(
         &self,
+        port: Port,
         admitted: Result<(), Failure>,
         mut request: Request,
         is_grpc: bool,
     ) -> Response {
         let routers =
             self.routers.get().expect("connections are served only once there are routers");
+        if port == Port::Apps {
+            let server = routers.apps.clone().expect("that port is bound only if it is served");
+            return routes::answer(server, admitted.map(|()| request)).await;
+        }
 
         let router = match (admitted, &routers.refusals) {
             (Ok(()), _) if is_grpc => &routers.grpc,
@@ -191,7 +200,7 @@ impl Gate {
 fn is_grpc(connection: Connection, request: &Request) -> bool {
     let headers = request.headers();
     let content_type = header_text(headers, header::CONTENT_TYPE).unwrap_or("");
-    let is_from_browser = connection.is_web_port || headers.contains_key(header::ORIGIN);
+    let is_from_browser = connection.port != Port::Main || headers.contains_key(header::ORIGIN);
     content_type.starts_with("application/grpc") && !is_from_browser
 }
 

@@ -14,12 +14,23 @@ use vsd_meta::tls::node::Transport;
 const FORWARDING_HEADERS: [&str; 6] =
     ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];
 
+/// The ports that a node serves through its gate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Port {
+    /// `node.listen`, which alone has TLS, gRPC and calls between nodes.
+    Main,
+    /// `gateway.http_listen`.
+    Web,
+    /// `gateway.jellyfin_listen`, which has routes and tokens of its own.
+    Apps,
+}
+
 /// What is known of a connection before its first request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Connection {
     pub(super) peer: IpAddr,
     pub(super) transport: Transport,
-    pub(super) is_web_port: bool,
+    pub(super) port: Port,
     /// Whether the library required no tokens when the connection was made.
     pub(super) was_open: bool,
 }
@@ -27,7 +38,7 @@ pub(super) struct Connection {
 impl Connection {
     /// Whether it is plain where that is not allowed.
     pub(super) fn needs_tls(&self) -> bool {
-        self.transport == Transport::Plain && !self.is_web_port && !self.was_open
+        self.transport == Transport::Plain && self.port == Port::Main && !self.was_open
     }
 
     /// The caller's address, and whether its own connection uses TLS.

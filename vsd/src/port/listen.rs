@@ -1,6 +1,6 @@
 //! The one port, with three protocols: gRPC, HTTP for chunks, probes and the gateway, and calls
 //! between nodes. Each is plain or in TLS. `gateway.http_listen` is a second port, for the gateway
-//! alone.
+//! alone, and `gateway.jellyfin_listen` a third, for Jellyfin's apps.
 //!
 //! A connection of another node begins with [`PREFACE`] and is served on the threads of Raft, from
 //! the start of this node: no node can become ready without a quorum. All others are refused until
@@ -30,7 +30,10 @@ use vsd_meta::{
     tls::node::{TLS_HANDSHAKE, Transport},
 };
 
-use super::{gate::Gate, identify::Connection};
+use super::{
+    gate::Gate,
+    identify::{Connection, Port},
+};
 
 /// The least and the most for [`connections_max`].
 const CONNECTION_LIMITS: (usize, usize) = (4_096, 50_000);
@@ -65,13 +68,13 @@ enum Protocol {
 /// Serves until `shutdown` resolves. Then calls in flight may end.
 pub(crate) async fn serve(
     listener: TcpListener,
-    is_web_port: bool,
+    port: Port,
     gate: Arc<Gate>,
     shutdown: impl Future<Output = ()>,
 ) {
     let connections = TaskTracker::new();
     let stop = CancellationToken::new();
-    let slots = Arc::new(Semaphore::new(connections_max()));
+    let slots = Arc::new(Semaphore::new(connections_max(port)));
 
     // When a gateway dies, all its viewers come at once. Those that find the queue full wait a second.
     if let Err(error) = listen(&listener, Backlog::MAXALLOWABLE) {
@@ -90,7 +93,7 @@ pub(crate) async fn serve(
                 connections.spawn(serve_connection(
                     stream,
                     peer.ip().to_canonical(),
-                    is_web_port,
+                    port,
                     gate.clone(),
                     stop.clone(),
                     slot,
@@ -110,10 +113,14 @@ pub(crate) async fn serve(
     connections.wait().await;
 }
 
-/// Connections that one port serves at once; more wait to be accepted. Each of the two ports gets a third
-/// of the file descriptors, so that viewers cannot take those of the disks.
-fn connections_max() -> usize {
+/// Connections that one port serves at once; more wait to be accepted. The main port and the web port
+/// each get a third of the file descriptors, so that viewers cannot take those of the disks. Apps get the least.
+fn connections_max(port: Port) -> usize {
     let (least, most) = CONNECTION_LIMITS;
+    if port == Port::Apps {
+        return least;
+    }
+
     let files = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
     usize::try_from(files / 3).unwrap_or(most).clamp(least, most)
 }
@@ -121,7 +128,7 @@ fn connections_max() -> usize {
 async fn serve_connection(
     stream: TcpStream,
     peer: IpAddr,
-    is_web_port: bool,
+    port: Port,
     gate: Arc<Gate>,
     stop: CancellationToken,
     slot: impl Send + 'static,
@@ -139,11 +146,11 @@ async fn serve_connection(
         return;
     };
     let (stream, transport): (NodeStream, _) = match protocol {
-        Protocol::Peer if !is_web_port => {
+        Protocol::Peer if port == Port::Main => {
             return gate.meta.acceptor().serve(stream, (slot, counted));
         }
         _ if gate.routers.get().is_none() => return,
-        Protocol::Tls if !is_web_port && tls.authority().is_some() => {
+        Protocol::Tls if port == Port::Main && tls.authority().is_some() => {
             let Some(Ok(Ok(accepted))) = stop
                 .run_until_cancelled(timeout(HEADER_TIMEOUT, Box::pin(tls.accept(stream))))
                 .await
@@ -159,7 +166,7 @@ async fn serve_connection(
     let is_node = matches!(transport, Transport::Tls(Some(_)));
     let _counted = counted.filter(|_| !is_node);
 
-    let connection = Connection { peer, transport, is_web_port, was_open: tls.is_open() };
+    let connection = Connection { peer, transport, port, was_open: tls.is_open() };
     let asked = CancellationToken::new();
     let service = service_fn(|request: Request<Incoming>| {
         asked.cancel();
@@ -170,7 +177,7 @@ async fn serve_connection(
     });
 
     let builder = http_builder(transport);
-    let mut served = pin!(builder.serve_connection(TokioIo::new(stream), service));
+    let mut served = pin!(builder.serve_connection_with_upgrades(TokioIo::new(stream), service));
 
     // The connection is closed if a stranger sends no request in time, if it is plain and tokens
     // become required, or if the daemon stops.

@@ -5,7 +5,7 @@
 
 mod audit_entry;
 pub(crate) mod gate;
-mod identify;
+pub(crate) mod identify;
 mod limits;
 mod linger;
 pub(crate) mod listen;

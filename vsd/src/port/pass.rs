@@ -26,11 +26,12 @@ use vsd_core_state::{
     },
     meta::table::Grant,
 };
+use vsd_jellyfin::admission::Claim;
 use vsd_library::library::find::may_read_asset;
 use vsd_meta::{Meta, meta::memo::Memo, tls::node::Transport};
 
 use super::{
-    identify::{Connection, check_not_proxied},
+    identify::{Connection, Port, check_not_proxied},
     limits::Limits,
     metered::Meter,
     permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, WEBRTC, permission_for},
@@ -91,7 +92,7 @@ impl Rules {
             Transport::Plain => connection.was_open,
             _ => self.meta.tls().is_open(),
         };
-        is_open && (!connection.is_web_port || self.is_web_port_local || self.is_insecure)
+        is_open && (connection.port == Port::Main || self.is_web_port_local || self.is_insecure)
     }
 }
 
@@ -179,6 +180,10 @@ impl Pass {
         request: &mut Request,
         is_grpc: bool,
     ) -> Result<(), Failure> {
+        if connection.port == Port::Apps {
+            return self.admit_app(call, Claim::of(&self.rules.meta, request)).await;
+        }
+
         let uri = request.uri().clone();
         let link = LinkPath::parse(uri.path()).filter(|_| !is_grpc);
         call.link = link.as_ref().map(|link| format!("/s/{}", link.secret));
@@ -231,10 +236,7 @@ impl Pass {
             let Rules { meta, basic_logins, .. } = &*self.rules;
             self.credential = basic_logins.credential(meta, call, request.headers()).await?;
         }
-        if let Some(credential) = self.credential {
-            call.caller = self.authenticate(credential).await?;
-            self.rules.tokens.count_request(credential.hash())?;
-        }
+        self.find_caller(call).await?;
         self.authorize(&call.caller, &path).await?;
 
         let grant = call.caller.holder().map(|holder| &holder.token.grant);
@@ -243,6 +245,27 @@ impl Pass {
             *request.uri_mut() = with_path(&uri, &path).ok_or_else(no_route)?;
         }
         Ok(())
+    }
+
+    /// The same at the port for Jellyfin's apps, where nobody is let in for being on this machine.
+    async fn admit_app(&mut self, call: &mut Call, claim: Claim) -> Result<(), Failure> {
+        self.route = claim.route.unwrap_or(NO_ROUTE);
+        self.need = claim.need;
+        if let Some(removal) = self.rules.meta.removal() {
+            return Err(removal.into());
+        }
+
+        self.rules.addresses.count_request(self.address)?;
+        self.credential = claim.credential?;
+        self.find_caller(call).await?;
+        call.caller.require(self.need)
+    }
+
+    /// Fills in the caller that the credential stands for, and counts the request against its token.
+    async fn find_caller(&self, call: &mut Call) -> Result<(), Failure> {
+        let Some(credential) = self.credential else { return Ok(()) };
+        call.caller = self.authenticate(credential).await?;
+        self.rules.tokens.count_request(credential.hash())
     }
 
     fn check_member(&self, node: NodeId) -> Result<(), Failure> {

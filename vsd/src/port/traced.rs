@@ -20,16 +20,23 @@ use vs_core::error::ErrorCode;
 use vs_wire::set_request_id;
 
 use super::{
+    identify::Port,
     permissions::PROBES,
     service_levels::{Kind, Outcome},
 };
 
 const REQUEST_ID: &str = "vs-request-id";
 /// The beginnings of the paths that a trace may show. Other paths may hold the secret of a link, an
-/// invitation or a stream.
+/// invitation or a stream, and any path of an app may hold an item key.
 const SHOWN_PATHS: [&str; 2] = ["/videos/", "/chunk/"];
 
-pub(super) fn span_of(route: &str, kind: Kind, request: &Request, began: Instant) -> Span {
+pub(super) fn span_of(
+    route: &str,
+    kind: Kind,
+    port: Port,
+    request: &Request,
+    began: Instant,
+) -> Span {
     let span = match kind {
         Kind::Internal if PROBES.contains(&route) => Span::default(),
         Kind::Internal => Span::continuing(route, request.headers(), began),
@@ -37,7 +44,10 @@ pub(super) fn span_of(route: &str, kind: Kind, request: &Request, began: Instant
     };
 
     let path = request.uri().path();
-    if span.is_some() && SHOWN_PATHS.iter().any(|start| path.starts_with(start)) {
+    if span.is_some()
+        && port != Port::Apps
+        && SHOWN_PATHS.iter().any(|start| path.starts_with(start))
+    {
         span.set("url.path", path);
     }
     span

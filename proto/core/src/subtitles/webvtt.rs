@@ -95,6 +95,39 @@ pub fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
     lines.split(|line| line.is_empty()).filter_map(plain_cue).collect()
 }
 
+/// The same subtitles as SubRip. Of the markup only italics, bold and underlining stay.
+#[must_use]
+pub fn to_subrip(subtitles: &str) -> String {
+    let time =
+        |text: &str| Some(timestamp(parse_us(text.split_whitespace().next()?)?).replace('.', ","));
+    let subrip_cue = |cue: &[&str]| {
+        let times_at = cue.iter().take(2).position(|line| line.contains("-->"))?;
+        let (from, to) = cue[times_at].split_once("-->")?;
+
+        // An empty line would end the cue.
+        let mut lines: Vec<_> = cue[times_at + 1..].iter().map(|line| subrip_line(line)).collect();
+        lines.retain(|line| !line.trim().is_empty());
+        let times = format!("{} --> {}", time(from)?, time(to)?);
+        (!lines.is_empty()).then(|| format!("{times}\n{}", lines.join("\n")))
+    };
+
+    let lines: Vec<_> = subtitles.lines().collect();
+    let cues = lines.split(|line| line.is_empty()).filter_map(subrip_cue);
+    cues.zip(1..).map(|(cue, number)| format!("{number}\n{cue}\n\n")).collect()
+}
+
+fn subrip_line(line: &str) -> String {
+    let mut pieces = line.split('<');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        match piece.split_once('>') {
+            Some(("i" | "b" | "u" | "/i" | "/b" | "/u", _)) | None => text.extend(["<", piece]),
+            Some((_, after)) => text += after,
+        }
+    }
+    ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain))
+}
+
 pub(super) fn without_markup(payload: &str) -> String {
     let mut pieces = payload.split('<');
     let mut text = pieces.next().unwrap_or_default().to_owned();
@@ -148,6 +181,16 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn subrip_has_numbered_cues_with_simple_markup() {
+        let webvtt = "WEBVTT\n\nNOTE unseen\n\nfirst\n00:01.000 --> 00:02.500 line:0\n\
+                      <v Ann><i>Fish</i> &amp; chips\n<c.red></c>\nfor two\n\n\
+                      00:03.000 --> 00:04.000\n\n01:00:00.000 --> 01:00:01.000\nEnd\n";
+        let subrip = "1\n00:00:01,000 --> 00:00:02,500\n<i>Fish</i> & chips\nfor two\n\n\
+                      2\n01:00:00,000 --> 01:00:01,000\nEnd\n\n";
+        assert_eq!(to_subrip(webvtt), subrip);
+    }
 
     #[test]
     fn a_clip_has_only_the_cues_that_are_shown_in_it() {

@@ -3761,8 +3761,12 @@ pub struct LoginApproval {
     /// The id of its session, as in TokenInfo.
     #[prost(string, tag = "5")]
     pub token: ::prost::alloc::string::String,
+    /// 0 if it does not expire.
     #[prost(uint64, tag = "6")]
     pub expires_at_ms: u64,
+    /// It is an app of Jellyfin's, whose token is only for watching.
+    #[prost(bool, tag = "7")]
+    pub is_app: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindDevicesRequest {
@@ -3784,6 +3788,9 @@ pub struct WaitingDevice {
     pub address: ::prost::alloc::string::String,
     #[prost(uint64, tag = "4")]
     pub asked_at_ms: u64,
+    /// As in LoginApproval.
+    #[prost(bool, tag = "5")]
+    pub is_app: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Account {
@@ -3988,7 +3995,7 @@ pub struct TokenInfo {
     /// The beginning of its SHA-256, which is no secret.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
-    /// api, session, join or link.
+    /// api, session, app, invitation, join or link.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     /// valid, expired, revoked or used. A link is suspended while its account may not share its video.

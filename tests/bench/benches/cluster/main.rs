@@ -4,7 +4,7 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `people`,
-//! `events`, `search`) to run only those. The last two install RabbitMQ and OpenSearch.
+//! `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -29,6 +29,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+mod apps;
 mod browsing;
 mod calls;
 mod dialogue;
@@ -82,7 +83,8 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 7] = ["calls", "parts", "death", "library", "people", "events", "search"];
+const PARTS: [&str; 8] =
+    ["calls", "parts", "death", "library", "people", "apps", "events", "search"];
 
 fn main() -> ExitCode {
     common::exit(Options::parse(&common::args(), &PARTS).and_then(|options| measure(&options)))
@@ -103,6 +105,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("events") {
         events::measure(&mut lab)?;
+    }
+    if options.wants("apps") {
+        apps::measure(&mut lab)?;
     }
     if options.wants("people") {
         people::measure(&mut lab)?;

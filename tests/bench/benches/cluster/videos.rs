@@ -47,6 +47,8 @@ const AUDIO_CHUNK_BYTES: u32 = 160_000;
 pub(crate) enum Content {
     /// Its manifest lists chunks that no node has.
     Absent,
+    /// The same, with every tenth video a film.
+    AbsentWithFilms,
     Subtitles,
 }
 
@@ -131,7 +133,12 @@ pub(crate) async fn create_videos(
 }
 
 async fn make(library: &VideoLibrary, nth: u64, content: Content) -> BenchResult<VideoId> {
-    let upload = Upload::begin(library, nth).await?;
+    let upload = if matches!(content, Content::AbsentWithFilms) && nth % 10 == 1 {
+        let title = format!("Film No{nth} ({})", 1950 + nth % 73);
+        Upload::begin_in(library, format!("Films/{title}"), title).await?
+    } else {
+        Upload::begin(library, nth).await?
+    };
     if matches!(content, Content::Subtitles) {
         return upload.finish_with_subtitles(dialogue::webvtt(&dialogue::cues(nth)).into()).await;
     }
@@ -165,8 +172,16 @@ pub(crate) struct Upload<'a> {
 
 impl<'a> Upload<'a> {
     pub(crate) async fn begin(library: &'a VideoLibrary, nth: u64) -> BenchResult<Self> {
-        let id = UploadId::from_random(rand::random());
         let (folder, title) = folder_and_title(nth);
+        Self::begin_in(library, folder, title).await
+    }
+
+    async fn begin_in(
+        library: &'a VideoLibrary,
+        folder: String,
+        title: String,
+    ) -> BenchResult<Self> {
+        let id = UploadId::from_random(rand::random());
         let begin = UploadBegin {
             upload: id,
             video: VideoId::from_random(rand::random()),

@@ -74,8 +74,13 @@ impl Connection {
     }
 
     pub(crate) fn get(&mut self, path: &str) -> BenchResult<&[u8]> {
+        self.ask("GET", path)
+    }
+
+    /// A request without a body.
+    pub(crate) fn ask(&mut self, method: &str, path: &str) -> BenchResult<&[u8]> {
         self.stream
-            .write_all(format!("GET {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
+            .write_all(format!("{method} {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
         let mut filled = 0;
         let mut wanted = None;
         while wanted.as_ref().is_none_or(|body: &Range<usize>| filled < body.end) {

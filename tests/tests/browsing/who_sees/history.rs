@@ -10,7 +10,7 @@ use vs_tests::{
 };
 
 use super::model::{Link, Model, Names, Person, Role, Rule, Shared, Video, is_within};
-use crate::browsing::household::write_video;
+use crate::{apps::app::App, browsing::household::write_video};
 
 const PEOPLE: [(&str, Role); 5] = [
     ("admin", Role::Admin),
@@ -31,6 +31,7 @@ pub(super) struct World {
     pub(super) model: Model,
     /// In the order of `model.people`.
     pub(super) tools: Vec<Tools>,
+    pub(super) apps: Vec<App>,
     /// The seed and all steps so far, for the message of a failure.
     pub(super) log: String,
     random: SplitMix64,
@@ -40,12 +41,14 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn start(seed: u64) -> Self {
-        let library = Library::start(&NO_LIMITS);
+        let app = App::at_new_port();
+        let library = Library::start(&[&NO_LIMITS[..], &[&app.setting()]].concat());
         let admin = library.admin().clone();
         let mut world = Self {
             library,
             model: Model::default(),
             tools: Vec::new(),
+            apps: Vec::new(),
             log: format!("seed {seed}"),
             random: SplitMix64::new(seed),
             folders: FOLDERS.map(str::to_owned).into(),
@@ -55,6 +58,7 @@ impl World {
             let tools =
                 if role == Role::Admin { admin.clone() } else { add_person(&admin, name, role) };
             world.tools.push(tools);
+            world.apps.push(app.quick_connect(&admin, name));
             world.model.people.push(Person {
                 name: name.to_owned(),
                 role,

@@ -7,7 +7,7 @@ use vs_tests::line::{text, vsctl};
 
 use super::{
     history::World,
-    model::{Names, Video},
+    model::{Names, Person, Role, Video},
 };
 
 const ADMIN: usize = 0;
@@ -93,6 +93,7 @@ pub(super) fn check_all(world: &World, step: usize) {
         check("the preview", mentioned(world, &preview.text()));
 
         check_counts(world, at, &meant);
+        check_app(world, at);
     }
 
     for link in &world.model.links {
@@ -106,6 +107,25 @@ pub(super) fn check_all(world: &World, step: usize) {
             "{}\n{link:?}",
             world.log
         );
+    }
+}
+
+/// An app only watches, so it does not get what a higher role adds.
+fn check_app(world: &World, at: usize) {
+    let person = &world.model.people[at];
+    let role = if person.role == Role::Viewer { Role::Viewer } else { Role::Uploader };
+    let watcher = Person { role, ..person.clone() };
+    let meant = titles(world, |video| world.model.sees(&watcher, video));
+    let app = &world.apps[at];
+
+    for path in ["/Items?recursive=true", "/Items?searchTerm=clip", "/Items/Latest"] {
+        let listed = mentioned(world, &app.get(path).to_string());
+        assert_eq!(listed, meant, "{}\n{path} of {}", world.log, person.name);
+    }
+    for file in ["", "/PlaybackInfo", "/Download", "/Images/Primary"] {
+        let opened =
+            titles(world, |video| app.status(&format!("/Items/{}{file}", video.id)) == 200);
+        assert_eq!(opened, meant, "{}\n/Items/ID{file} of {}", world.log, person.name);
     }
 }
 

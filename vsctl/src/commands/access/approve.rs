@@ -20,8 +20,9 @@ Examples:
   vsctl login approve KX7M4D
   vsctl login approve KX7M4D --user kids
 
-The TV gets its code on the log-in page of the library. The command says which
-device shows the code, and asks before it logs that in.";
+The TV gets its code on the log-in page of the library, and a Jellyfin app
+under Quick Connect. The command says which device shows the code, and asks
+before it logs that in.";
 
 /// Log in the TV that shows this code
 #[derive(Args, Debug)]

@@ -230,6 +230,7 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
 fn noun(info: &v1::TokenInfo) -> &str {
     match info.kind() {
         TokenKind::Api => "token",
+        TokenKind::App => "app token",
         TokenKind::Join => "join token",
         TokenKind::Invitation => "one-time link",
         _ => &info.kind,

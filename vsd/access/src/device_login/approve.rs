@@ -25,6 +25,7 @@ use vsd_core_state::{
 
 use super::code::Code;
 use crate::{
+    app_logins::app_token,
     change::change,
     logins::SIGN_ON_LIFETIME,
     passwords::SESSION_LIFETIME,
@@ -63,15 +64,22 @@ impl AccessService {
         devices.give_guess_back(approver.id);
         let (hash, device) = found?;
 
-        let expires_at_ms = expiry_for(&account, &call.caller);
-        let label = format!("{}, by a code", device.device);
-        let session = TokenRecord {
-            expires_ms: Some(expires_at_ms),
-            ..TokenRecord::new(hash, Grant::Session, Some(account.id), &label)
+        let (kind, token) = if device.is_app {
+            // A household has the same app on several devices, and these tokens last.
+            let label = format!("{} at {}, by a code", device.device, device.address);
+            ("app", app_token(hash, &account, &label))
+        } else {
+            let label = format!("{}, by a code", device.device);
+            let session = TokenRecord::new(hash, Grant::Session, Some(account.id), &label);
+            (
+                "session",
+                TokenRecord { expires_ms: Some(expiry_for(&account, &call.caller)), ..session },
+            )
         };
+        let expires_at_ms = token.expires_ms.unwrap_or(0);
 
-        let subject = format!("session {} {}, at {}", hash.short(), account.name, device.address);
-        let add = AccessCommand::TokenAdd(session);
+        let subject = format!("{kind} {} {}, at {}", hash.short(), account.name, device.address);
+        let add = AccessCommand::TokenAdd(token);
         change(&self.meta, &call.repeatable(), add, subject, request.dry_run).await?;
         devices.approved.fetch_add((!request.dry_run).into(), Relaxed);
 
@@ -82,6 +90,7 @@ impl AccessService {
             account: account.name,
             token: hash.short(),
             expires_at_ms,
+            is_app: device.is_app,
         })
     }
 

@@ -18,7 +18,7 @@ pub struct Code([u8; CODE_CHARS]);
 impl Code {
     /// The code of the session with this hash. The id of a token is the start of its hash, and can be
     /// read by others, so the code is made of the end.
-    pub(super) fn of(session: Hash) -> Self {
+    pub fn of(session: Hash) -> Self {
         let character = |at: usize| {
             let pair = [session.0[31 - 2 * at], session.0[30 - 2 * at]];
             ALPHABET[usize::from(u16::from_le_bytes(pair)) % ALPHABET.len()]

@@ -1,4 +1,4 @@
-//! Names a device by the `User-Agent` of its browser.
+//! Names a device by the `User-Agent` of its browser, or by the name of its app.
 //!
 //! The name is made only of the words here, so a stranger cannot put a message of their own before
 //! the person who is asked to confirm.
@@ -32,6 +32,21 @@ const SYSTEMS: &Signs = &[
     ("CrOS", "a Chromebook"),
     ("Linux", "Linux"),
 ];
+const APPS: &Signs = &[
+    ("Android TV", "Jellyfin for Android TV"),
+    ("Findroid", "Findroid"),
+    ("Swiftfin", "Swiftfin"),
+    ("Streamyfin", "Streamyfin"),
+    ("Infuse", "Infuse"),
+    ("Roku", "Jellyfin for Roku"),
+    ("MPV Shim", "Jellyfin MPV Shim"),
+];
+
+/// The name of one of Jellyfin's apps, by what it calls itself.
+pub(super) fn app_name(client: &str) -> &'static str {
+    let known = APPS.iter().find(|(sign, _)| client.contains(sign));
+    known.map_or("An unknown Jellyfin app", |(_, name)| name)
+}
 
 /// Such as `Samsung TV` or `Firefox on Linux`.
 pub(super) fn device_name(user_agent: &str) -> String {

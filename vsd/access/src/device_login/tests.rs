@@ -86,6 +86,7 @@ impl Household {
             secret: [5; 32],
             device: "LG TV".to_owned(),
             address: None,
+            is_app: false,
             asked_at_ms,
         };
         self.service

@@ -26,7 +26,10 @@ use vsd_core_state::{
 };
 use vsd_meta::Meta;
 
-use super::{code::Code, device_name::device_name};
+use super::{
+    code::Code,
+    device_name::{app_name, device_name},
+};
 use crate::ticket::Ticket;
 
 pub const CODE_LIFETIME: Duration = Duration::from_secs(10 * 60);
@@ -42,10 +45,24 @@ pub(super) struct DeviceTicket {
     pub(super) device: String,
     pub(super) address: Option<IpAddr>,
     pub(super) asked_at_ms: u64,
+    #[serde(default)]
+    pub(super) is_app: bool,
 }
 
 impl Ticket for DeviceTicket {
     const PURPOSE: &str = "log-in by a code";
+}
+
+/// What asks for a code.
+#[derive(Clone, Copy, Debug)]
+pub enum Device<'a> {
+    Browser {
+        user_agent: &'a str,
+    },
+    /// One of Jellyfin's apps, which call this Quick Connect.
+    App {
+        client: &'a str,
+    },
 }
 
 /// How far the log-in of a TV is.
@@ -94,10 +111,19 @@ impl DeviceLogins {
         &self,
         meta: &Meta,
         call: &Call,
-        user_agent: &str,
+        device: Device<'_>,
         now_ms: u64,
     ) -> Result<String, Failure> {
         meta.local().view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+        let (device, is_app) = match device {
+            Device::Browser { user_agent } => (device_name(user_agent), false),
+            Device::App { client } => {
+                // An earlier release would confirm the code as a session with all scopes.
+                meta.local().view().upgrade()?.require_apps()?;
+                (app_name(client).to_owned(), true)
+            }
+        };
+
         let from = call.from.map(address_group);
         let taken = lock(&self.new_codes).try_take(&from, self.began.elapsed());
         taken.map_err(|wait| self.refusal("too many codes were asked for", wait))?;
@@ -105,7 +131,8 @@ impl DeviceLogins {
         self.issued.fetch_add(1, Relaxed);
         let ticket = DeviceTicket {
             secret: rand::random(),
-            device: device_name(user_agent),
+            device,
+            is_app,
             address: call.from.map(|address| address.to_canonical()),
             asked_at_ms: now_ms,
         };
@@ -158,6 +185,7 @@ impl DeviceLogins {
             device: ticket.device,
             address: ticket.address.map(|address| address.to_string()).unwrap_or_default(),
             asked_at_ms: ticket.asked_at_ms,
+            is_app: ticket.is_app,
         };
         waiting.insert(hash, device);
         Ok(())

@@ -1,5 +1,6 @@
 //! The checks of `vsctl doctor`, and the probes and metrics that report the same health.
 
+mod apps_check;
 mod backup_checks;
 pub(crate) mod check;
 pub mod cluster_checks;

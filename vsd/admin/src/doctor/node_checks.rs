@@ -26,6 +26,7 @@ use vsd_meta::{
 use vsd_store::storage::key_file::key_file;
 
 use super::{
+    apps_check,
     check::{Check, list_or},
     search_checks, sign_on_check,
 };
@@ -59,6 +60,7 @@ pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) ->
     }
     checks.extend(security(config, node, call, fix).await);
     checks.push(election_timing(config, node).await);
+    checks.extend(apps_check::run(config, node, call));
     checks.extend(sign_on_check::run(config, node).await);
     checks
 }

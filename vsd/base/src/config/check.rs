@@ -242,17 +242,29 @@ impl Findings {
             );
         }
 
-        let is_addr =
-            gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
-        self.require(is_addr, "gateway.http_listen", "is not an address like 0.0.0.0:7480");
-        let parts = gateway.url.trim_end_matches('/').split_once("://");
-        let is_url = matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
-        self.require(
-            gateway.url.is_empty() || is_url,
-            "gateway.url",
-            "is not an origin like https://films.example.org: the library needs a host name of \
-             its own, and no path",
-        );
+        for (key, addr, port) in [
+            ("gateway.http_listen", &gateway.http_listen, 7480),
+            ("gateway.jellyfin_listen", &gateway.jellyfin_listen, 8096),
+        ] {
+            let is_addr = addr.is_empty() || addr.parse::<SocketAddr>().is_ok();
+            self.require(is_addr, key, format!("is not an address like 0.0.0.0:{port}"));
+        }
+        for (key, url) in
+            [("gateway.url", &gateway.url), ("gateway.jellyfin_url", &gateway.jellyfin_url)]
+        {
+            let parts = url.trim_end_matches('/').split_once("://");
+            let is_url =
+                matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+            self.require(
+                url.is_empty() || is_url,
+                key,
+                "is not an origin like https://films.example.org: the library needs a host name of \
+                 its own, and no path",
+            );
+        }
+        let numbers: Vec<_> = gateway.jellyfin_version.split('.').map(str::parse::<u16>).collect();
+        let is_version = matches!(numbers[..], [Ok(_), Ok(_), Ok(_)]);
+        self.require(is_version, "gateway.jellyfin_version", "is not a version like 12.1.0");
 
         let is_pair =
             gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();

@@ -146,6 +146,10 @@ pub struct GatewayConfig {
     pub key: PathBuf,
     /// Addresses and networks.
     pub proxies: Vec<String>,
+    /// Empty means none.
+    pub jellyfin_listen: String,
+    pub jellyfin_url: String,
+    pub jellyfin_version: String,
 }
 
 /// The section `[limits]`. Each limit applies to each node separately, and 0 means no limit.
@@ -345,6 +349,9 @@ impl Default for GatewayConfig {
             cors_origins: Vec::new(),
             cache: ByteSize(256 << 20),
             http_listen: String::new(),
+            jellyfin_listen: String::new(),
+            jellyfin_url: String::new(),
+            jellyfin_version: "12.1.0".to_owned(),
             url: String::new(),
             certificate: PathBuf::new(),
             key: PathBuf::new(),
@@ -484,6 +491,12 @@ pub fn node_spec(config: &Config) -> NodeSpec {
 }
 
 impl Config {
+    /// The port for Jellyfin's apps, if this node serves one.
+    pub fn jellyfin_port(&self) -> Option<SocketAddr> {
+        let is_gateway = self.node.roles.contains(&Role::Gateway);
+        self.gateway.jellyfin_listen.parse().ok().filter(|_| is_gateway)
+    }
+
     /// Every key, as `section.key`.
     #[must_use]
     pub fn keys() -> Vec<String> {

@@ -9,7 +9,7 @@ use vsd_base::http::route::Route;
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{device, groups, login, password, people, preview, register, sign_on},
+    account::{apps, device, groups, login, password, people, preview, register, sign_on},
     browse::{self, film, library, lists, shared, suggestions},
     live,
     manage::{edit, folder, playlist, playlists, selection, share, trim},
@@ -296,5 +296,12 @@ fn devices() -> Routes {
             .summary("Log that device in")
             .takes::<device::Approval>(FORM)
             .gives(HTML),
+        Route::new("GET /apps", Need::Account, apps::page)
+            .summary("The page with the address for Jellyfin's apps, and those that are logged in")
+            .gives(HTML),
+        Route::new("POST /apps", Need::Account, apps::log_out)
+            .summary("Log one of them out")
+            .takes::<apps::EndedApp>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
     ]
 }

@@ -283,7 +283,7 @@ impl Library {
 }
 
 /// Whether one of the caller's personal playlists has a video.
-fn is_in_own(
+pub(super) fn is_in_own(
     view: &View<'_>,
     caller: &Caller,
     kind: PlaylistKind,

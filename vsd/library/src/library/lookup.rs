@@ -50,7 +50,8 @@ impl Library {
     }
 
     /// Finds a video to play. The leader is asked only about one that this node does not know yet.
-    pub(crate) async fn find_playable_soon(
+    #[boxed]
+    pub async fn find_playable_soon(
         &self,
         caller: &Caller,
         name: &str,

@@ -31,6 +31,7 @@ pub mod reader;
 pub mod redundancy;
 pub mod replicas;
 pub mod segments;
+pub mod selection;
 pub(crate) mod service;
 pub mod shortfall;
 mod sources;

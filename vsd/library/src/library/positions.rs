@@ -166,6 +166,6 @@ impl Positions {
     }
 }
 
-fn later(a: Progress, b: Progress) -> Progress {
+pub(super) fn later(a: Progress, b: Progress) -> Progress {
     std::cmp::max_by_key(a, b, |progress| progress.at_ms)
 }

@@ -73,7 +73,7 @@ impl Library {
     }
 
     /// Counts a view without waiting for the commit, which can take a second.
-    pub(crate) fn count_view_later(&self, video: VideoId) -> Result<(), Failure> {
+    pub fn count_view_later(&self, video: VideoId) -> Result<(), Failure> {
         self.views.count_later(video)
     }
 

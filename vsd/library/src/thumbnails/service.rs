@@ -113,7 +113,17 @@ impl Thumbnails {
         found: &PlayableVideo,
         role: PictureRole,
     ) -> Result<Bytes, Failure> {
-        let source = source_for(found, role)?;
+        self.picture_of(found, source_for(found, role)?, role).await
+    }
+
+    /// The same from one of the video's tracks.
+    #[boxed]
+    pub async fn picture_of(
+        &self,
+        found: &PlayableVideo,
+        source: &Track,
+        role: PictureRole,
+    ) -> Result<Bytes, Failure> {
         let is_large = role == PictureRole::Backdrop && source.kind == TrackKind::Poster;
         if !is_large && source.name == source_of(found)?.name {
             return self.get(found).await;

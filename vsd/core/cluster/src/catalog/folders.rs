@@ -11,7 +11,7 @@ use vs_core::{
 
 use super::{
     listings::Listings,
-    order::{Order, Rank},
+    order::{Direction, Order, Rank},
     pager::{Entry, FolderSummary, Pager},
     video::VideoSummary,
 };
@@ -24,6 +24,11 @@ struct Subfolder<'a> {
     content: Content<'a>,
     /// That of the video that comes first in the wanted order.
     rank: Rank,
+}
+
+impl Subfolder<'_> {
+    const EMPTY: Self =
+        Self { videos: 0, cover: None, content: Content::Nothing, rank: Rank::Unknown };
 }
 
 /// What a folder has beside extras.
@@ -80,6 +85,36 @@ impl<'a> Listings<'a> {
         found.all(|other| other == first).then(|| FolderPath::of_tag(&first))
     }
 
+    /// The folder with exactly this path. `None` if the caller sees no video in it or below it.
+    #[must_use]
+    pub fn folder(self, path: &FolderPath) -> Option<FolderSummary> {
+        let mut folder = Subfolder::EMPTY;
+        for video in self.videos_below(path) {
+            self.count_in(&mut folder, video, Order::Name);
+        }
+        (folder.videos > 0).then(|| self.summarise(path.clone(), &folder))
+    }
+
+    /// The paths of all folders, with those that have only subfolders.
+    #[must_use]
+    pub fn folder_paths(self) -> HashSet<&'a str> {
+        let mut paths = HashSet::new();
+        for (folder, mut videos) in self.catalog.by_folder(&FolderPath::default()) {
+            if videos.any(|video| self.shows(video)) {
+                let path = folder.as_str();
+                paths.insert(path);
+                paths.extend(path.match_indices('/').map(|(end, _)| &path[..end]));
+            }
+        }
+        paths
+    }
+
+    /// The videos that the lists of a folder and of all below it have.
+    pub(super) fn videos_below(self, path: &FolderPath) -> impl Iterator<Item = &'a VideoSummary> {
+        let videos = self.catalog.by_folder(path).flat_map(|(_, videos)| videos.rev());
+        videos.filter(move |video| self.shows(video) && self.is_best_in_folder(video))
+    }
+
     /// The folders to offer for an upload: those of the latest uploads with the folders around them,
     /// the outermost first.
     #[must_use]
@@ -134,12 +169,25 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn add_subfolders(self, pager: &mut Pager, path: &FolderPath, order: Order) {
+        self.add_some_subfolders(pager, path, order, Direction::Usual, |_| true);
+    }
+
+    /// The same for those whose names are wanted.
+    pub(super) fn add_some_subfolders(
+        self,
+        pager: &mut Pager,
+        path: &FolderPath,
+        order: Order,
+        direction: Direction,
+        is_wanted: impl Fn(&str) -> bool,
+    ) {
         let keyed = |(name, subfolder): (&'a str, Subfolder<'a>)| {
             ((subfolder.rank, NaturalKey::of(name), name), subfolder)
         };
+        let wanted = self.subfolders(path, order).into_iter().filter(|(name, _)| is_wanted(name));
         pager.add(
-            self.subfolders(path, order).into_iter().map(keyed).collect(),
-            |(a, _), (b, _)| a.cmp(b),
+            wanted.map(keyed).collect(),
+            |(a, _), (b, _)| direction.apply(a.cmp(b)),
             |((.., name), subfolder)| Entry::Folder(self.summarise(path.join(name), &subfolder)),
         );
     }
@@ -152,13 +200,7 @@ impl<'a> Listings<'a> {
             };
             if self.is_best_in_folder(video) {
                 let name = way.split_once('/').map_or(way, |(name, _)| name);
-                let empty = Subfolder {
-                    videos: 0,
-                    cover: None,
-                    content: Content::Nothing,
-                    rank: Rank::Unknown,
-                };
-                self.count_in(subfolders.entry(name).or_insert(empty), video, order);
+                self.count_in(subfolders.entry(name).or_insert(Subfolder::EMPTY), video, order);
             }
         };
 

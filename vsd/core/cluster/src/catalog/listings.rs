@@ -49,7 +49,9 @@ impl<'a> Listings<'a> {
             .filter(move |video| matches(video) && self.shows(video))
     }
 
-    pub(super) fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {
+    /// `None` if the caller does not see it, or it is in the trash.
+    #[must_use]
+    pub fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {
         self.catalog.video(id).filter(|video| self.shows(video))
     }
 

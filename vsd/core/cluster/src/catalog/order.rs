@@ -26,6 +26,20 @@ pub enum Order {
     Rating,
 }
 
+/// Whether a list is in its order, or in the opposite one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Direction {
+    #[default]
+    Usual,
+    Reversed,
+}
+
+impl Direction {
+    pub(super) fn apply(self, usual: Ordering) -> Ordering {
+        if self == Self::Reversed { usual.reverse() } else { usual }
+    }
+}
+
 /// The place of an entry in an [`Order`], the least first. Entries of one rank go by their names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {

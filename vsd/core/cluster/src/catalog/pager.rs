@@ -50,6 +50,12 @@ pub struct ShelfPage {
 }
 
 impl ShelfPage {
+    /// The page that has all of a list.
+    pub fn whole(entries: impl IntoIterator<Item = Entry>) -> Self {
+        let entries = Vec::from_iter(entries);
+        Self { total: entries.len(), entries }
+    }
+
     pub(super) fn series(&self) -> impl Iterator<Item = &SeriesSummary> {
         self.entries.iter().filter_map(|entry| match entry {
             Entry::Series(series) => Some(series),

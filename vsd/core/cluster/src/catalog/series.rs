@@ -1,6 +1,6 @@
 //! Series: their episodes in order, and which one comes next.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use vs_core::{id::VideoId, natural::NaturalKey};
 
@@ -22,6 +22,17 @@ pub struct Neighbours {
     /// These may be of other seasons.
     pub previous: Option<VideoId>,
     pub next: Option<VideoId>,
+}
+
+/// A season of a series, as far as one caller sees it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SeasonSummary {
+    /// The specials are 0, and episodes without a season count as 1.
+    pub number: u32,
+    pub episodes: usize,
+    pub watched: usize,
+    /// Its first episode.
+    pub cover: VideoId,
 }
 
 impl<'a> Listings<'a> {
@@ -64,6 +75,31 @@ impl<'a> Listings<'a> {
         (!episodes.is_empty()).then(|| self.summary(episodes))
     }
 
+    /// The names of all series.
+    pub fn series_names(self) -> impl Iterator<Item = &'a str> {
+        self.catalog
+            .titles
+            .series
+            .values()
+            .filter_map(move |ages| self.listed(ages).next()?.series())
+    }
+
+    /// The seasons of a series that have an episode to play, with the specials last.
+    #[must_use]
+    pub fn seasons(&self, name: &str) -> Vec<SeasonSummary> {
+        let episodes = in_order(self.episodes(&NaturalKey::of(name)));
+
+        let mut seasons = BTreeMap::new();
+        for episode in episodes.into_iter().filter(|episode| self.is_ready(episode)) {
+            let number = episode.season_number();
+            let empty = SeasonSummary { number, episodes: 0, watched: 0, cover: episode.id };
+            let season = seasons.entry((episode.step().is_special, number)).or_insert(empty);
+            season.episodes += 1;
+            season.watched += usize::from(self.is_watched(episode));
+        }
+        seasons.into_values().collect()
+    }
+
     /// In no particular order.
     pub(super) fn episodes(&self, name: &NaturalKey) -> Vec<&'a VideoSummary> {
         self.listed(self.catalog.titles.series.get(name).into_iter().flatten()).collect()
@@ -100,7 +136,7 @@ impl<'a> Listings<'a> {
     }
 
     /// An episode that was uploaded alone may be without the details of its series.
-    fn describing_episode(self, ages: &'a BTreeSet<AgeKey>) -> Option<&'a VideoSummary> {
+    pub(super) fn describing_episode(self, ages: &'a BTreeSet<AgeKey>) -> Option<&'a VideoSummary> {
         let with_details = self.listed(ages).find(|episode| episode.details.is_some());
         with_details.or_else(|| self.listed(ages).next())
     }
@@ -134,7 +170,7 @@ impl<'a> Listings<'a> {
     }
 
     /// `episodes` is not empty.
-    fn summary(&self, episodes: Vec<&'a VideoSummary>) -> SeriesSummary {
+    pub(super) fn summary(&self, episodes: Vec<&'a VideoSummary>) -> SeriesSummary {
         let episodes = in_order(episodes);
         let regular = episodes.iter().map(|video| video.step()).filter(|step| !step.is_special);
         let seasons: BTreeSet<_> = regular.map(|step| step.season).collect();
@@ -202,6 +238,19 @@ fn by_series<'a>(
 fn in_order(mut videos: Vec<&VideoSummary>) -> Vec<&VideoSummary> {
     videos.sort_unstable_by(|a, b| a.cmp_by_name(b));
     videos
+}
+
+/// An episode, and then those of `episodes` that play after it.
+pub(super) fn queue_from<'a>(
+    first: &'a VideoSummary,
+    mut episodes: Vec<&'a VideoSummary>,
+) -> Vec<&'a VideoSummary> {
+    episodes.retain(|episode| episode.cmp_by_name(first).is_gt());
+    episodes.push(first);
+
+    let mut queue = in_order(episodes);
+    queue.dedup_by(|a, b| is_same_episode(a, b));
+    queue
 }
 
 /// Videos with one number never follow each other, even if they are too different to be copies.

@@ -161,7 +161,7 @@ impl<'a> Listings<'a> {
         }
     }
 
-    fn begun(&self) -> impl Iterator<Item = (u64, VideoId)> {
+    pub(super) fn begun(&self) -> impl Iterator<Item = (u64, VideoId)> {
         let is_worth_finishing = |video: &&VideoSummary| {
             matches!(video.kind, VideoKind::Film | VideoKind::Episode)
                 || self.duration_ms(video) >= CONTINUED_CLIP_MS_MIN
@@ -177,15 +177,40 @@ impl<'a> Listings<'a> {
         self.videos().filter(move |video| !video.is_live_photo && self.is_best_copy(video))
     }
 
+    /// The start of [`Shelf::NewTitles`], of the playable videos of these kinds.
+    /// It counts no total, and so seldom goes through all videos.
+    #[must_use]
+    pub fn newest_titles(self, kinds: &[VideoKind], count: usize) -> Vec<Entry> {
+        let may_exist = |kind: &VideoKind| match kind {
+            VideoKind::Film => !self.catalog.titles.films.is_empty(),
+            VideoKind::Episode => !self.catalog.titles.series.is_empty(),
+            VideoKind::Clip | VideoKind::Extra => true,
+        };
+        if !kinds.iter().any(may_exist) {
+            return Vec::new();
+        }
+
+        let videos = self.videos_where(|video| kinds.contains(&video.kind)).filter(|video| {
+            !video.is_live_photo && self.is_best_copy(video) && self.is_ready(video)
+        });
+
+        let mut seen = SeenTitles::default();
+        let titles = videos.filter_map(|video| seen.new_title(self, video));
+        titles.take(count).map(|video| self.title_entry(video)).collect()
+    }
+
+    /// The series of an episode, and any other video itself.
+    fn title_entry(self, video: &VideoSummary) -> Entry {
+        let series = video.series().and_then(|name| self.series(name));
+        series.map_or(Entry::Video(video.id), Entry::Series)
+    }
+
     /// A series or a film has the place of its latest upload.
     fn add_new_titles(self, pager: &mut Pager, order: Option<Order>) {
         let mut seen = SeenTitles::default();
         let titles = self.added().filter_map(|video| seen.new_title(self, video));
 
-        let entry = |video: &VideoSummary| {
-            let series = video.series().and_then(|name| self.series(name));
-            series.map_or(Entry::Video(video.id), Entry::Series)
-        };
+        let entry = |video: &VideoSummary| self.title_entry(video);
         match order {
             Some(order) => {
                 let ranked = titles.map(|video| (self.rank(video, order), video));

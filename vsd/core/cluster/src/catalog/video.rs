@@ -231,6 +231,11 @@ impl VideoSummary {
         self.details.as_ref()?.rating_tenths
     }
 
+    /// Episodes that are counted without seasons are in the first.
+    pub(super) fn season_number(&self) -> u32 {
+        self.step().season.unwrap_or(1)
+    }
+
     pub(super) fn step(&self) -> Step {
         self.sequence.as_ref().map(|sequence| sequence.step).unwrap_or_default()
     }

@@ -28,7 +28,7 @@ pub struct Codec {
 impl Codec {
     /// None if the codec is unknown, or its configuration is missing in the init segment.
     pub fn of(track: &Track) -> Option<Self> {
-        let config = |kind| find_in_visual_entry(find(find(&track.init, b"moov")?, b"trak")?, kind);
+        let config = |kind| decoder_config(track, kind);
         let (name, is_in_browsers) = match track.codec.as_str() {
             "h264" => {
                 let config = config(b"avcC")?;
@@ -79,6 +79,16 @@ impl Codec {
         };
         Some(Self { name, is_in_browsers })
     }
+}
+
+/// Whether a track is interlaced H.264. The other codecs of tracks are progressive.
+#[must_use]
+pub fn is_interlaced(track: &Track) -> bool {
+    decoder_config(track, b"avcC").is_some_and(VideoFormat::is_interlaced_h264)
+}
+
+fn decoder_config<'a>(track: &'a Track, kind: &[u8; 4]) -> Option<&'a [u8]> {
+    find_in_visual_entry(find(find(&track.init, b"moov")?, b"trak")?, kind)
 }
 
 /// The object type and the channel configuration in the AudioSpecificConfig (ISO/IEC 14496-3).

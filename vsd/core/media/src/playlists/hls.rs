@@ -52,13 +52,34 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
         let with_one_codec = if audience == Audience::All { Audience::Browsers } else { audience };
         variants.extend(presentation.audio(with_one_codec).first());
     }
+    playlist_of(presentation, audience, &variants, &audio)
+}
 
+/// A master playlist with only these streams, for a player that leaves the choice to the server.
+#[must_use]
+pub fn chosen_playlist(
+    presentation: &Presentation,
+    video: &[&Stream],
+    audio: Option<&Stream>,
+) -> String {
+    match video {
+        [] => playlist_of(presentation, Audience::Source, audio.as_slice(), &[]),
+        _ => playlist_of(presentation, Audience::Source, video, audio.as_slice()),
+    }
+}
+
+fn playlist_of(
+    presentation: &Presentation,
+    audience: Audience,
+    variants: &[&Stream],
+    audio: &[&Stream],
+) -> String {
     let mut text = HEAD.to_owned();
     if variants.iter().all(|stream| stream.is_independent) {
         text += INDEPENDENT;
     }
 
-    let audio_labels = presentation.audio_labels(&audio);
+    let audio_labels = presentation.audio_labels(audio);
     let members = audio.iter().zip(&audio_labels).map(|(stream, label)| Member { stream, label });
     let groups = audio_groups(&Vec::from_iter(members), audience);
     for group in &groups {

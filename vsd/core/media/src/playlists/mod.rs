@@ -1,7 +1,7 @@
 //! HLS and DASH from the stored tracks, without a second copy: a piece is a range of a track's
 //! bytes.
 
-pub(crate) mod codec;
+pub mod codec;
 pub mod dash;
 pub mod hls;
 pub mod pieces;

@@ -17,7 +17,7 @@ use vsd_core_state::meta::{TableError, View, table::AssetRecord};
 
 use super::{
     codec::Codec,
-    pieces::{Boundary, Piece, cut, one_for_each},
+    pieces::{Boundary, Piece, cut, mean_bps, one_for_each},
 };
 use crate::upload::probe::language_code;
 
@@ -127,6 +127,12 @@ impl Stream {
     #[must_use]
     pub fn path(&self) -> String {
         format!("tracks/{}/{}", self.track.name, self.version)
+    }
+
+    /// Its mean bit rate. That of an unfinished rendition is an estimate.
+    #[must_use]
+    pub fn mean_bps(&self) -> u64 {
+        mean_bps(&self.pieces)
     }
 
     /// Which rendition it is; none for a track of the uploaded file.

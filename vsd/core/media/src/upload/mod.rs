@@ -9,6 +9,7 @@ pub(crate) mod convert;
 mod cutter;
 
 pub mod ffmpeg_args;
+pub mod file_streams;
 mod find_trim;
 pub mod head_start;
 pub mod host;

@@ -27,7 +27,7 @@ pub const FRAME_SIDE_MAX: u32 = 16_384;
 const STREAMS_MAX: usize = 200;
 /// A file may be this much shorter than its header says, and count as whole.
 const MISSING_US_IGNORED: u64 = 500_000;
-const CHANNELS_MAX: u32 = 32;
+pub(super) const CHANNELS_MAX: u32 = 32;
 
 /// Containers whose clock may jump. ffmpeg sets it by the streams that it reads.
 pub(crate) const DISCONTINUOUS: &[&str] = &["mpegts", "mpeg", "ogg", "live_flv"];
@@ -37,6 +37,7 @@ pub(crate) const ADTS: &[&str] = &["mpegts", "mpeg", "aac"];
 /// some.
 const INDEXED: &[&str] = &["mov", "matroska"];
 
+pub(super) const POSTER_NOTE: &str = "the poster";
 pub(crate) const DAMAGED: &str = "the file is damaged or cut off, so parts of it may not play";
 
 /// ffprobe's names for the layouts of one channel that is not in the centre.
@@ -46,7 +47,8 @@ const RIGHT_ONLY: &str = "1 channels (FR)";
 const VIDEO_COPIED: &[&str] = &["h264", "hevc", "av1", "vp9"];
 const AUDIO_COPIED: &[&str] = &["aac", "opus", "mp3", "ac3", "eac3", "flac"];
 
-const SUBTITLES_TEXT: &[&str] = &["subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "text"];
+pub(super) const SUBTITLES_TEXT: &[&str] =
+    &["subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "text"];
 pub(super) const BITMAP_SUBTITLE_CODECS: &[&str] =
     &["hdmv_pgs_subtitle", "dvd_subtitle", "dvb_subtitle", "xsub"];
 
@@ -240,7 +242,7 @@ impl TrackPlan {
     /// What `show` says of its stream.
     pub fn note(&self) -> Option<String> {
         match (self.track.kind, self.mode, self.hdr) {
-            (TrackKind::Poster, ..) => Some("the poster".to_owned()),
+            (TrackKind::Poster, ..) => Some(POSTER_NOTE.to_owned()),
             (kind, ConversionMode::Copy | ConversionMode::CopyTrimmed, _)
                 if kind != TrackKind::Subtitle =>
             {

@@ -121,6 +121,7 @@ impl Caller {
             Self::Token(holder) => {
                 let is_granted = match &holder.token.grant {
                     Grant::Session => true,
+                    Grant::App => scope == Scope::Read,
                     Grant::Api { scopes } => scopes.iter().any(|own| own.includes(scope)),
                     Grant::Join { .. }
                     | Grant::Link { .. }

@@ -17,7 +17,7 @@ use vsd_access::{
     cookie::Cookie,
     device_login::{
         code::Code,
-        waiting::{CODE_LIFETIME, DeviceState},
+        waiting::{CODE_LIFETIME, Device, DeviceState},
     },
 };
 use vsd_base::{
@@ -70,8 +70,12 @@ pub(crate) async fn begin(
     Fields(Afterwards { next }): Fields<Afterwards, SMALL_FORM>,
 ) -> Reply {
     let user_agent = header_text(&headers, header::USER_AGENT).unwrap_or_default();
-    let ticket =
-        gateway.access.logins.devices.begin(&gateway.node.meta, &call, user_agent, wall_ms())?;
+    let ticket = gateway.access.logins.devices.begin(
+        &gateway.node.meta,
+        &call,
+        Device::Browser { user_agent },
+        wall_ms(),
+    )?;
 
     // The cookie outlasts the code, which may be confirmed in its last second.
     let cookie = Cookie::Device.set(&ticket, 2 * CODE_LIFETIME.as_secs(), call.uses_tls);
@@ -161,7 +165,11 @@ pub(crate) async fn approval_page(
             input type="hidden" name="code" value=(form.code);
             p {
                 "Go on only if you can see the code " b { (code) } " on your own screen. "
-                "Whoever uses that device can then do all that the account can."
+                @if asking.is_app {
+                    "Whoever uses that app can then watch and download the account's videos."
+                } @else {
+                    "Whoever uses that device can then do all that the account can."
+                }
             }
             (account_field(&gateway, &call, &asking.account).await?)
             (buttons("Log it in", "/"))
@@ -202,7 +210,11 @@ pub(crate) async fn approve(
         Ok(approval) => {
             let content = html! {
                 p { (approval.device) " is now logged in as " b { (approval.account) } "." }
-                p.muted { "To end that, choose Menu and then Log out on that device." }
+                @if approval.is_app {
+                    p.muted { "To end that, log it out under " a href="/apps" { "Apps" } "." }
+                } @else {
+                    p.muted { "To end that, choose Menu and then Log out on that device." }
+                }
                 a.button href="/" { "Back to the library" }
             };
             Frame::titled("The device is logged in").narrow(&call, content)
@@ -216,6 +228,7 @@ fn ask_for_code(call: &Call, typed: &str, note: Markup) -> Response {
         (note)
         form.fields method="get" action="/code" {
             p { "Open this library in the browser of the TV, and choose “Log in by a code” there." }
+            p { "In a " a href="/apps" { "Jellyfin app" } ", choose “Quick Connect”." }
             label {
                 "The code that it shows"
                 input name="code" value=(typed) required autofocus autocomplete="off"

@@ -1,5 +1,6 @@
 //! The pages for logging in, passwords, people and groups.
 
+pub(super) mod apps;
 pub(super) mod device;
 pub(super) mod groups;
 pub(super) mod login;

@@ -112,7 +112,7 @@ impl ApplyContext<'_, '_> {
         if changes.password_hash.is_some() {
             account.password_hash.clone_from(&changes.password_hash);
             self.revoke_tokens_of(id, |token| {
-                matches!(token.grant, Grant::Session | Grant::Invitation)
+                (token.grant.is_login() || token.grant == Grant::Invitation)
                     && Some(token.hash) != by_token
             })?;
         }

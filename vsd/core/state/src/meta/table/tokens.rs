@@ -44,9 +44,17 @@ pub enum Grant {
     PlaylistLink { playlist: PlaylistId, may_download: bool },
     /// Lets its holder choose the password of its account, once.
     Invitation,
+    /// The log-in of an app, which works only at `gateway.jellyfin_listen`. It has the scope `read`.
+    App,
 }
 
 impl Grant {
+    /// Whether somebody has got it by logging in, so that it ends when the password changes.
+    #[must_use]
+    pub fn is_login(&self) -> bool {
+        matches!(self, Self::Session | Self::App)
+    }
+
     #[must_use]
     pub fn is_link(&self) -> bool {
         matches!(
@@ -78,6 +86,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::App => 22,
             Self::PlaylistLink { .. } => 21,
             Self::ChannelLink { .. } => 20,
             Self::Api { scopes } if scopes.contains(&Scope::Edit) => 16,

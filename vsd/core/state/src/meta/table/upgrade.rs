@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
     limit::{
-        CHANNELS_VERSION, EDIT_BASIS_VERSION, EVENTS_VERSION, FIRST_HELD_VERSION, GROUPS_VERSION,
-        KINDS_VERSION, LIBRARY_VERSION, LIVE_VERSION, PIECES_VERSION, PLAYLISTS_VERSION,
-        RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
+        APPS_VERSION, CHANNELS_VERSION, EDIT_BASIS_VERSION, EVENTS_VERSION, FIRST_HELD_VERSION,
+        GROUPS_VERSION, KINDS_VERSION, LIBRARY_VERSION, LIVE_VERSION, PIECES_VERSION,
+        PLAYLISTS_VERSION, RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
     },
 };
 
@@ -20,7 +20,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 21;
+pub const COMMAND_VERSION: u32 = 22;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -55,6 +55,12 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// # Errors
+    /// Unless the state has what [`APPS_VERSION`] adds.
+    pub fn require_apps(&self) -> Result<(), Rejection> {
+        self.require(APPS_VERSION)
     }
 
     /// Whether the state has what [`PLAYLISTS_VERSION`] adds.

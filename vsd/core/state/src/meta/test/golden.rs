@@ -22,8 +22,8 @@ use vs_core::{
 };
 
 use super::{
-    access, channels, content, daily_views, derived, edit_basis, events, groups, kinds, library,
-    live, pieces, playlists, recovery, restore, tiers,
+    access, apps, channels, content, daily_views, derived, edit_basis, events, groups, kinds,
+    library, live, pieces, playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -379,6 +379,7 @@ fn commands_of_all_releases_still_decode() {
     let version_20 = [channels::entries(), content::entries()].concat();
     assert_written_as(&version_20, include_bytes!("../golden/commands-v20.bin"));
     assert_written_as(&playlists::entries(), include_bytes!("../golden/commands-v21.bin"));
+    assert_written_as(&apps::entries(), include_bytes!("../golden/commands-v22.bin"));
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! what the leader decides, so they are in `vsd-core-cluster`.
 
 mod access;
+mod apps;
 mod channels;
 mod content;
 mod daily_views;

@@ -1,0 +1,11 @@
+//! The port for Jellyfin's apps.
+
+pub(crate) mod app;
+mod clients;
+mod fields;
+mod household;
+mod lists;
+mod logins;
+mod permissions;
+mod playing;
+mod scripts;

@@ -1,0 +1,95 @@
+//! The page that tells how to connect one of Jellyfin's apps, and lists those that are logged in.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_wire::{TokenKind, TokenStatus, v1};
+use vsd_access::tokens;
+use vsd_base::{call::Call, http::problem::Reply};
+
+use crate::{
+    state::Shared,
+    web::parts::{
+        forms::{Fields, SMALL_FORM},
+        frame::Frame,
+        words::{DAY, date},
+    },
+};
+
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct EndedApp {
+    /// That of its token.
+    id: String,
+}
+
+pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
+    let address = gateway.access.web_address.for_apps(call.host.as_ref().map(|used| used.host()));
+    let mut apps = tokens::list(&gateway.node.meta, &call.caller).await?;
+    apps.retain(|token| token.kind() == TokenKind::App && token.status() == TokenStatus::Valid);
+
+    let config = &gateway.operations.config;
+    let is_local = config.gateway.jellyfin_url.is_empty()
+        && config.jellyfin_port().is_some_and(|port| port.ip().is_loopback());
+
+    let content = html! {
+        p {
+            "You can try apps that were made for Jellyfin with this library: Jellyfin for Android TV, "
+            "Findroid on an Android phone, or Swiftfin on an iPhone or an Apple TV."
+        }
+        @if let Some(address) = address {
+            .panel {
+                p { "If the app does not find the library by itself, type this as its server:" }
+                p { strong #app-address { (address) } }
+                @if is_local {
+                    p { "Only apps on the library's own machine reach this address, and no TV or phone." }
+                }
+            }
+            p {
+                "Log in with your name and password, or choose “Quick Connect” and "
+                a href="/code" { "type its code here" } "."
+            }
+        } @else {
+            p {
+                "They are turned off at present. Whoever runs the library turns them on with "
+                code { "--set gateway.jellyfin_listen=0.0.0.0:8096" } "."
+            }
+        }
+        @if !apps.is_empty() {
+            h2 { "Logged in" }
+            form method="post" { ul.lines { @for app in &apps { (line_of(app)) } } }
+        }
+    };
+    Ok(Frame::titled("Apps").narrow(&call, content))
+}
+
+fn line_of(app: &v1::TokenInfo) -> Markup {
+    html! {
+        li {
+            div {
+                strong dir="auto" { (app.label) }
+                p.muted {
+                    "As " (app.account)
+                    @if let Some(since) = date(app.created_at_ms, DAY) { " · since " (since) }
+                    @if let Some(until) = app.expires_at_ms.and_then(|at_ms| date(at_ms, DAY)) {
+                        " · until " (until)
+                    }
+                }
+            }
+            button name="id" value=(app.id) aria-label={ "Log out " (app.label) } { "Log out" }
+        }
+    }
+}
+
+pub(crate) async fn log_out(
+    State(gateway): Shared,
+    call: Call,
+    Fields(EndedApp { id }): Fields<EndedApp, SMALL_FORM>,
+) -> Reply {
+    let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: None };
+    tokens::revoke(&gateway.node.meta, &call, &request).await?;
+    Ok(Redirect::to("/apps").into_response())
+}

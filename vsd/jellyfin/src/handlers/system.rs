@@ -1,0 +1,59 @@
+//! What an app asks before it logs in.
+
+use serde::Serialize;
+use serde_json::json;
+use vsd_base::http::{problem::Reply, response::typed};
+
+use crate::{
+    protocol::{ids::ItemId, values::reply},
+    request::AppRequest,
+    server::{SERVER_NAME, server_id},
+};
+
+/// The Kotlin SDK and Roku refuse a server with any other name here.
+const PRODUCT_NAME: &str = "Jellyfin Server";
+const SIGNPOST: &str = "This address of V-Stack is for Jellyfin's apps. Type it into Jellyfin for Android TV, \
+                        Findroid or Swiftfin.\n\nIt has no pages. Browsers use the library's other address, and the \
+                        official Jellyfin apps for Android, iOS and LG cannot work.\n";
+
+#[derive(Default, Serialize)]
+#[serde(rename_all = "PascalCase")]
+struct SystemInfo<'a> {
+    id: ItemId,
+    server_name: &'a str,
+    product_name: &'a str,
+    version: &'a str,
+    local_address: String,
+    startup_wizard_completed: bool,
+    web_socket_port_number: u16,
+    has_pending_restart: bool,
+    is_shutting_down: bool,
+    supports_library_monitor: bool,
+}
+
+pub(crate) async fn info(request: AppRequest) -> Reply {
+    let config = &request.server.config;
+    reply(&SystemInfo {
+        id: server_id(request.meta()),
+        server_name: SERVER_NAME,
+        product_name: PRODUCT_NAME,
+        version: &config.gateway.jellyfin_version,
+        local_address: request.base_url(),
+        startup_wizard_completed: true,
+        web_socket_port_number: config.jellyfin_port().map_or(0, |addr| addr.port()),
+        ..SystemInfo::default()
+    })
+}
+
+/// For somebody who tries the address in a browser, or in an app that wraps one.
+pub(crate) async fn signpost(_: AppRequest) -> Reply {
+    Ok(typed("text/plain; charset=utf-8", SIGNPOST))
+}
+
+pub(crate) async fn ping(_: AppRequest) -> Reply {
+    reply(&PRODUCT_NAME)
+}
+
+pub(crate) async fn branding(_: AppRequest) -> Reply {
+    reply(&json!({ "SplashscreenEnabled": false }))
+}
