@@ -65,7 +65,12 @@ mod tests {
                 "pix_fmt": "yuv420p", "disposition": { "attached_pic": is_cover },
             })
         };
-        let audio = |codec, channels: u8| json!({ "codec_type": "audio", "codec_name": codec, "channels": channels, "sample_rate": "48000" });
+        let audio = |codec, channels: u8| {
+            json!({
+                "codec_type": "audio", "codec_name": codec, "channels": channels,
+                "sample_rate": "48000",
+            })
+        };
         let subtitles = |codec| json!({ "codec_type": "subtitle", "codec_name": codec });
         let mut streams = [
             picture("mjpeg", 1),
