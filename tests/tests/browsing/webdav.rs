@@ -3,7 +3,7 @@
 use std::fs;
 
 use vs_tests::{
-    Output, Tools,
+    Node, Output, Tools, http,
     line::must,
     media::ffmpeg::ffmpeg,
     program,
@@ -72,4 +72,31 @@ fn clients_read_the_tree_that_their_account_sees() {
     rclone(&library, &ben, "not-the-password", "ls :webdav:").says(&["401"]);
     must(admin, "user rm --yes ben");
     as_ben("ls :webdav:").says(&["401"]);
+}
+
+#[test]
+fn finder_may_decompose_accents_and_ask_by_date() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write(tools, "Für uns/Amélie.de.srt", SUBTITLES);
+    upload(tools, &["Für uns/Amélie.mp4"]);
+    let ask = |method: &str, name: &str, headers: &[(&str, &str)]| {
+        let path = format!("/dav/Fu%CC%88r%20uns/{name}");
+        http::ask(node.addr(), method, &path, headers, &[]).expect("the node answers")
+    };
+
+    let listed = String::from_utf8(ask("PROPFIND", "", &[]).body).expect("it is text");
+    assert!(listed.contains("/dav/Fu%CC%88r%20uns/Am%C3%A9lie"), "{listed}");
+    assert_eq!(ask("GET", "Amelie.mp4", &[]).status, 404);
+
+    let film = "Ame%CC%81lie.mp4";
+    let first = ask("GET", film, &[]);
+    let date = first.header("last-modified").expect("it has a date");
+    let statuses = |name: &str, date: &str| {
+        let resumed = ask("GET", name, &[("if-range", date), ("range", "bytes=4-")]);
+        [ask("GET", name, &[("if-modified-since", date)]).status, resumed.status]
+    };
+    assert_eq!(statuses(film, date), [304, 206]);
+    assert_eq!(statuses(film, "Fri, 01 Jan 2100 00:00:00 GMT"), [200, 200]);
+    assert_eq!(statuses("Ame%CC%81lie.de.vtt", date), [200, 200]);
 }

@@ -58,7 +58,12 @@ fn a_webhook_is_signed_retried_paused_replayed_and_overtaken() {
     assert!(text(&failing["error"]).contains("redirects") && receiver.accepted().is_empty());
     vsctl(tools, "doctor").says(&["hook is failing, 2 events behind"]);
     assert_eq!(node.metrics()[r#"vsd_sink_lag_events{sink="hook"}"#], 2.0);
+
+    // A receiver that is gone is left alone for an hour, or until the sink is resumed.
+    receiver.answer_with(410);
+    await_sink(tools, "hook", |sink| sink["error"].to_string().contains("the sink waits 1"));
     receiver.answer_with(200);
+    must(tools, "sink resume hook");
     assert_eq!(titles(&receiver.take(2)), ["second", "third"]);
 
     await_sink(tools, "hook", |sink| sink["state"] == "ok" && sink["lag"] == 0);

@@ -5,10 +5,11 @@ use vs_tests::{Node, http, line::vsctl};
 use super::encoding::{Gate, HEVC, assert_follows_source, generate, get, urls};
 
 /// VA-API is x264 with other parameter sets. The mode says whether it `works`, passes only its
-/// `trial`, or is `gone`. The real ffmpeg tries the other encoders.
+/// `trial`, or is `gone`. QSV fails with the status of a recent ffmpeg.
 const WITH_VAAPI: &str = r#"#!/bin/sh
     case "$(cat "$0.mode") $*" in
-        works*h264_vaapi* | trial*testsrc2*h264_vaapi*) ;;
+        works*h264_vaapi* | trial*testsrc2*h264_vaapi*) [ "$MESA_SHADER_CACHE_DISABLE" ] || kill -XFSZ $$;;
+        *h264_qsv*) echo '[error] no driver' >&2; exit 255;;
         *h264_vaapi* | *h264_nvenc*) echo '[error] the device is away' >&2; exit 1;;
         *) exec ffmpeg "$@";;
     esac
@@ -35,7 +36,9 @@ fn hardware_is_chosen_by_a_trial_and_x264_takes_over_under_new_urls() {
 
     let check = encoder_check(&node);
     assert!(
-        check.contains("vaapi has passed its trial") && check.contains("qsv has failed"),
+        check.contains("vaapi has passed its trial")
+            && check.contains("qsv has failed")
+            && check.contains("no driver"),
         "{check}"
     );
     let begun = &upload(10);

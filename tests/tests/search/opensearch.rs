@@ -68,4 +68,17 @@ fn the_index_catches_up_after_the_server_and_the_leader_were_killed() {
     let keys = ["number_of_shards", "number_of_replicas", "refresh_interval"];
     assert_eq!(json!(keys.map(|key| &index["settings"]["index"][key])), json!(["2", "0", "500ms"]));
     await_titles(tools, "puffins", &["First"]);
+
+    // A plain index takes the name of the alias, as after a purge that finds the index deleted.
+    let (alias, _) = name.rsplit_once('-').expect("it ends with a time");
+    let all = [cluster.others(leader), vec![leader]].concat();
+    cluster.kill_all(&all);
+    for (method, index) in [("DELETE", name.as_str()), ("PUT", alias)] {
+        let addr = format!("127.0.0.1:{}", server.port);
+        let answer = http::ask(&addr, method, &format!("/{index}"), &[], &[]);
+        assert_eq!(answer.expect("it answers").status, 200);
+    }
+    cluster.restart_all(&all);
+    await_titles(tools, "puffins", &["First"]);
+    assert!(!indexes().contains_key(alias));
 }

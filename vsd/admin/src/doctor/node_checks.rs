@@ -183,19 +183,14 @@ async fn media(config: &Config) -> [Check; 3] {
         )
         .into_owned()
     };
-    let (version, encoders, filters) =
-        tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
+    let (version, encoders) = tokio::join!(ask("-version"), ask("-encoders"));
 
     let programs = missing(&[&media.ffmpeg, &media.ffprobe]);
     let wrappers = missing(&["setpriv", "prlimit", "nice"].map(Path::new));
 
-    let if_missing = |list: &str, name: &str| {
-        (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"))
-    };
-    let mut codecs: Vec<_> =
-        ENCODERS.iter().filter_map(|name| if_missing(&encoders, name)).collect();
-    let is_encoder_missing = !codecs.is_empty();
-    codecs.extend(if_missing(&filters, "zscale").map(|text| text + ", which HDR videos need"));
+    let is_missing = |name: &&str| !encoders.split_whitespace().any(|word| word == *name);
+    let codecs: Vec<_> =
+        ENCODERS.into_iter().filter(is_missing).map(|name| format!("no {name}")).collect();
 
     let full_build = "install a full build: `apt-get install ffmpeg`";
     let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
@@ -204,8 +199,7 @@ async fn media(config: &Config) -> [Check; 3] {
         Check::new("ffmpeg", list_or(&programs, version.unwrap_or("it does not run")))
             .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
         Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
-            .fail_if(is_needed && is_encoder_missing, full_build)
-            .warn_if(is_needed && !codecs.is_empty(), full_build),
+            .fail_if(is_needed && !codecs.is_empty(), full_build),
         Check::new(
             "ffmpeg-limits",
             list_or(&wrappers, "its memory, time and files can be limited"),

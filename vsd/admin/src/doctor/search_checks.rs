@@ -26,7 +26,7 @@ fn state_of(index: &v1::SearchIndex) -> Check {
         IndexState::Building => check("it is being built"),
         IndexState::AwaitsUpgrade => check("it is built once the upgrade is finished"),
         IndexState::Failing => check(&index.error)
-            .warn_if(true, "titles are still found; look at the disk, or at search.url"),
+            .warn_if(true, "titles are still found; look at the disk, or at search.url, its account and its ca_file"),
         IndexState::Ready if index.incomplete > 0 => check(&format!(
             "the subtitles of {} could not be read yet",
             counted(index.incomplete, "video")

@@ -7,7 +7,7 @@ use tokio::{
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::sync::CancellationToken;
-use vs_core::error::Failure;
+use vs_core::{error::Failure, unit::human_duration};
 use vsd_base::system::wall_ms;
 use vsd_core_state::meta::{
     EventsCommand,
@@ -18,14 +18,16 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-use super::link::Link;
+use super::{link::Link, refusal::Refusal};
 use crate::cloud_event::Message;
 
 const BATCH_EVENTS_MAX: u32 = 1_000;
 /// A new leader repeats what was delivered in about this time.
 const RECORD_INTERVAL: Duration = Duration::from_millis(500);
 const FIRST_RETRY: Duration = Duration::from_millis(250);
-/// The longest time from one attempt to the next, which is also how long an attempt may take.
+/// As Standard Webhooks advises. Many receivers do their work before they answer.
+const WEBHOOK_TIMEOUT: Duration = Duration::from_secs(30);
+/// The longest time from one attempt to the next, which is also how long a broker may take.
 const EARLY_INTERVAL_MAX: Duration = Duration::from_secs(9);
 const LATE_INTERVAL_MAX: Duration = Duration::from_secs(30);
 /// For how long of an outage the early limit holds.
@@ -89,10 +91,16 @@ impl Delivery {
                         return;
                     }
                 }
-                Err(failure) => {
+                Err(Refusal { failure, pause }) => {
                     let has_failed_before = self.progress.borrow().outage.is_some();
                     failures_in_a_row = if has_failed_before { failures_in_a_row + 1 } else { 0 };
-                    self.note_failure(&failure);
+                    if let Some(pause) = pause {
+                        let wait = format!("the sink waits {}", human_duration(pause));
+                        self.note_failure(&failure.because(wait));
+                        sleep(pause).await;
+                    } else {
+                        self.note_failure(&failure);
+                    }
 
                     let doubled =
                         FIRST_RETRY.saturating_mul(2_u32.saturating_pow(failures_in_a_row));
@@ -102,15 +110,17 @@ impl Delivery {
         }
     }
 
-    async fn send_batch(&self, link: &mut Link) -> Result<Outcome, Failure> {
+    async fn send_batch(&self, link: &mut Link) -> Result<Outcome, Refusal> {
         let Some(batch) = self.read_batch()? else { return Ok(Outcome::SinkChanged) };
 
+        let timeout = if link.is_webhook() { WEBHOOK_TIMEOUT } else { self.interval_max() };
         let mut sent = 0;
         while sent < batch.messages.len() {
             let rest = &batch.messages[sent..];
             // An admin needs the id to pass over an event that is always refused.
-            let count = link.send(rest, self.interval_max()).await.map_err(|failure| {
-                Failure::new(failure.code, format!("at event {}", rest[0].id)).because(failure)
+            let count = link.send(rest, timeout).await.map_err(|Refusal { failure, pause }| {
+                let at_event = Failure::new(failure.code, format!("at event {}", rest[0].id));
+                Refusal { failure: at_event.because(failure), pause }
             })?;
             sent += count;
             self.advance(batch.positions[sent - 1], count);

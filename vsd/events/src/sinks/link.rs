@@ -10,6 +10,7 @@ use super::{
     address::{Address, HIDDEN_QUERY},
     amqp::Publisher,
     kafka::Producer,
+    refusal::Refusal,
     webhook::Webhook,
 };
 use crate::cloud_event::Message;
@@ -41,12 +42,16 @@ impl Link {
         &mut self,
         messages: &[Message],
         timeout: Duration,
-    ) -> Result<usize, Failure> {
+    ) -> Result<usize, Refusal> {
         let attempt = tokio::time::timeout(timeout, self.attempt(messages));
         attempt.await.unwrap_or_else(|_| {
             let what = format!("the receiver did not answer within {} s", timeout.as_secs());
-            Err(Failure::new(ErrorCode::OtherServer, what))
+            Err(Failure::new(ErrorCode::OtherServer, what).into())
         })
+    }
+
+    pub(super) fn is_webhook(&self) -> bool {
+        matches!(Address::parse(&self.spec.url), Ok(Address::Webhook(_)))
     }
 
     pub(super) fn gather_time(&self) -> Duration {
@@ -57,7 +62,7 @@ impl Link {
     }
 
     /// The transport is taken out meanwhile, so it is gone after a failure and after a timeout.
-    async fn attempt(&mut self, messages: &[Message]) -> Result<usize, Failure> {
+    async fn attempt(&mut self, messages: &[Message]) -> Result<usize, Refusal> {
         let mut transport = match self.transport.take() {
             Some(connected) => connected,
             None => Box::pin(self.connect()).await?,

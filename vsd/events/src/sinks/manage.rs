@@ -128,7 +128,8 @@ impl EventService {
         let id = format!("test-{}", Uuid::new_v4());
         let report = Report::new(EventType::SinkTest, About::Cluster);
         let message = Message::new(id, &report, wall_ms(), self.meta.cluster_id());
-        Link::new(self.meta.clone(), sink.spec.clone()).send(&[message], TEST_TIMEOUT).await?;
+        let mut link = Link::new(self.meta.clone(), sink.spec.clone());
+        link.send(&[message], TEST_TIMEOUT).await.map_err(|refusal| refusal.failure)?;
         describe(&state.view(), sink)
     }
 

@@ -12,6 +12,7 @@ mod delivery;
 mod kafka;
 mod link;
 mod manage;
+mod refusal;
 pub mod status;
 pub mod supervisor;
 mod webhook;

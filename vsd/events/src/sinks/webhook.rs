@@ -5,18 +5,22 @@ use std::time::Duration;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use bytes::Bytes;
 use http_body_util::{BodyExt, Limited};
-use hyper::{Request, Uri, header};
+use hyper::{Request, StatusCode, Uri, header};
+use jiff::{Timestamp, fmt::rfc2822::DateTimeParser};
 use ring::hmac;
 use vs_client::outbound::http::HttpClient;
 use vs_core::error::{ErrorCode, Failure};
-use vsd_base::system::wall_ms;
+use vsd_base::{http::request::header_text, system::wall_ms};
 
+use super::refusal::Refusal;
 use crate::cloud_event::{MEDIA_TYPE, Message};
 
 const SECRET_PREFIX: &str = "whsec_";
 /// The body of an answer is read only so that its connection can be used again.
 const ANSWER_BYTES_MAX: usize = 64 << 10;
 const ANSWER_BODY_TIMEOUT: Duration = Duration::from_secs(1);
+/// The longest pause that a receiver can ask for.
+const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 pub(super) struct Webhook {
     client: HttpClient,
@@ -39,7 +43,7 @@ impl Webhook {
         })
     }
 
-    pub(super) async fn post(&self, message: &Message) -> Result<(), Failure> {
+    pub(super) async fn post(&self, message: &Message) -> Result<(), Refusal> {
         // The time is that of the attempt, because receivers refuse old ones as replays.
         let now_s = wall_ms() / 1_000;
         let signed = format!("{}.{now_s}.{}", message.id, message.json);
@@ -57,20 +61,39 @@ impl Webhook {
         let answer = self.client.send(request).await?;
 
         let status = answer.status();
+        let retry_after = header_text(answer.headers(), header::RETRY_AFTER);
+        let pause = pause_after(status, retry_after, Timestamp::now());
         let body = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect();
         drop(tokio::time::timeout(ANSWER_BODY_TIMEOUT, body).await);
         if status.is_success() {
             return Ok(());
         }
 
-        let failure =
+        let mut failure =
             Failure::new(ErrorCode::OtherServer, format!("the receiver answered {status}"));
-        Err(if status.is_redirection() {
-            failure.because("redirects are not followed")
-        } else {
-            failure
-        })
+        if status.is_redirection() {
+            failure = failure.because("redirects are not followed");
+        }
+        Err(Refusal { failure, pause })
     }
+}
+
+/// How long a receiver wants to be left alone. One that is gone is still asked now and then, since a
+/// sink never gives up on an event.
+fn pause_after(status: StatusCode, retry_after: Option<&str>, now: Timestamp) -> Option<Duration> {
+    if status == StatusCode::GONE {
+        return Some(PAUSE_MAX);
+    }
+
+    let text = retry_after?;
+    let pause = match text.parse() {
+        Ok(seconds) => Duration::from_secs(seconds),
+        Err(_) => {
+            let until = DateTimeParser::new().parse_timestamp(text).ok()?;
+            now.duration_until(until).try_into().ok()?
+        }
+    };
+    Some(pause.min(PAUSE_MAX))
 }
 
 /// The key of a secret such as `whsec_BASE64`. Any other text is itself the key.
@@ -84,4 +107,24 @@ pub(super) fn signing_key(secret: &str) -> Result<hmac::Key, Failure> {
             .hint("copy all of it again")
     })?;
     Ok(hmac::Key::new(hmac::HMAC_SHA256, &bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pause_is_given_in_seconds_or_as_a_date_and_has_a_limit() {
+        let now = "2030-01-01T00:00:00Z".parse().expect("it is a time");
+        for (retry_after, seconds) in [
+            ("120", Some(120)),
+            ("99999999999", Some(3_600)),
+            ("Tue, 01 Jan 2030 00:05:00 GMT", Some(300)),
+            ("Mon, 31 Dec 2029 00:00:00 GMT", None),
+            ("soon", None),
+        ] {
+            let pause = pause_after(StatusCode::TOO_MANY_REQUESTS, Some(retry_after), now);
+            assert_eq!(pause, seconds.map(Duration::from_secs), "{retry_after}");
+        }
+    }
 }

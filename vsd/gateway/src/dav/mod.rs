@@ -35,9 +35,12 @@ const METHODS: &str = "OPTIONS, PROPFIND, GET, HEAD";
 const XML: &str = "application/xml; charset=utf-8";
 const NO_INFINITE_DEPTH: &str = r#"<D:error xmlns:D="DAV:"><D:propfind-finite-depth/></D:error>"#;
 
-/// What a path names.
+/// What a path names. macOS decomposes the accents in a path, and answers spell it as it was asked.
 enum Resource {
-    Folder(FolderPath),
+    Folder {
+        asked: FolderPath,
+        stored: FolderPath,
+    },
     /// A file, with the folder that it is in.
     File(FolderPath, LibraryFile),
 }
@@ -67,7 +70,7 @@ pub(crate) async fn answer(
         "OPTIONS" => Ok(allowed.into_response()),
         "PROPFIND" => list(&gateway, &call, find(&gateway, &call, &uri).await?, &headers).await,
         "GET" | "HEAD" => match find(&gateway, &call, &uri).await? {
-            Resource::Folder(path) => index_page(&gateway, &call, &path).await,
+            Resource::Folder { stored, .. } => index_page(&gateway, &call, &stored).await,
             Resource::File(_, file) => download(&gateway, &call, &file, &method, &headers).await,
         },
         _ => {
@@ -86,18 +89,43 @@ async fn find(gateway: &Gateway, call: &Call, uri: &Uri) -> Result<Resource, Fai
     }
 
     gateway.library().freshest().await;
-    let path = FolderPath::of_tag(&decoded);
-    if path.is_top() {
-        return Ok(Resource::Folder(path));
+    let asked = FolderPath::of_tag(&decoded);
+    if asked.is_top() {
+        return Ok(Resource::Folder { stored: asked.clone(), asked });
     }
 
-    let parent = path.parent();
-    let mut named = gateway.library().directory(&call.caller, &parent, Some(path.name())).await?;
-    match named.files.pop() {
-        Some(file) => Ok(Resource::File(parent, file)),
-        None if named.folders.is_empty() => Err(missing()),
-        None => Ok(Resource::Folder(path)),
+    let name = asked.name().to_owned();
+    let parent = stored_path(gateway, call, &asked.parent()).await?;
+    let named = gateway.library().directory(&call.caller, &parent, Some(&name)).await?;
+    let exact_at = named.files.iter().position(|file| file.name == name);
+    if let Some(file) = named.files.into_iter().nth(exact_at.unwrap_or(0)) {
+        return Ok(Resource::File(asked.parent(), LibraryFile { name, ..file }));
     }
+    let folder = closest(&named.folders, &name).ok_or_else(missing)?;
+    Ok(Resource::Folder { asked, stored: parent.join(folder) })
+}
+
+/// The path with each name in the Unicode form that the library has.
+async fn stored_path(
+    gateway: &Gateway,
+    call: &Call,
+    asked: &FolderPath,
+) -> Result<FolderPath, Failure> {
+    let mut stored = FolderPath::default();
+    for name in asked.names() {
+        stored = if name.is_ascii() {
+            stored.join(name)
+        } else {
+            let named = gateway.library().directory(&call.caller, &stored, Some(name)).await?;
+            stored.join(closest(&named.folders, name).unwrap_or(name))
+        };
+    }
+    Ok(stored)
+}
+
+/// Of several forms of a name, the one that was asked for, or else any.
+fn closest<'a>(forms: &'a [String], asked: &str) -> Option<&'a str> {
+    forms.iter().find(|form| *form == asked).or(forms.first()).map(String::as_str)
 }
 
 /// Answers with all properties, whichever were asked for. There are only a few.
@@ -111,10 +139,10 @@ async fn list(gateway: &Gateway, call: &Call, resource: Resource, headers: &Head
     let mut answer = MultiStatus::new(gateway.node.admin.started_ms);
     match resource {
         Resource::File(folder, file) => answer.add_file(&folder, &file),
-        Resource::Folder(path) => {
+        Resource::Folder { asked: path, stored } => {
             answer.add_folder(&path);
             if lists_contents {
-                let contents = gateway.library().directory(&call.caller, &path, None).await?;
+                let contents = gateway.library().directory(&call.caller, &stored, None).await?;
                 contents.folders.iter().for_each(|name| answer.add_folder(&path.join(name)));
                 contents.files.iter().for_each(|file| answer.add_file(&path, file));
             }
@@ -152,6 +180,23 @@ async fn download(
     let track = media.tracks.iter().chain(&recording).find(|track| track.name == file.track);
     let track = track.ok_or_else(|| not_found("such file"))?;
 
-    let response = send_file(gateway, &media, track, &file.name, method, headers).await?;
-    Ok(([(header::LAST_MODIFIED, http_date(file.modified_ms))], response).into_response())
+    let date = http_date(file.modified_ms);
+    let mut headers = headers.clone();
+    if file.has_own_date {
+        resolve_date_conditions(&mut headers, &date);
+    }
+    let response = send_file(gateway, &media, track, &file.name, method, &headers).await?;
+    Ok(([(header::LAST_MODIFIED, date)], response).into_response())
+}
+
+/// Rewrites conditions on the file's date for `send_file`, which knows only entity tags. Finder uses
+/// only dates. A later date does not count, since an older file can take the name of a newer one.
+fn resolve_date_conditions(headers: &mut HeaderMap, date: &str) {
+    if header_text(headers, header::IF_RANGE) == Some(date) {
+        headers.remove(header::IF_RANGE);
+    }
+    if header_text(headers, header::IF_MODIFIED_SINCE) == Some(date) {
+        // Every file matches `*`, so the answer is 304, unless the client has sent a tag of its own.
+        headers.entry(header::IF_NONE_MATCH).or_insert(HeaderValue::from_static("*"));
+    }
 }

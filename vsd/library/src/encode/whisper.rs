@@ -2,6 +2,7 @@
 //! touches a disk.
 
 use serde::Deserialize;
+use unicode_segmentation::UnicodeSegmentation;
 use vs_core::{
     error::{ErrorCode, Failure},
     media::language::LanguageTag,
@@ -20,6 +21,8 @@ use crate::{
 /// Reads standard input, writes JSON to standard output, and keeps cues to two lines.
 const ARGS: &str =
     "--file - --output-json --output-file - --no-prints --max-len 84 --split-on-word";
+/// As `--max-len` above.
+const CUE_CHARS_MAX: usize = 84;
 
 #[derive(Debug)]
 pub struct Whisper {
@@ -81,7 +84,7 @@ impl Transcriber for Whisper {
 
     async fn hear(&self, samples: &[u8], language: Option<&LanguageTag>) -> Result<Heard, Failure> {
         let model = self.speech.model.to_string_lossy();
-        let language = language.map_or("auto", LanguageTag::primary);
+        let language = language.map_or("auto", whisper_code);
         let args: Vec<_> = ["--model", &model, "--language", language]
             .into_iter()
             .chain(ARGS.split(' '))
@@ -102,16 +105,40 @@ impl Transcriber for Whisper {
                         "it may not know the language `{language}`, or be older than 1.8"
                     ))
             })?;
-        let utterance = |Segment { offsets, text }| Utterance {
-            start_ms: offsets.from,
-            end_ms: offsets.to,
-            text,
-        };
         Ok(Heard {
             language: LanguageTag::parse(&output.result.language),
-            utterances: output.transcription.into_iter().map(utterance).collect(),
+            utterances: output.transcription.iter().flat_map(utterances_of).collect(),
         })
     }
+}
+
+/// whisper.cpp knows some languages under other codes.
+fn whisper_code(language: &LanguageTag) -> &str {
+    match language.primary() {
+        "nb" => "no",
+        "fil" => "tl",
+        "jv" => "jw",
+        code => code,
+    }
+}
+
+/// whisper.cpp splits only at spaces, which Chinese, Japanese and Thai do not have between words.
+/// Such a segment is cut into equal parts here.
+fn utterances_of(Segment { offsets, text }: &Segment) -> Vec<Utterance> {
+    let is_unbroken = text.split(' ').any(|word| word.chars().count() > CUE_CHARS_MAX);
+    if !is_unbroken {
+        return vec![Utterance { start_ms: offsets.from, end_ms: offsets.to, text: text.clone() }];
+    }
+
+    let letters: Vec<_> = text.graphemes(true).collect();
+    let count = letters.len().div_ceil(CUE_CHARS_MAX);
+    let part_ms = offsets.to.saturating_sub(offsets.from) / count as u64;
+    let utterance = |(at, part): (u64, &[&str])| Utterance {
+        start_ms: offsets.from + at * part_ms,
+        end_ms: offsets.from + (at + 1) * part_ms,
+        text: part.concat(),
+    };
+    (0..).zip(letters.chunks(letters.len().div_ceil(count))).map(utterance).collect()
 }
 
 /// A WAV file with one channel of 16 bits.
@@ -136,4 +163,28 @@ fn wave_file(samples: &[u8]) -> Vec<u8> {
         b"RIFF",
         &[b"WAVE".to_vec(), chunk(b"fmt ", &format.concat()), chunk(b"data", samples)].concat(),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_text_without_spaces_is_cut_and_keeps_its_marks() {
+        let cut = |text: String| {
+            let parts =
+                utterances_of(&Segment { offsets: Milliseconds { from: 10, to: 30 }, text });
+            Vec::from_iter(parts.into_iter().map(|part| (part.start_ms, part.end_ms, part.text)))
+        };
+
+        assert_eq!(cut("ที่".repeat(101)), [(10, 20, "ที่".repeat(51)), (20, 30, "ที่".repeat(50))]);
+        assert_eq!(cut(" word".repeat(18)), [(10, 30, " word".repeat(18))]);
+    }
+
+    #[test]
+    fn languages_get_the_codes_of_whisper() {
+        for (tag, code) in [("nb-NO", "no"), ("fil", "tl"), ("de-AT", "de")] {
+            assert_eq!(whisper_code(&LanguageTag::parse(tag).expect("it is a tag")), code);
+        }
+    }
 }

@@ -74,6 +74,8 @@ const TERM_GRACE: Duration = Duration::from_secs(2);
 const END_GRACE: Duration = Duration::from_secs(30);
 /// ffmpeg's exit status after a signal.
 const INTERRUPTED: i32 = 255;
+/// Children inherit these, by which they find the drivers of a graphics device.
+const DRIVER_VARIABLES: [&str; 3] = ["LIBVA_DRIVER_NAME", "LIBVA_DRIVERS_PATH", "LD_LIBRARY_PATH"];
 /// Exit statuses of the wrappers when the program cannot be started.
 const NOT_STARTED: [i32; 2] = [126, 127];
 /// Processor time after which the kernel stops a child.
@@ -131,6 +133,13 @@ impl ChildProcess {
             .process_group(0)
             .env_clear()
             .env("PATH", std::env::var_os("PATH").unwrap_or_default())
+            .envs(
+                DRIVER_VARIABLES
+                    .into_iter()
+                    .filter_map(|name| Some((name, std::env::var_os(name)?))),
+            )
+            // Mesa would die of `--fsize=0` when it opens this cache.
+            .env("MESA_SHADER_CACHE_DISABLE", "true")
             .env("AV_LOG_FORCE_NOCOLOR", "1");
         // mappings need a `fork`, which is slower
         if pipes > 0 {
@@ -184,7 +193,13 @@ impl ChildProcess {
                 let details = if errors.is_empty() { &messages } else { &errors };
                 Err(ProcessError::Failed(summarize_stderr(details, source)))
             }
-            _ => Err(ProcessError::Killed(format!("{} ended with {status}", program.display()))),
+            _ => {
+                let mut why = format!("{} ended with {status}", program.display());
+                if !errors.is_empty() {
+                    why += &format!(", after it said: {}", summarize_stderr(&errors, source));
+                }
+                Err(ProcessError::Killed(why))
+            }
         }
     }
 

@@ -17,7 +17,7 @@ use vs_core::{
     },
     manifest::{Track, TrackKind},
     natural::NaturalKey,
-    text::fold,
+    text::{fold, is_same_text},
 };
 use vsd_base::boxed;
 use vsd_core_cluster::catalog::{
@@ -39,6 +39,8 @@ pub struct LibraryFile {
     pub sha256: Hash,
     /// Wall time.
     pub modified_ms: u64,
+    /// Whether that time changes with the bytes. Subtitles and posters have that of their video.
+    pub has_own_date: bool,
 }
 
 /// What is directly in a folder, each by name.
@@ -49,7 +51,8 @@ pub struct Directory {
 }
 
 impl Library {
-    /// Lists a folder by this node's state. With `only`, it lists just what has that name.
+    /// Lists a folder by this node's state. With `only`, it lists just what has that name, in
+    /// any Unicode form.
     #[boxed]
     pub async fn directory(
         &self,
@@ -66,9 +69,10 @@ impl Library {
 
         let mut directory = Directory { folders, files: Vec::new() };
         let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
+        let folded = only.map(fold);
         block_in_place(|| {
             for (video, stem) in stems {
-                if only.is_none_or(|name| name.starts_with(&stem)) {
+                if folded.as_ref().is_none_or(|name| name.starts_with(&fold(&stem))) {
                     directory.files.extend(files_of(&state.view(), video, &stem, &mut taken)?);
                 }
             }
@@ -76,8 +80,8 @@ impl Library {
         })?;
 
         if let Some(name) = only {
-            directory.folders.retain(|folder| folder == name);
-            directory.files.retain(|file| file.name == name);
+            directory.folders.retain(|folder| is_same_text(folder, name));
+            directory.files.retain(|file| is_same_text(&file.name, name));
         }
         directory.folders.sort_by_cached_key(|name| NaturalKey::of(name));
         directory.files.sort_by_cached_key(|file| NaturalKey::of(&file.name));
@@ -120,7 +124,8 @@ fn files_of(
         track: track.name.clone(),
         bytes: track.bytes,
         sha256: track.sha256,
-        modified_ms: video.file_modified_ms.unwrap_or(video.created_ms),
+        modified_ms: video.facts.replaced_ms.or(video.file_modified_ms).unwrap_or(video.created_ms),
+        has_own_date: track.name == original.name,
     };
 
     // A file without an extension may have the name of a folder.

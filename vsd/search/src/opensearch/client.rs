@@ -111,6 +111,9 @@ impl Client {
         let body = answer.into_body();
         match status {
             StatusCode::NOT_FOUND => Err(no_index()),
+            StatusCode::UNAUTHORIZED => {
+                Err(failed("401: it does not accept search.user with search.password_file"))
+            }
             _ if status.is_success() => serde_json::from_slice(&body).map_err(failed),
             _ => Err(failed(format!("{status}: {}", String::from_utf8_lossy(&body)))),
         }

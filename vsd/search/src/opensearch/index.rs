@@ -57,11 +57,15 @@ impl OpenSearchEngine {
     /// The names of this library's indexes that are of this generation.
     async fn indexes(&self, generation: Generation) -> Result<Vec<String>, Failure> {
         let all: BTreeMap<String, IndexAliases> =
-            self.client.read(&format!("{}-*/_alias", self.alias), String::new()).await?;
-        let is_meant = |index: &IndexAliases| {
-            index.aliases.contains_key(&self.alias) == (generation == Generation::Live)
+            self.client.read(&format!("{}*/_alias", self.alias), String::new()).await?;
+
+        // `require_alias` does not cover deletes. One that comes after the alias has gone makes an
+        // index with its name, which has to make way like any live one.
+        let is_meant = |(name, index): &(String, IndexAliases)| {
+            let is_live = *name == self.alias || index.aliases.contains_key(&self.alias);
+            is_live == (generation == Generation::Live)
         };
-        Ok(all.into_iter().filter(|(_, index)| is_meant(index)).map(|(name, _)| name).collect())
+        Ok(all.into_iter().filter(is_meant).map(|(name, _)| name).collect())
     }
 
     async fn change(&self, method: Method, path: &str, body: String) -> Result<(), Failure> {
