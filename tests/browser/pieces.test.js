@@ -1,4 +1,4 @@
-// HEVC with AC-3 in a browser that decodes neither, before any of it is converted.
+// What is converted on request: HEVC with AC-3 for a browser that decodes neither, and sizes for a slow line.
 import assert from 'node:assert/strict';
 import { FULL_ONLY, Node, clock, remux } from './nodes.js';
 import { scenario, visit, watch } from './players.js';
@@ -56,4 +56,24 @@ scenario('a browser that claims AC-3 leaves it once it fails, also if another la
   await page.goto(`${node.url}/watch/${id}`);
   await page.waitForFunction(() => document.querySelector('video').readyState > 2);
   assert.equal(await page.locator('.note:visible').count(), 0);
+}));
+
+scenario('with the ladder, the page begins with the upload, and turns to a smaller size on a slow line', {}, () => visit({}, async (page) => {
+  const node = await Node.create();
+  await node.vsctl('settings', 'set', 'renditions.ladder', 'on');
+  const rate = '-b:v 8M -maxrate 8M -bufsize 8M -nal-hrd cbr';
+  const id = await node.upload(await remux('heavy.mkv', `-f lavfi -i testsrc2=s=854x480:r=1:d=24 -c:v libx264 -preset ultrafast -g 2 ${rate}`));
+  const tracks = [];
+  page.on('request', (request) => tracks.push(...(request.url().match(/(?<=tracks\/)[^/]+(?=.*m4s)/) ?? [])));
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send('Network.enable');
+  await devtools.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: 400_000, uploadThroughput: -1 });
+
+  await page.goto(`${node.url}/watch/${id}`);
+  await page.locator('video').evaluate((video) => { video.play(); });
+  await page.waitForFunction(() => {
+    const { hls, currentTime } = document.querySelector('video');
+    return currentTime > 0.5 && /tracks\/\d+p\//.test(hls.levels[hls.currentLevel]?.uri);
+  });
+  assert.equal(tracks[0], 'v0');
 }));

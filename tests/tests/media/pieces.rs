@@ -260,3 +260,34 @@ fn a_draft_grows_through_another_scheme_a_new_layout_and_new_tracks() {
     assert_follows_source(cluster.node(5), id, "72p");
     assert_verify_and_fsck_pass(&mut cluster);
 }
+
+#[test]
+fn the_ladder_is_offered_where_it_saves_bandwidth_and_displaces_no_full_size() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    tools.configure(&[ONLY_WATCHED, ("renditions.ladder", "on")]);
+    let upload = |name: &str, size: &str, codec: &str| {
+        tools.upload(&generate(&node, name, size, &format!("-an -t 9 {codec}")), &[]).id
+    };
+    // The order and the quick renditions depend on the speed of the machine.
+    let sizes = |id: &str| {
+        let names = offered(&node, id, "master.m3u8");
+        let mut names = Vec::from_iter(names.split(' ').filter(|name| !name.ends_with("quick")));
+        names.sort_unstable();
+        names.join(" ")
+    };
+
+    let at_800_kbps =
+        "-c:v libx264 -preset ultrafast -b:v 800k -maxrate 800k -bufsize 800k -nal-hrd cbr";
+    let h264 = &upload("h264.mkv", "854x480:r=1", at_800_kbps);
+    let hevc = &upload("hevc.mkv", "704x396:r=1", &format!("{HEVC}:keyint=4:open-gop=0"));
+    assert_eq!([sizes(h264), sizes(hevc)], ["360p v0", "360p 396p"]);
+    assert_eq!(node.metrics()[X264_PIECES], 0.0);
+
+    for url in urls(&node, hevc, "360p") {
+        get(&node, hevc, &url);
+    }
+    wait_for("a track", || tools.show(hevc)["tracks"].to_string().contains("360p").then_some(()));
+    tools.configure(&[("renditions.ladder", "off")]);
+    assert_eq!([sizes(h264), sizes(hevc)], ["v0", "360p 396p"]);
+}

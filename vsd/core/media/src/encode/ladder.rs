@@ -29,6 +29,23 @@ pub(crate) fn source_of<'a>(
     }
 }
 
+/// The rendition that browsers get in place of a video track, if they cannot play that.
+pub(super) fn full_size_for(source: &Stream) -> Option<Rendition> {
+    let lines = lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0);
+    (!source.plays_in_browsers()).then_some(Rendition::H264 { lines })
+}
+
+/// The steps of the ladder that can help on a slow line. Players take the highest bit rate that they
+/// can get, so a step above that of a playable source would be made for nothing.
+pub(super) fn useful_steps(presentation: &Presentation) -> impl Iterator<Item = Rendition> {
+    let playable = presentation.picture().filter(|source| source.plays_in_browsers());
+    let source_kbps = playable.map_or(u64::MAX, |source| {
+        source.track.bytes.saturating_mul(8_000) / source.track.duration_us.max(1)
+    });
+    let lower = LADDER.into_iter().filter(move |(_, kbps)| *kbps < source_kbps);
+    lower.map(|(lines, _)| Rendition::H264 { lines })
+}
+
 /// The names of the renditions that the video does not have yet: those of `wanted` that are not
 /// larger than its source, and those that browsers need. The quickest to make is first.
 #[must_use]
@@ -45,12 +62,9 @@ pub fn missing_renditions(presentation: &Presentation, wanted: Vec<Rendition>) -
     // If browsers can play no video track and none is wanted, one is made in the size of the
     // source, up to the top of the ladder. H.264 renditions sort last.
     if let [source] = presentation.video(Audience::Browsers)[..]
-        && !source.plays_in_browsers()
         && !matches!(all.last(), Some(Rendition::H264 { .. }))
     {
-        all.insert(Rendition::H264 {
-            lines: lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0),
-        });
+        all.extend(full_size_for(source));
     }
 
     all.iter()

@@ -24,18 +24,27 @@ export const hasAc3 = (level) => /\b[ae]c-3\b/.test(level.audioCodec ?? '');
 /** @param {Level} level */
 export const isUnfinished = (level) => 'X-MADE-UNTIL' in level.attrs;
 
+/** @param {Level[]} levels The position of the best stored one, or -1. */
+export const bestStoredAt = (levels) => levels.findLastIndex((level) => !isUnfinished(level));
+
+/** @param {Level} level How fast the workers make it. */
+const speedOf = (level) => Number(level.attrs['X-SPEED-PERCENT'] ?? FAST_ENOUGH_PERCENT);
+
 /**
- * The levels that one player may change between: the uploaded HEVC, or else all that are stored, or else
- * those that are made on request.
+ * The levels that one player may change between: the uploaded HEVC, or else the stored ones and those
+ * that the workers keep up with, or else all that are made on request.
  *
  * @param {Level[]} levels
  * @param {string | undefined} chosen The track that has to be among them.
  */
 export function levelsToPlay(levels, chosen) {
+  const stored = levels.filter((level) => !isHevc(level) && !isUnfinished(level));
+  const unfinished = levels.filter(isUnfinished);
+  const inTime = unfinished.filter((level) => speedOf(level) >= FAST_ENOUGH_PERCENT);
   const families = [
     levels.filter(isHevc),
-    levels.filter((level) => !isHevc(level) && !isUnfinished(level)),
-    levels.filter(isUnfinished),
+    stored.length > 0 ? [...stored, ...inTime] : [],
+    unfinished,
   ].filter((family) => family.length > 0);
 
   const withChosen = families.find((family) => family.some((level) => trackOf(level) === chosen));
@@ -50,7 +59,7 @@ export function levelsToPlay(levels, chosen) {
  */
 export function updateProgress(levels, playlist) {
   const lines = playlist.split('\n');
-  for (const { uri, attrs } of levels) {
+  for (const { uri, attrs } of levels.filter(isUnfinished)) {
     const tag = lines[lines.findIndex((line) => line && uri.endsWith(line)) - 1];
     if (!tag) continue;
 
@@ -77,7 +86,7 @@ export function updateProgress(levels, playlist) {
  */
 export function levelInTime(levels, { nextS, bufferedS, levelAt, hasStalled }) {
   const largest = levels.findLastIndex(({ attrs }, at) => {
-    const speed = Number(attrs['X-SPEED-PERCENT'] ?? FAST_ENOUGH_PERCENT);
+    const speed = speedOf(levels[at]);
     const isAtHand = speed >= INSTANT_PERCENT || nextS + PIECE_S <= Number(attrs['X-MADE-UNTIL']);
     const hasTime = bufferedS >= (at <= levelAt ? STAY_S : RISE_S);
 

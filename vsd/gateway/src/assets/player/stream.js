@@ -3,6 +3,7 @@
 import { need, RETRY_MS } from '../dom.js';
 import { Gateways } from './gateways.js';
 import {
+  bestStoredAt,
   bufferedUntil,
   hasAc3,
   isHevc,
@@ -116,8 +117,8 @@ export class Stream {
     this.#quality = quality && trackOf(quality);
     if (quality && isHevc(quality)) this.#avoidsSource = false;
 
-    const [fitting] = levelsToPlay(this.#usable(this.qualities), this.#quality);
-    if (!this.hls.levels.includes(fitting)) {
+    const fitting = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    if (!fitting.every((level) => this.hls.levels.includes(level))) {
       this.#reload();
       return;
     }
@@ -218,7 +219,11 @@ export class Stream {
     for (const level of hls.levels.filter((level) => !played.includes(level))) {
       hls.removeLevel(hls.levels.indexOf(level));
     }
+
+    // hls.js would try the smallest level first, and have it made for nothing.
+    const storedAt = bestStoredAt(hls.levels);
     if (this.#chosenAt() >= 0) this.#pinLevel(this.#chosenAt());
+    else if (storedAt >= 0 && hls.levels.some(isUnfinished)) hls.startLevel = storedAt;
   }
 
   /** @param {Level[]} levels */
@@ -250,10 +255,14 @@ export class Stream {
     const at = levelInTime(levels, {
       nextS,
       bufferedS: nextS - timeS,
-      levelAt: manualLevel,
+      levelAt: bestStoredAt(levels) >= 0 ? this.hls.loadLevel : manualLevel,
       hasStalled: this.#hasStalled,
     });
-    if (at !== manualLevel) this.#pinLevel(at);
+
+    // Beside stored levels, hls.js goes by bandwidth, and only must not outrun the workers.
+    const storedAt = bestStoredAt(levels);
+    if (storedAt >= 0) this.hls.autoLevelCapping = Math.max(at, storedAt);
+    else if (at !== manualLevel) this.#pinLevel(at);
   }
 
   /**

@@ -11,12 +11,12 @@ use vs_core::{
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, renditions::RenditionRecord},
+    table::{AssetRecord, SettingName, renditions::RenditionRecord},
 };
 
 use super::{audio, h264, plan::Plan};
 use crate::{
-    encode::ladder::missing_renditions,
+    encode::ladder::{full_size_for, missing_renditions, useful_steps},
     playlists::{
         codec::Codec,
         pieces::Piece,
@@ -103,7 +103,8 @@ impl Offer<'_> {
         })
     }
 
-    /// The renditions that browsers need, that somebody has asked for, or that are begun.
+    /// The renditions that browsers need, that somebody has asked for, that are begun, or that
+    /// `renditions.ladder` gives to every video.
     fn unfinished(&self) -> Result<Vec<String>, TableError> {
         let asset = self.asset;
         if !self.view.upgrade()?.has_pieces() || !asset.is_finished() {
@@ -114,11 +115,24 @@ impl Offer<'_> {
         jobs.retain(|job| job.asset == Some(asset.id) && !job.state.is_over());
         let of_jobs = jobs.iter().flat_map(|job| &job.renditions);
         let of_upload = asset.options.renditions.iter().filter(|_| !asset.has_automatic_job);
-        let begun = asset.renditions.iter().filter(|(_, it)| it.has_draft()).map(|(name, _)| name);
+        let requested = of_jobs.chain(of_upload).filter_map(|name| Rendition::from_name(name));
+        let needed = missing_renditions(self.stored, requested.collect());
 
-        let wanted =
-            of_jobs.chain(of_upload).chain(begun).filter_map(|name| Rendition::from_name(name));
-        Ok(missing_renditions(self.stored, wanted.filter(|it| !it.is_quick()).collect()))
+        // These are added afterwards, because a size that nobody has asked for must not take the
+        // place of the full one that browsers need.
+        let begun = asset.renditions.iter().filter(|(_, it)| it.has_draft()).map(|(name, _)| name);
+        let named = needed.iter().chain(begun).filter_map(|name| Rendition::from_name(name));
+        let mut wanted: Vec<_> = named.filter(|it| !it.is_quick()).collect();
+        let has_ladder = self.view.setting(SettingName::RenditionsLadder)? == 1;
+        if has_ladder {
+            wanted.extend(useful_steps(self.stored));
+        }
+
+        // That also holds once a small size was watched to its end, and has become a track.
+        if has_ladder || (!asset.has_automatic_job && asset.options.renditions.is_empty()) {
+            wanted.extend(self.stored.picture().and_then(full_size_for));
+        }
+        Ok(missing_renditions(self.stored, wanted))
     }
 
     /// If browsers would have to wait for every size: the largest quick one that comes at once, or else

@@ -150,6 +150,8 @@ settings! {
         "how long a live stream waits for its publisher to come back before it ends";
     RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
         "whether the renditions that browsers need are made whole, and not only where they are watched";
+    RenditionsLadder = "renditions.ladder", Switch, default 0, 0 => 1,
+        "whether every video is offered in smaller sizes, which are made where they are watched";
     RedundancyCopies = "redundancy.copies", Count, default 3, 2 => SLOT_NODES_MAX as u64,
         "how many replicas a video gets unless it has a scheme of its own, or is erasure coded";
     AccountsRegistration = "accounts.registration", Choice(&["closed", "invitation", "open"]), default 0, 0 => 2,
@@ -160,6 +162,7 @@ impl SettingName {
     /// The command version that brought it.
     pub fn command_version(self) -> u32 {
         match self {
+            Self::RenditionsLadder => 23,
             Self::PolicyViewDays => 18,
             Self::RenditionsBackground | Self::RedundancyCopies | Self::AccountsRegistration => 14,
             Self::LiveGrace => 13,

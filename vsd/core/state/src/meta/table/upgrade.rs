@@ -20,7 +20,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 22;
+pub const COMMAND_VERSION: u32 = 23;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.

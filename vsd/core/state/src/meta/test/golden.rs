@@ -23,7 +23,7 @@ use vs_core::{
 
 use super::{
     access, apps, channels, content, daily_views, derived, edit_basis, events, groups, kinds,
-    library, live, pieces, playlists, recovery, restore, tiers,
+    ladder, library, live, pieces, playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -380,6 +380,7 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&version_20, include_bytes!("../golden/commands-v20.bin"));
     assert_written_as(&playlists::entries(), include_bytes!("../golden/commands-v21.bin"));
     assert_written_as(&apps::entries(), include_bytes!("../golden/commands-v22.bin"));
+    assert_written_as(&ladder::entries(), include_bytes!("../golden/commands-v23.bin"));
 }
 
 #[test]

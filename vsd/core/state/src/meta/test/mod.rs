@@ -13,6 +13,7 @@ mod golden;
 mod groups;
 mod jobs;
 mod kinds;
+mod ladder;
 mod library;
 pub mod live;
 mod nodes;
