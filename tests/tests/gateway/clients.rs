@@ -1,6 +1,8 @@
 //! What other people's clients need of the gateway: tus libraries, curl, Apple's players and DASH
 //! players.
 
+use std::time::Instant;
+
 use vs_tests::{
     Node,
     claim::free_port,
@@ -61,8 +63,14 @@ fn a_form_takes_its_file_under_any_name_and_its_fields_in_any_order() {
     assert_eq!(post(&[&file, "private=true"])["title"], "this library has no accounts");
     assert!(node.tools().ls(&[]).is_empty() && node.tools().sessions(&[]).is_empty());
 
+    let began = Instant::now();
     let session =
         post(&["tags=year=2024", &file, "title=Late", "private=No", "redundancy=replicate:2"]);
+    // Only an answer that has waited as long as it may comes before the video.
+    if began.elapsed().as_secs() < 25 {
+        let id = session["video_id"].as_str().expect("the answer names the video");
+        node.tools().vsplay(&[id, "--headless", "--no-clock"]).ok();
+    }
     let video = await_video(
         &node,
         &format!("/uploads/{}", session["id"].as_str().expect("an id")),

@@ -949,4 +949,27 @@ fn pieces_are_served_with_two_of_five_nodes_dead_and_without_quorum() {
     assert!(fetch(node, 1) == wanted[1]);
     get(node, "/");
     assert_eq!(parsed(&expect(503, node, "GET", "/health", &[], &[]))["status"], "no_quorum");
+    assert_reads_stale(node, &stored[0].id);
+}
+
+/// Asks every route that takes `stale`, at a node that has no quorum and two videos.
+fn assert_reads_stale(node: &Node, video: &str) {
+    let refused = parsed(&expect(503, node, "GET", "/videos?stale=false", &[], &[]));
+    assert!(string(&refused["hint"]).contains("?stale=true"), "{refused}");
+    expect(400, node, "GET", "/videos?stale=yes", &[], &[]);
+    let page = parsed(&get(node, "/videos?sort=title&stale=true&limit=1"));
+    assert!(page["items"][0].is_object() && page["next"].is_string(), "{page}");
+    get(node, "/search?q=clip&stale=true");
+
+    let api = parsed(&get(node, "/openapi.json"));
+    let mut stale = routes(&api);
+    stale.retain(|(.., route)| route["parameters"].to_string().contains("\"stale\""));
+    assert!(stale.len() > 10);
+    for (_, path, _) in stale {
+        let url = path.replace("/videos/{id}", &format!("/videos/{video}"));
+        let url = url.replace("/jobs/{id}", "/jobs/j999").replace("{id}", "favourites");
+        let url = url.replace("{name}", "recent") + "?stale=true";
+        let is_missing = ["/series/{name}", "/jobs/{id}"].contains(&path);
+        expect(if is_missing { 404 } else { 200 }, node, "GET", &url, &[], &[]);
+    }
 }

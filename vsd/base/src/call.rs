@@ -9,7 +9,11 @@ use std::{
 };
 
 use axum::http::uri::Authority;
+use vs_wire::v1::Consistency;
 use vsd_core_state::{access::caller::Caller, meta::table::ClientId};
+
+/// The hint of a call that has failed for want of a quorum.
+pub const STALE_HINT: &str = "reads still work with --stale; see `vsctl help consistency`";
 
 /// On whose behalf a command is proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +42,8 @@ pub struct Call {
     pub link: Option<String>,
     /// Its place in a client's session, by which a repeated change is applied once (CON-3).
     pub origin: CommandOrigin,
+    /// What an HTTP request has chosen with `?stale=`. An RPC has this in its message.
+    pub consistency: Consistency,
     subject: Arc<OnceLock<String>>,
 }
 
@@ -52,6 +58,7 @@ impl Default for Call {
             host: None,
             link: None,
             origin: CommandOrigin::Anonymous,
+            consistency: Consistency::Linearizable,
             subject: Arc::default(),
         }
     }

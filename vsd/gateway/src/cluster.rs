@@ -54,16 +54,22 @@ pub(crate) async fn redundancy(
     call: Call,
     Params(Paging { limit, page_token }): Params<Paging>,
 ) -> Reply {
-    let request = v1::ListRedundancyRequest { limit, page_token, ..Default::default() };
+    let request = v1::ListRedundancyRequest {
+        limit,
+        page_token,
+        consistency: call.consistency.into(),
+        ..Default::default()
+    };
     let page = gateway.library().list_redundancies(&call.caller, request).await?;
     Ok(json(&Page::new(page.items.iter().map(RedundancyRow::new), &page.next_page_token)))
 }
 
 pub(crate) async fn jobs(
     State(gateway): Shared,
+    call: Call,
     Params(Paging { limit, page_token }): Params<Paging>,
 ) -> Reply {
-    let request = v1::ListJobsRequest { limit, page_token, ..Default::default() };
+    let request = v1::ListJobsRequest { limit, page_token, consistency: call.consistency.into() };
     let page = gateway.node.admin.jobs(request).await?;
     Ok(json(&Page::new(page.items.iter().map(JobRow::new), &page.next_page_token)))
 }

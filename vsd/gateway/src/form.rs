@@ -10,6 +10,7 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering::Relaxed},
     },
+    time::Duration,
 };
 
 use axum::{
@@ -55,6 +56,8 @@ const TEXT_FIELDS: [&str; 8] = [
 const FIELD_BYTES_MAX: usize = 64 << 10;
 /// The most that the parser of a form may hold. It holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;
+/// How long the answer waits for the video. Many clients give up after 30 s, and proxies after 60.
+const OUTCOME_WAIT_MAX: Duration = Duration::from_secs(25);
 
 /// The bytes of a file, for the OpenAPI file.
 pub(crate) struct FileBytes;
@@ -117,6 +120,8 @@ pub(crate) async fn upload(
     if wants_page(&headers) {
         return Ok(Redirect::to(&format!("/upload?id={}", upload.session.upload)).into_response());
     }
+
+    upload.await_outcome(OUTCOME_WAIT_MAX).await;
     let session = response::json(&SessionRow::new(&upload.session));
     Ok((StatusCode::ACCEPTED, [(header::LOCATION, url_of(&upload.session))], session)
         .into_response())

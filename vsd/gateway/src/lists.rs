@@ -3,7 +3,7 @@
 use axum::extract::State;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::error::Failure;
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_json::library::{FolderRow, SeriesRow, VideoList};
 use vs_wire::v1::{self, Shelf};
 use vsd_base::{
@@ -26,6 +26,7 @@ use crate::{
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Paging {
     /// 1 to 1,000; 100 by default.
+    #[schemars(range(max = PAGE_ITEMS_MAX))]
     pub(crate) limit: u32,
     /// `next` of the page before.
     pub(crate) page_token: String,
@@ -38,6 +39,7 @@ pub(crate) struct FolderParams {
     /// The folder whose subfolders are listed; the top by default.
     path: String,
     /// 1 to 1,000; 100 by default.
+    #[schemars(range(max = PAGE_ITEMS_MAX))]
     limit: u32,
     /// `next` of the page before.
     page_token: String,
@@ -93,7 +95,11 @@ pub(crate) async fn browse(
     paging: &Paging,
 ) -> Result<(v1::BrowseResponse, String), Failure> {
     let offset = page_start(&paging.page_token)?.unwrap_or(0);
-    let request = v1::BrowseRequest { offset, ..v1::BrowseRequest::of(shelf, name, paging.limit) };
+    let request = v1::BrowseRequest {
+        offset,
+        consistency: call.consistency.into(),
+        ..v1::BrowseRequest::of(shelf, name, paging.limit)
+    };
     let listed = gateway.library().browse(&call.caller, request).await?;
 
     let next = listed.next_offset(offset).map(|next| next.to_string());

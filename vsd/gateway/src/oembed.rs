@@ -38,6 +38,7 @@ pub(crate) struct Wanted {
     maxwidth: Option<u32>,
     maxheight: Option<u32>,
     /// Only `json` is given.
+    #[schemars(extend("enum" = ["json"]))]
     format: Option<String>,
 }
 

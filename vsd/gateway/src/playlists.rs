@@ -3,6 +3,7 @@
 use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
+use vs_core::limit::PAGE_ITEMS_MAX;
 use vs_json::library::PlaylistRow;
 use vs_wire::v1::{self, Shelf, change_playlist_request::Change, edit_playlist::Audience};
 use vsd_base::{
@@ -29,6 +30,7 @@ pub(crate) struct ListParams {
     /// Only the playlists of this account.
     owner: String,
     /// 1 to 1,000; 100 by default.
+    #[schemars(range(max = PAGE_ITEMS_MAX))]
     limit: u32,
     /// `next` of the page before.
     page_token: String,
@@ -95,10 +97,8 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let listed = gateway
-        .library()
-        .browse(&call.caller, v1::BrowseRequest::of(Shelf::Playlist, &name, 1))
-        .await?;
+    let paging = Paging { limit: 1, ..Paging::default() };
+    let (listed, _) = browse(&gateway, &call, Shelf::Playlist, &name, &paging).await?;
     Ok(json(&listed.playlist.as_ref().map(PlaylistRow::new)))
 }
 

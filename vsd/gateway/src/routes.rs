@@ -65,13 +65,16 @@ fn video_routes() -> Routes {
         Route::new("GET /videos", READ, videos::list)
             .summary("List videos")
             .query::<videos::ListParams>()
+            .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("GET /search", READ, search::find)
             .summary("Search names, descriptions, chapters and subtitles; the best match is first")
             .query::<videos::ListParams>()
+            .may_be_stale()
             .gives_json::<search::Matches>(),
         Route::new("GET /videos/{id}", READ, videos::get)
             .summary("One video")
+            .may_be_stale()
             .gives_json::<VideoDetail>(),
         Route::new("PATCH /videos/{id}", UPLOAD, videos::edit)
             .summary("Edit it")
@@ -103,6 +106,7 @@ fn video_routes() -> Routes {
             .gives_json::<ReplacementRow>(),
         Route::new("GET /videos/{id}/views", READ, videos::views)
             .summary("Its views, and the bytes that this node has served since its start")
+            .may_be_stale()
             .gives_json::<Views>(),
         Route::new("POST /videos/{id}/views", Need::Play, videos::count_view)
             .summary("Count a view")
@@ -122,6 +126,7 @@ fn library_routes() -> Routes {
         Route::new("GET /folders", READ, lists::folders)
             .summary("The subfolders of a folder, with counts and covers")
             .query::<lists::FolderParams>()
+            .may_be_stale()
             .gives_json::<Page<FolderRow>>(),
         Route::new("POST /folders/move", UPLOAD, folders::move_videos)
             .summary("Move videos into a folder")
@@ -157,14 +162,18 @@ fn library_routes() -> Routes {
         Route::new("GET /series", READ, lists::series)
             .summary("The series")
             .query::<lists::Paging>()
+            .may_be_stale()
             .gives_json::<Page<SeriesRow>>(),
         Route::new("GET /series/{name}", READ, lists::episodes)
             .summary("The episodes of a series, in order")
             .query::<lists::Paging>()
+            .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("GET /lists/{name}", READ, lists::videos)
             .summary("The caller's list continue, next, recent, recorded, films or clips")
+            .variable_among("name", &["continue", "next", "recent", "recorded", "films", "clips"])
             .query::<lists::Paging>()
+            .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("PUT /videos/{id}/position", READ, watching::set_position)
             .summary("Remember where the caller is in a video")
@@ -196,6 +205,7 @@ fn playlist_routes() -> Routes {
         Route::new("GET /playlists", READ, playlists::list)
             .summary("The playlists, the caller's Favourites and Watch later first")
             .query::<playlists::ListParams>()
+            .may_be_stale()
             .gives_json::<Page<PlaylistRow>>(),
         Route::new("POST /playlists", READ, playlists::create)
             .summary("Make a playlist")
@@ -203,6 +213,7 @@ fn playlist_routes() -> Routes {
             .answers_json::<PlaylistRow>(StatusCode::CREATED),
         Route::new("GET /playlists/{id}", READ, playlists::get)
             .summary("One playlist, by its id or its name, such as `favourites` or `watch-later`")
+            .may_be_stale()
             .gives_json::<PlaylistRow>(),
         Route::new("PATCH /playlists/{id}", READ, playlists::edit)
             .summary("Change its name or its viewers")
@@ -214,6 +225,7 @@ fn playlist_routes() -> Routes {
         Route::new("GET /playlists/{id}/videos", READ, playlists::videos)
             .summary("Its videos, in order")
             .query::<lists::Paging>()
+            .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("POST /playlists/{id}/videos", READ, playlists::add)
             .summary("Add videos; those that it has keep their places")
@@ -329,10 +341,12 @@ fn cluster_routes() -> Routes {
         Route::new("GET /redundancy", READ, cluster::redundancy)
             .summary("The scheme of each video")
             .query::<cluster::Paging>()
+            .may_be_stale()
             .gives_json::<Page<RedundancyRow>>(),
         Route::new("GET /jobs", OPERATE, cluster::jobs)
             .summary("Open and recent jobs")
             .query::<cluster::Paging>()
+            .may_be_stale()
             .gives_json::<Page<JobRow>>(),
         Route::new("GET /health", READ, cluster::health)
             .summary("ok, degraded or no_quorum, with totals")

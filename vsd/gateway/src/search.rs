@@ -4,7 +4,7 @@ use axum::extract::State;
 use schemars::JsonSchema;
 use serde::Serialize;
 use vs_json::{query::PageToken, search::MatchRow, values::non_empty};
-use vs_wire::v1::{self, Consistency};
+use vs_wire::v1;
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::Params, response::json},
@@ -56,7 +56,7 @@ pub(crate) async fn find(
     let list = params.to_query()?;
     let is_ranked = !params.q.trim().is_empty() && !list.filter.wants_trash();
     let Some(offset) = list.from.offset().filter(|_| is_ranked) else {
-        let page = gateway.library().list(&call.caller, &list, Consistency::Linearizable).await?;
+        let page = gateway.library().list(&call.caller, &list, call.consistency).await?;
         return Ok(json(&Matches::new(page.items.iter(), page.next.clone(), "")));
     };
 
@@ -72,6 +72,7 @@ pub(crate) async fn find(
         folder: params.folder,
         offset,
         limit: params.limit,
+        consistency: call.consistency.into(),
         ..Default::default()
     };
     let found = gateway.node.search.find(&call.caller, request).await?;

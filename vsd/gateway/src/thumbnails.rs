@@ -36,10 +36,11 @@ const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct TerminalSize {
     /// 32 (default), 48, 64 or 96 pixels.
+    #[schemars(extend("enum" = TERMINAL_WIDTHS))]
     width: Option<u32>,
     /// `poster`, `still` or `backdrop`: that picture in its own shape and at most 320 pixels,
     /// whatever `width` is.
-    #[schemars(with = "Option<String>")]
+    #[schemars(with = "Option<String>", extend("enum" = ["poster", "still", "backdrop"]))]
     picture: Option<PictureRole>,
 }
 
@@ -47,7 +48,7 @@ pub(crate) struct TerminalSize {
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct WantedPicture {
     /// `poster`, `still` or `backdrop`, in place of the thumbnail. A backdrop has up to 1,920 pixels.
-    #[schemars(with = "Option<String>")]
+    #[schemars(with = "Option<String>", extend("enum" = ["poster", "still", "backdrop"]))]
     picture: Option<PictureRole>,
 }
 

@@ -12,6 +12,7 @@ use vs_core::{
         folder::{FOLDER_TAG, FolderPath},
         naming::{VideoFacts, VideoKind},
     },
+    limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
 };
 use vs_json::{
@@ -21,7 +22,7 @@ use vs_json::{
     video::TrackRow,
     views::DayRow,
 };
-use vs_wire::{track_info, v1::Consistency};
+use vs_wire::track_info;
 use vsd_base::{
     call::Call,
     http::{
@@ -31,7 +32,6 @@ use vsd_base::{
     },
     rpc::check_limit,
 };
-use vsd_core_state::access::caller::Caller;
 use vsd_library::library::change::{Change, Edit};
 
 use crate::{
@@ -54,6 +54,7 @@ pub(crate) struct ListParams {
     /// the newest first, and a search the best.
     pub(crate) sort: String,
     /// 1 to 1,000; 100 by default.
+    #[schemars(range(max = PAGE_ITEMS_MAX))]
     pub(crate) limit: u32,
     /// `next` of the page before.
     pub(crate) page_token: Option<String>,
@@ -147,13 +148,13 @@ pub(crate) async fn list(
     Params(params): Params<ListParams>,
 ) -> Reply {
     let query = params.to_query()?;
-    let page = gateway.library().list(&call.caller, &query, Consistency::Linearizable).await?;
+    let page = gateway.library().list(&call.caller, &query, call.consistency).await?;
     Ok(json(&Page::of_videos(&page)))
 }
 
 pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let library = gateway.library();
-    let mut detail = library.detail(&call.caller, &name, Consistency::Linearizable).await?;
+    let mut detail = library.detail(&call.caller, &name, call.consistency).await?;
     library.add_audience(&call.caller, &mut detail)?;
     Ok(json(&VideoDetail::new(detail)))
 }
@@ -181,25 +182,25 @@ async fn change(gateway: &Gateway, call: &Call, name: &str, change: Change) -> R
 }
 
 pub(crate) async fn views(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let (_, views) = read_views(&gateway, &call.caller, &name).await?;
+    let (_, views) = read_views(&gateway, &call, &name).await?;
     Ok(json(&views))
 }
 
 pub(crate) async fn count_view(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let (id, _) = read_views(&gateway, &call.caller, &name).await?;
+    let (id, _) = read_views(&gateway, &call, &name).await?;
     gateway.library().count_view(id).await?;
 
-    let (_, views) = read_views(&gateway, &call.caller, &id.to_string()).await?;
+    let (_, views) = read_views(&gateway, &call, &id.to_string()).await?;
     Ok(json(&views))
 }
 
 async fn read_views(
     gateway: &Gateway,
-    caller: &Caller,
+    call: &Call,
     name: &str,
 ) -> Result<(VideoId, Views), Failure> {
-    let video = gateway.library().find(caller, name).await?;
-    let history = gateway.library().view_history(caller, video.id)?;
+    let video = gateway.library().find_with(&call.caller, name, call.consistency).await?;
+    let history = gateway.library().view_history(&call.caller, video.id)?;
 
     let views = Views {
         id: video.id.to_string(),

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::{
     problem::{PROBLEM_JSON, ProblemJson},
-    route::{Content, RouteSpec},
+    route::{Content, RouteSpec, VariableValues},
 };
 
 /// What the variable parts of paths mean.
@@ -28,6 +28,8 @@ const PATH_VARIABLES: [(&str, &str); 12] = [
 const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \
                      the scope that a route needs. `play` and `download` are the scope `read` or \
                      a link, and `account` is any token of an account.";
+
+const ABOUT_STALE: &str = "Answer from this node's copy, which needs no quorum and may be behind.";
 
 /// Makes schemas. A key that a request may leave out is still in every answer, so there is one
 /// generator for each direction.
@@ -73,7 +75,11 @@ pub fn describe(routes: &[RouteSpec], api_version: &str) -> Value {
 }
 
 fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
-    let mut operation = json!({ "summary": route.summary, "x-permission": route.need.to_string() });
+    let mut operation = json!({
+        "operationId": operation_id(route),
+        "summary": route.summary,
+        "x-permission": route.need.to_string(),
+    });
 
     let parameters = parameters(route, &mut schemas.of_requests);
     if !parameters.is_empty() {
@@ -96,54 +102,76 @@ fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
     operation
 }
 
+/// Such as `getVideosByIdViews`. Generated clients name their functions after it, so it follows from
+/// method and path, which never change.
+fn operation_id(route: &RouteSpec) -> String {
+    let path = if route.path == "/" { "home".to_owned() } else { route.path.replace('{', "by/") };
+    let words = path.split(|c: char| !c.is_ascii_alphanumeric());
+
+    let mut id = route.method.as_str().to_lowercase();
+    for (first, rest) in words.filter_map(|word| word.split_at_checked(1)) {
+        id += &first.to_uppercase();
+        id += rest;
+    }
+    id
+}
+
 fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> {
     let mut parameters = Vec::new();
-    let mut add = |name: &str, place: &str, is_required: bool, about: Value, schema: Value| {
-        parameters.push(json!({
-            "name": name,
-            "in": place,
-            "required": is_required,
-            "description": about,
-            "schema": schema,
-        }));
-    };
+    let mut add =
+        |name: &str, place: &str, is_required: bool, about: Option<&str>, schema: Value| {
+            let mut parameter = json!({ "name": name, "in": place, "required": is_required });
+            if let Some(about) = about {
+                parameter["description"] = about.into();
+            }
+            parameter["schema"] = parameter_schema(schema);
+            parameters.push(parameter);
+        };
 
     let variables =
         route.path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
     for name in variables {
         let about = PATH_VARIABLES.iter().find(|(known, _)| *known == name);
         let (_, about) = about.expect("every variable of a path is in PATH_VARIABLES");
-        let schema = match route.typed_variable {
-            Some((typed, schema_of)) if typed == name => schema_of(generator).to_value(),
-            _ => json!({ "type": "string" }),
+        let schema = match route.typed_variable.filter(|(typed, _)| *typed == name) {
+            Some((_, VariableValues::OfType(schema_of))) => schema_of(generator).to_value(),
+            Some((_, VariableValues::Words(words))) => json!({ "type": "string", "enum": words }),
+            None => json!({ "type": "string" }),
         };
-        add(name, "path", true, (*about).into(), schema);
+        add(name, "path", true, Some(about), schema);
     }
 
     if let Some(schema_of) = route.query {
         let query = schema_of(generator).to_value();
+        let required = query["required"].as_array().cloned().unwrap_or_default();
         for (name, field) in query["properties"].as_object().into_iter().flatten() {
-            add(
-                name,
-                "query",
-                false,
-                field["description"].clone(),
-                json!({ "type": field["type"] }),
-            );
+            let is_required = required.iter().any(|required| required == name);
+            add(name, "query", is_required, field["description"].as_str(), field.clone());
         }
+    }
+    if route.may_be_stale {
+        add("stale", "query", false, Some(ABOUT_STALE), json!({ "type": "boolean" }));
     }
 
     for header in &route.headers {
         let kind = if header.is_number { "integer" } else { "string" };
-        add(
-            header.name,
-            "header",
-            header.is_required,
-            header.about.into(),
-            json!({ "type": kind }),
-        );
+        add(header.name, "header", header.is_required, Some(header.about), json!({ "type": kind }));
     }
     parameters
+}
+
+/// The schema of a field, for a URL. That has no null, and the default of a field only stands for a
+/// parameter that was left out.
+fn parameter_schema(mut field: Value) -> Value {
+    if let Some([kind, null]) = field["type"].as_array().map(Vec::as_slice)
+        && null == "null"
+    {
+        field["type"] = kind.clone();
+    }
+    if let Some(keywords) = field.as_object_mut() {
+        keywords.retain(|keyword, _| !["description", "default"].contains(&keyword.as_str()));
+    }
+    field
 }
 
 fn contents(contents: &[Content], generator: &mut SchemaGenerator) -> Value {

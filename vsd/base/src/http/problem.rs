@@ -11,6 +11,7 @@ use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::response::json_as;
+use crate::call::STALE_HINT;
 
 pub(crate) const PROBLEM_JSON: &str = "application/problem+json";
 
@@ -88,7 +89,7 @@ impl IntoResponse for Problem {
             status: status.as_u16(),
             detail: why.join("; "),
             code: code.name(),
-            hint,
+            hint: hint.map(for_http),
             retryable: code.is_retryable(),
             request_id: Span::current().trace_id(),
         };
@@ -102,6 +103,15 @@ impl IntoResponse for Problem {
         // whole problem.
         (status, advice, Extension(code), Extension(self), json_as(PROBLEM_JSON, &body))
             .into_response()
+    }
+}
+
+/// Services word their hints for `vsctl`, whose flag `--stale` is a parameter here.
+fn for_http(hint: String) -> String {
+    if hint == STALE_HINT {
+        "videos, lists, searches and jobs can still be read with `?stale=true`".to_owned()
+    } else {
+        hint
     }
 }
 

@@ -9,6 +9,7 @@ use axum::{
 };
 use serde::de::DeserializeOwned;
 use tokio_stream::StreamExt;
+use vs_wire::v1::Consistency;
 
 use super::problem::{Problem, invalid};
 use crate::call::Call;
@@ -85,6 +86,28 @@ impl<S: Sync, T: DeserializeOwned> FromRequest<S> for JsonBody<T> {
         let parsed = serde_json::from_slice(&body);
         Ok(Self(parsed.map_err(|error| invalid("the body is not valid").because(error))?))
     }
+}
+
+/// Moves the parameter `stale` from the query into the call, since [`Params`] may refuse names that
+/// it does not know.
+pub(super) async fn choose_consistency(mut request: Request) -> Result<Request, Problem> {
+    let pairs = request.uri().query().unwrap_or("").split('&');
+    let (stale, others): (Vec<_>, Vec<_>) =
+        pairs.partition(|pair| pair.split('=').next() == Some("stale"));
+    let consistency = match stale[..] {
+        [] => return Ok(request),
+        ["stale=true"] => Consistency::Stale,
+        ["stale=false"] => Consistency::Linearizable,
+        _ => {
+            let why = "`stale` is given once, as true or false";
+            return Err(invalid("the query is not valid").because(why).into());
+        }
+    };
+
+    let without_stale = format!("{}?{}", request.uri().path(), others.join("&"));
+    *request.uri_mut() = without_stale.parse().map_err(invalid)?;
+    request.extensions_mut().get_or_insert_default::<Call>().consistency = consistency;
+    Ok(request)
 }
 
 /// Fails the body of a client that has gone, which would keep its connection and its memory.

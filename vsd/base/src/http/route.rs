@@ -10,6 +10,7 @@ use axum::{
     extract::Request,
     handler::Handler,
     http::{Method, StatusCode},
+    middleware::map_request,
     response::Response,
     routing::{MethodFilter, MethodRouter, on},
 };
@@ -17,7 +18,7 @@ use futures::future::BoxFuture;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use vsd_core_state::access::routes::Need;
 
-use super::response::JSON;
+use super::{request::choose_consistency, response::JSON};
 
 /// Gives the schema of a type, and notes the schemas that it refers to.
 pub type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
@@ -45,12 +46,19 @@ pub struct RouteSpec {
     pub path: &'static str,
     pub summary: &'static str,
     /// A variable of the path that takes only some values. All others take any text.
-    pub(super) typed_variable: Option<(&'static str, SchemaOf)>,
+    pub(super) typed_variable: Option<(&'static str, VariableValues)>,
     /// The struct that the query string is read into.
     pub query: Option<SchemaOf>,
+    pub(super) may_be_stale: bool,
     pub headers: Vec<Header>,
     pub body: Option<Content>,
     pub answers: Vec<Answer>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum VariableValues {
+    OfType(SchemaOf),
+    Words(&'static [&'static str]),
 }
 
 /// A header of a request.
@@ -130,6 +138,7 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
             summary: "",
             typed_variable: None,
             query: None,
+            may_be_stale: false,
             headers: Vec::new(),
             body: None,
             answers: Vec::new(),
@@ -145,7 +154,20 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
 
     /// This variable of its path is a `T`.
     pub fn variable<T: JsonSchema>(mut self, name: &'static str) -> Self {
-        self.spec.typed_variable = Some((name, T::json_schema));
+        self.spec.typed_variable = Some((name, VariableValues::OfType(T::json_schema)));
+        self
+    }
+
+    /// This variable of its path is one of these words.
+    pub fn variable_among(mut self, name: &'static str, words: &'static [&'static str]) -> Self {
+        self.spec.typed_variable = Some((name, VariableValues::Words(words)));
+        self
+    }
+
+    /// It takes `?stale=true`, which its handler finds as the `consistency` of the call.
+    pub fn may_be_stale(mut self) -> Self {
+        self.spec.may_be_stale = true;
+        self.handler = self.handler.route_layer(map_request(choose_consistency));
         self
     }
 

@@ -35,7 +35,7 @@ pub(super) enum Action {
 }
 
 pub(super) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
-    let request = v1::GetJobRequest { job: parse_id(&id)?, ..Default::default() };
+    let request = v1::GetJobRequest { job: parse_id(&id)?, consistency: call.consistency.into() };
     let job = gateway.node.admin.job(&call.caller, request).await?;
     Ok(json(&JobDetail { job: JobRow::new(&job), waiting: job.waiting }))
 }

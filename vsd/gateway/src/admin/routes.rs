@@ -49,6 +49,7 @@ pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
             .gives_json::<nodes::RemovedNode>(),
         Route::new("GET /jobs/{id}", UPLOAD, jobs::get)
             .summary("One job, with what it waits for")
+            .may_be_stale()
             .gives_json::<jobs::JobDetail>(),
         Route::new("POST /jobs/{id}/{action}", OPERATE, jobs::control)
             .summary("Pause, resume, cancel or retry it; a retry answers with the new job")

@@ -30,11 +30,14 @@ pub(super) const SDP: &str = "application/sdp";
 const MP4: &str = "video/mp4";
 const OFFER_BYTES_MAX: usize = 64 << 10;
 
+pub(super) const QUALITIES: [&str; 2] = ["source", "low"];
+
 /// Only a live stream takes notice of these.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct Watching {
     /// `low` for 360p, while a stream is live.
+    #[schemars(extend("enum" = QUALITIES))]
     quality: String,
     /// A random number of 32 bits. All requests with the same one count as one viewer of a stream.
     viewer: String,

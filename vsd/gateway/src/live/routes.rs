@@ -110,6 +110,7 @@ fn of_media() -> Routes {
             .answers(StatusCode::OK, "It has ended"),
         Route::new("GET /videos/{id}/live/{quality}/{file}", Need::Play, media::file)
             .summary("The playlist, segments and parts of a stream")
+            .variable_among("quality", &media::QUALITIES)
             .query::<media::Reload>()
             .gives("*/*"),
     ];

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use vs_core::error::Failure;
+use vs_wire::v1::Consistency;
 use vsd_base::boxed;
 use vsd_core_media::playlists::presentation::Presentation;
 use vsd_core_state::{
@@ -33,7 +34,18 @@ impl Library {
     /// The newest record of a video. This needs a quorum.
     #[boxed]
     pub async fn find(&self, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
-        let state = self.meta.read().await?;
+        self.find_with(caller, name, Consistency::Linearizable).await
+    }
+
+    /// The same, or by this node's state.
+    #[boxed]
+    pub async fn find_with(
+        &self,
+        caller: &Caller,
+        name: &str,
+        consistency: Consistency,
+    ) -> Result<VideoRecord, Failure> {
+        let (state, _) = self.meta.read_with(consistency).await?;
         find_video(&state.view(), caller, name)
     }
 

@@ -28,6 +28,7 @@ use super::{
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// After a restart the spool is read again for its hash.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
+const OUTCOME_PAUSE: Duration = Duration::from_millis(100);
 /// A body comes in slices of a few kB, and each block costs a write, so this many are joined.
 const SLICES_PER_BLOCK: usize = 16;
 
@@ -107,6 +108,22 @@ impl UploadHandle<'_> {
         // This node has just read the session, so its state has the record.
         let record = self.uploader.meta().local().view().upload(self.id)?;
         Ok(record.map(|record| record.tus_metadata).filter(|metadata| !metadata.is_empty()))
+    }
+
+    /// Waits until the finished upload has become a video or has failed, but no longer than `limit`.
+    /// The file was received in any case, so a failure to ask only leaves `session` as it is.
+    #[boxed]
+    pub async fn await_outcome(&mut self, limit: Duration) {
+        let received_bytes = self.session.durable_offset;
+        let following = async {
+            while self.refresh().await.is_ok() && !is_over(self.session.state()) {
+                tokio::time::sleep(OUTCOME_PAUSE).await;
+            }
+        };
+        let _ = tokio::time::timeout(limit, following).await;
+
+        // An upload that has ended has no spool to count any more.
+        self.session.durable_offset = received_bytes;
     }
 
     /// Replaces what was said of the video at the beginning.

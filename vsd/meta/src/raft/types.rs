@@ -114,7 +114,7 @@ impl From<MetaError> for Failure {
                 let unknown = "the change may have been made before the quorum was lost";
                 let failure =
                     if call.is_outcome_unknown { failure.because(unknown) } else { failure };
-                failure.hint("reads still work with --stale; see `vsctl help consistency`")
+                failure.hint(vsd_base::call::STALE_HINT)
             }
             _ => failure,
         }
