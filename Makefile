@@ -3,6 +3,8 @@
 #   make demo [FILE=film.mp4]   a video goes in, appears in the library and plays
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
+#   make image [BASE=IMAGE]     the container image, with Docker or Podman
+#   make dist [ENGINE=docker]   the packages, an archive and checksums, into target/dist; with ENGINE also the image
 #   make test                   all quick tests; CI runs `make lint` and then this
 #   make test ONLY=moves::      the tests that have these words in their names
 #   make check                  format, lints, and the tests that start no process of vsd
@@ -20,7 +22,8 @@
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
-#   make packages               the ways to install, in a fresh Debian root under systemd; needs root
+#   make packages               the ways to install, in a fresh Debian root under systemd and in Podman; needs root
+#   make image-test             the compose file for one machine, with the machine's own Docker and ports
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
 #   make mutants                whether the simulator catches each mistake that is made on purpose, and after how many seeds
@@ -33,7 +36,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -90,8 +93,18 @@ deb: release
 	@cargo deb --version >/dev/null 2>&1 || cargo install --locked cargo-deb
 	@for package in vsd vsctl; do cargo deb --no-build --package $$package || exit 1; done
 
-packages: deb
+image: release
+	@.dev/image.sh
+
+image-test: release
+	@IMAGE=$$(.dev/image.sh) && export IMAGE && .dev/containers/home.sh
+
+dist: deb
+	@.dev/dist.sh
+
+packages: dist
 	@.dev/packages.sh
+	@.dev/containers/podman.sh
 
 check-config:
 	@.dev/check-config.sh

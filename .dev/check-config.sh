@@ -28,7 +28,12 @@ echo "pid $work/pid; events {} http { access_log off; $temporary include $work/s
 set -x
 hadolint deploy/Containerfile
 kubernetes-validate --strict deploy/kubernetes*.yaml
-"$(../.dev/servers.sh install docker-compose)/bin/docker-compose" --file deploy/compose.yaml config --quiet
+compose=$(../.dev/servers.sh install docker-compose)/bin/docker-compose
+for file in deploy/compose.yaml deploy/compose.home.yaml; do
+  VIDEOS=$work "$compose" --file $file config --quiet
+  VIDEOS=$work "$compose" --file $file --file deploy/compose.monitoring.yaml config --quiet
+done
+"$(../.dev/servers.sh install actionlint)/bin/actionlint" ../.github/workflows/*.yml
 nginx -t -e stderr -c "$work/nginx.conf"
 caddy adapt --config deploy/Caddyfile >/dev/null
 promtool check config "$work/prometheus.yml"

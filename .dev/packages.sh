@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tries each way to install in a fresh Debian root, and the unit under systemd. Needs root, and `make deb` before.
+# Tries each way to install in a fresh Debian root, and the unit under systemd. Needs root, and `make dist` before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" = 0 ] || { echo "this needs root: sudo -E make packages" >&2; exit 1; }
@@ -18,11 +18,15 @@ root=$(mktemp -d /var/tmp/vs-root-XXXXXX)
 machine=
 trap '[ -z "$machine" ] || { kill "$machine"; wait "$machine"; }; rm -rf --one-file-system "$root"' EXIT
 cp -a "$base/." "$root"
-cp "$target"/debian/v-stack*.deb "$root/srv"
+(cd "$target/dist" && sha256sum --check --quiet ./*.sha256)
+cp "$target"/dist/*.deb "$root/srv"
+mkdir "$root/opt/archive"
+tar --extract --strip-components 1 --directory "$root/opt/archive" --file "$target"/dist/*-"$(uname -m)".tar.gz
 nspawn=(systemd-nspawn --quiet --register=no --keep-unit --directory "$root")
 
 echo "== the packages install what they need"
 "${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /srv/*.deb' | tail -1
+[ -s "$root/etc/ssl/certs/ca-certificates.crt" ]
 "${nspawn[@]}" --pipe sh -ec 'DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends curl' >/dev/null
 
 echo "== make install, and cargo install"
@@ -78,7 +82,7 @@ vsctl live end Lesson
 echo "== a killed node comes back; every build plays"
 kill -9 "$pid"
 sleep 3
-for bin in /usr/bin /opt/make/bin /opt/cargo/bin; do
+for bin in /usr/bin /opt/archive/bin /opt/make/bin /opt/cargo/bin; do
   "$bin/vsctl" download film - --timeout 30s | cmp - film.mp4
   "$bin/vsplay" film --headless --no-clock
 done

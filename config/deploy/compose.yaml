@@ -1,4 +1,4 @@
-# Three nodes on one machine: man/guide/install.md#containers
+# Three nodes on one machine: man/guide/install.md#three-nodes
 name: v-stack
 
 x-environment: &environment
@@ -6,26 +6,30 @@ x-environment: &environment
   PEERS: n1:7400,n2:7400,n3:7400
 
 x-node: &node
-  image: v-stack:0.1.0
+  image: ${IMAGE:-v-stack:0.1.0}
+  pull_policy: never
   restart: unless-stopped
   init: true
   read_only: true
+  tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 40s
   mem_limit: 4g
-  ulimits:
-    nofile: 1048576
+  # `up --wait` waits for this. No node may wait for the health of another, since none is ready without a majority.
+  healthcheck: {test: [CMD, vsd, healthcheck], interval: 5s, start_period: 10m}
 
 services:
   n1:
     <<: *node
-    build: {context: ../.., dockerfile: config/deploy/Containerfile}
     environment:
       <<: *environment
       VSD_NODE_ADVERTISE: n1:7400
       VSD_GATEWAY_URL: ${WEB_URL:-https://localhost:7400}
-    ports: ["7400:7400"]
+      VSD_LIVE_RTMP_PORT: "1935"
+      VSD_LIVE_PUBLIC_ADDRESS: ${PUBLIC_ADDRESS:-}
+      ISSUE_JOIN_TOKEN: /run/v-stack/join-token
+    ports: ["7400:7400", "7400:7400/udp", "1935:1935"]
     volumes: ["n1:/var/lib/vsd", "join:/run/v-stack"]
   n2:
     <<: *node

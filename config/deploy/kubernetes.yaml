@@ -19,6 +19,15 @@ spec:
   selector: {app: vsd}
   ports: [{name: http, port: 80, targetPort: http}]
 ---
+# For publishers of live streams. To let them in from outside, add `type: LoadBalancer`.
+apiVersion: v1
+kind: Service
+metadata:
+  name: vsd-rtmp
+spec:
+  selector: {app: vsd}
+  ports: [{name: rtmp, port: 1935, targetPort: rtmp}]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -74,6 +83,11 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - {name: VSD_NODE_ADVERTISE, value: "$(POD).vsd:7400"}
             - {name: VSD_GATEWAY_HTTP_LISTEN, value: "0.0.0.0:7480"}
+            # A browser has to reach the very node that has answered its offer, so WebRTC uses a port of the machine.
+            - name: VSD_LIVE_PUBLIC_ADDRESS
+              valueFrom:
+                fieldRef: {fieldPath: status.hostIP}
+            - {name: VSD_LIVE_RTMP_PORT, value: "1935"}
             - {name: FIRST_NODE, value: "vsd-0.vsd:7400"}
             - {name: PEERS, value: "vsd-0.vsd:7400,vsd-1.vsd:7400,vsd-2.vsd:7400"}
             # A Secret vsd-storage-key with the key storage-key turns encryption at rest on.
@@ -81,6 +95,8 @@ spec:
           ports:
             - {name: vsd, containerPort: 7400}
             - {name: http, containerPort: 7480}
+            - {name: rtmp, containerPort: 1935}
+            - {name: webrtc, containerPort: 7400, protocol: UDP}  # For WebRTC from outside, add hostPort: 7400.
           startupProbe:
             httpGet: {path: /livez, port: vsd}
             periodSeconds: 5

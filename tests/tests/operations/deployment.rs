@@ -85,6 +85,9 @@ fn container(root: &Path, addrs: &[String], at: usize) -> Running {
     shell
         .env("VSD_NODE_DATA_DIR", root.join(format!("{at}/data")))
         .env("VSD_NODE_MARKER_DIR", root.join(format!("{at}/marker")));
+    if at == 0 {
+        shell.env("ISSUE_JOIN_TOKEN", root.join("join-token"));
+    }
     program::start(&mut shell, None)
 }
 
@@ -109,9 +112,8 @@ fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token(
     };
     let mut containers: Vec<_> = (0..3).map(|at| container(root, &addrs, at)).collect();
     succeeds(&format!("vsctl login {} < 0/data/admin.token", addrs[0]));
-    succeeds("vsctl node token --reusable --ttl never > new && mv new join-token");
-    assert_eq!(tools.shell("stat -c %a join-token").ok().out(), "600\n");
     await_storing(&["n1", "n2", "n3"]);
+    assert_eq!(tools.shell("stat -c %a join-token").ok().out(), "600\n");
     succeeds("(vsctl doctor -o wide || true) | grep 'voters  *3 voters'");
     succeeds(&format!(
         "vsctl login {} < 0/data/admin.token && vsctl upload {}",
