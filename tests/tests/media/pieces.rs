@@ -173,6 +173,9 @@ fn a_viewer_comes_before_five_runs_and_no_piece_is_made_twice() {
         assert_eq!(answers, [vec![200; 16], vec![429]].concat());
     });
 
+    // The run of the piece between the two may have given way too.
+    get(&node, id, &pieces[48]);
+
     // A run stores its last piece after its ffmpeg has ended.
     wait_for("the runs to end", || (node.metrics()["vsd_encode_runs"] == 0.0).then_some(()));
     wait_for_none(|| node.children());

@@ -299,6 +299,7 @@ fn assert_promises(served: &[(&str, String)]) {
             "POST /login",
             "POST /login/code",
             "POST /code",
+            "POST /apps",
             "POST /logout",
             "POST /auth/logout",
             "POST /password",
