@@ -28,6 +28,8 @@ services:
       VSD_LIVE_RTMP_PORT: "1935"
       VSD_LIVE_PLAIN_RTMP: "true"
       VSD_LOG_FORMAT: text
+      # A restore from a bucket needs room for a whole video, and /tmp is in memory.
+      TMPDIR: /var/lib/vsd
       ISSUE_UPLOAD_TOKEN: /run/v-stack-upload/token
     volumes: ["library:/var/lib/vsd", "upload-token:/run/v-stack-upload"]
     healthcheck:

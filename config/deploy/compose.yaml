@@ -4,6 +4,8 @@ name: v-stack
 x-environment: &environment
   FIRST_NODE: n1:7400
   PEERS: n1:7400,n2:7400,n3:7400
+  # A restore from a bucket needs room for a whole video, and /tmp is in memory.
+  TMPDIR: /var/lib/vsd
 
 x-node: &node
   image: ${IMAGE:-v-stack:0.1.0}

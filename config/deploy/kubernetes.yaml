@@ -90,6 +90,8 @@ spec:
             - {name: VSD_LIVE_RTMP_PORT, value: "1935"}
             - {name: FIRST_NODE, value: "vsd-0.vsd:7400"}
             - {name: PEERS, value: "vsd-0.vsd:7400,vsd-1.vsd:7400,vsd-2.vsd:7400"}
+            # Tiers and restores write temporary files, and /tmp is read-only.
+            - {name: TMPDIR, value: /var/lib/vsd}
             # A Secret vsd-storage-key with the key storage-key turns encryption at rest on.
             - {name: CREDENTIALS_DIRECTORY, value: /run/v-stack-key}
           ports:
