@@ -22,7 +22,7 @@
 #   make encoders               streams from OBS, GStreamer and a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
-#   make packages               the ways to install, in a fresh Debian root under systemd and in Podman; needs root
+#   make packages               the ways to install, in a fresh Debian root under systemd and in Podman; needs root and micromamba
 #   make image-test             the compose file for one machine, with the machine's own Docker and ports
 #   make model [MINUTES=10]     the chunk store against its model, on a simulated disk that fails
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
@@ -36,7 +36,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-root need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -60,6 +60,9 @@ need:
 
 need-lint:
 	@.dev/need.sh lint
+
+need-root:
+	@[ "$$(id -u)" = 0 ] || { echo "this needs root: sudo -E make $(MAKECMDGOALS)" >&2; exit 1; }
 
 need-tests: need
 	@.dev/need.sh tests
@@ -102,7 +105,7 @@ image-test: release
 dist: deb
 	@.dev/dist.sh
 
-packages: dist
+packages: need-root dist
 	@.dev/packages.sh
 	@.dev/containers/podman.sh
 

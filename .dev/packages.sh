@@ -2,7 +2,6 @@
 # Tries each way to install in a fresh Debian root, and the unit under systemd. Needs root, and `make dist` before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-[ "$(id -u)" = 0 ] || { echo "this needs root: sudo -E make packages" >&2; exit 1; }
 command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || apt-get install -y -qq debootstrap systemd-container
 export VS_ROCKSDB=source
 . .dev/env.sh
