@@ -176,14 +176,28 @@ impl Proposals {
             // A command that may have been applied is repeated only if that does no harm.
             match attempt {
                 Err(MetaError::NotLeader { .. }) if Instant::now() < until => {}
-                Err(MetaError::OutcomeUnknown(_))
-                    if Instant::now() < until && origin != CommandOrigin::Anonymous =>
+                Err(unknown @ MetaError::OutcomeUnknown(_))
+                    if origin == CommandOrigin::Anonymous =>
                 {
+                    return Err(self.lost_quorum(leaderless_until).await.unwrap_or(unknown));
+                }
+                Err(MetaError::OutcomeUnknown(_)) if Instant::now() < until => {
                     is_outcome_unknown = true
                 }
                 ended => return ended,
             }
             tokio::time::sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// The error for a command that was sent and not answered, if there is no leader by `until`.
+    async fn lost_quorum(&self, until: Instant) -> Option<MetaError> {
+        let timeout = until.saturating_duration_since(Instant::now());
+        match self.leadership.wait_for_leader(timeout).await {
+            CurrentLeader::Unknown => {
+                Some(quorum::no_quorum_error(&self.leadership, &self.peers, true).await)
+            }
+            CurrentLeader::ThisNode | CurrentLeader::Other(_) => None,
         }
     }
 

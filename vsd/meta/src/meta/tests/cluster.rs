@@ -4,6 +4,7 @@ use tokio::{net::TcpListener, task::JoinHandle};
 use vs_client::connect::Connector;
 use vs_core::state::NodeState;
 use vs_wire::v1::JoinRequest;
+use vsd_base::call::Call;
 
 use super::*;
 use crate::raft::{
@@ -273,6 +274,16 @@ async fn calls_fail_without_a_quorum_and_recover_with_it() {
     );
     members[1].start().await;
     propose_with_retry(members[0].meta(), upload_begin(3)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_without_a_session_is_told_of_a_quorum_that_was_just_lost() {
+    let mut members = start_three().await;
+    let [leader, second, third] = &mut members[..] else { unreachable!("there are three") };
+    tokio::join!(second.stop(), third.stop());
+
+    let refused = leader.meta().propose_for(&Call::default(), upload_begin(1)).await;
+    assert!(matches!(refused, Err(MetaError::NoQuorum(_))), "{refused:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
