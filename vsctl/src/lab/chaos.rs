@@ -17,6 +17,7 @@ use super::{
     load::{LoadGenerator, TAG},
     minority::probe_minority,
     oracle::Operation,
+    repaired::wait_until_repaired,
     report::{
         self, CHAOS, ChaosReport, FaultRecord, FaultRow, GuaranteeRow, OperationRow,
         PLANNED_FAULTS, PlannedFaultRow, duration, exit_for_verdicts, render_chaos,
@@ -333,9 +334,15 @@ impl ChaosRun<'_> {
     ) -> Result<bool, Failure> {
         let is_scrubbed =
             corrupted.is_empty() || self.cluster.wait_until_scrubbed(targets, since_ms).await;
-        Ok(is_scrubbed
-            && self.cluster.wait_until_recovered(now_ms(), self.args.recovery_max).await?
-            && self.cluster.are_repaired(corrupted).await)
+        let limit = self.args.recovery_max;
+        let until = self.load.now() + limit;
+        if !is_scrubbed || !self.cluster.wait_until_recovered(now_ms(), limit).await? {
+            return Ok(false);
+        }
+
+        // The survey that has found nothing to repair may have begun before the scrub ended.
+        let left = until.saturating_sub(self.load.now());
+        Ok(wait_until_repaired(self.cluster, corrupted, left).await)
     }
 
     /// Injects one fault, holds it, clears it, and waits until the cluster has recovered.

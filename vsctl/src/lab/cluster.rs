@@ -29,14 +29,14 @@ use crate::{
     commands::node::find::fetch_nodes,
 };
 
-const CALL_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a node may take to occupy the memory of a fault. It writes every page before it answers.
 const MEMORY_FAULT_TIMEOUT: Duration = Duration::from_secs(60);
 /// How much longer than planned a fault lasts if the lab does not clear it.
 const FAULT_EXPIRY_MARGIN: Duration = Duration::from_secs(3);
 /// How long a node may take to check all its chunks.
 const SCRUB_TIMEOUT: Duration = Duration::from_secs(900);
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How many polls there are between two requests to start repair.
 const POLLS_PER_REPAIR: u32 = 15;
 
@@ -52,7 +52,7 @@ pub(crate) struct Member {
 /// A chunk with a flipped bit on one node.
 #[derive(Clone, Debug)]
 pub(crate) struct CorruptedReplica {
-    at: usize,
+    pub(super) at: usize,
     pub(crate) chunk: v1::ChunkName,
 }
 
@@ -60,7 +60,7 @@ pub(crate) struct CorruptedReplica {
 #[derive(Clone, Debug)]
 pub(crate) struct Cluster {
     pub(crate) members: Vec<Member>,
-    client: FailoverClient,
+    pub(super) client: FailoverClient,
 }
 
 impl Cluster {
@@ -270,51 +270,6 @@ impl Cluster {
             }));
         }
         Ok(corrupted)
-    }
-
-    /// Whether all of these replicas that belong to a video are repaired. Chunks without a video
-    /// are never repaired.
-    pub(crate) async fn are_repaired(&self, corrupted: &[CorruptedReplica]) -> bool {
-        for CorruptedReplica { at, chunk } in corrupted {
-            let Ok(client) = self.client(*at).await else { return false };
-            let request = v1::VerifyChunksRequest { chunks: vec![chunk.clone()] };
-            let Ok(mut verified) = call(CALL_TIMEOUT, client.admin().verify_chunks(request)).await
-            else {
-                return false;
-            };
-
-            let state = match verified.message().await {
-                Ok(Some(verified)) => verified.state(),
-                _ => return false,
-            };
-
-            let is_intact = matches!(state, v1::ChunkState::Intact | v1::ChunkState::Missing);
-            if !is_intact && self.is_referenced(chunk.asset).await {
-                return false;
-            }
-        }
-        true
-    }
-
-    /// Whether a video uses this asset. True when no node answers.
-    async fn is_referenced(&self, asset: u64) -> bool {
-        let mut request = v1::ListVideosRequest::default();
-        loop {
-            let list = rpc!(meta.list_videos);
-            let Ok(page) = self.client.query(CALL_TIMEOUT, request, list).await else {
-                return true;
-            };
-            if page.value.items.iter().any(|video| video.asset == asset) {
-                return true;
-            }
-            if page.value.next_page_token.is_empty() {
-                return false;
-            }
-            request = v1::ListVideosRequest {
-                page_token: page.value.next_page_token,
-                ..Default::default()
-            };
-        }
     }
 
     /// The state of all node processes.

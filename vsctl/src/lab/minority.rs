@@ -70,7 +70,8 @@ async fn probe_chunk(
     manifest: &VideoManifest,
 ) -> Result<Option<bool>, Failure> {
     let chunks = ChunkClient::new(connector);
-    for track in manifest.tracks.iter().filter(|track| !track.parts.is_empty()) {
+    // A derived original is rebuilt from chunks that may be on the other side of the cut.
+    for track in manifest.stored_tracks().filter(|track| !track.parts.is_empty()) {
         let part = manifest.part(track, 0).await?;
         for chunk in part.chunks() {
             // The first holder is certain to have it.

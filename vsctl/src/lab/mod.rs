@@ -20,6 +20,7 @@ pub(crate) mod minority;
 mod models;
 pub(crate) mod oracle;
 pub(crate) mod player;
+mod repaired;
 pub(crate) mod report;
 pub(crate) mod schedule;
 mod schedulers;
