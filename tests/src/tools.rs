@@ -180,9 +180,15 @@ impl Tools {
 
     /// Uploads a file; the upload may fail.
     pub fn try_upload(&self, path: &Path, flags: &[&str]) -> Output {
+        self.start_upload(path, flags).wait()
+    }
+
+    /// The same without waiting for its end.
+    #[must_use]
+    pub fn start_upload(&self, path: &Path, flags: &[&str]) -> program::Running {
         let mut command = self.command("vsctl");
         command.args(["upload", "-o", "jsonl"]).args(flags).arg("--").arg(path);
-        program::run(&mut command)
+        program::start(&mut command, None)
     }
 
     /// The output of `vsctl show`.

@@ -15,6 +15,7 @@ use std::{
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
     thread,
+    time::Duration,
 };
 
 use crate::{
@@ -36,6 +37,7 @@ const LIFE_MS_MAX: u64 = 2_000;
 const START_MS_MAX: u64 = 200;
 /// Attempts at one upload: far more than kills can explain.
 const ATTEMPTS: u32 = 50;
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Exit codes of an upload whose node is down: unavailable, timed out.
 const NODE_DOWN: [i32; 2] = [7, 10];
 /// So few that snapshots and log truncation happen between kills.
@@ -64,7 +66,7 @@ pub fn survive_kills(kills: u32) {
                     let number = next.fetch_add(1, Ordering::SeqCst);
                     let clip = if number.is_multiple_of(3) { Clip::Short } else { Clip::Standard };
                     let file = numbered(clip, number, &work_dir);
-                    let id = upload_until_stored(tools, &file);
+                    let id = upload_until_stored(tools, &file, &is_stopped);
                     acknowledged.lock().expect("no client failed").push((id, sha256(&file)));
                     fs::remove_file(&file).expect("the file is removed");
                 }
@@ -129,9 +131,16 @@ fn assert_no_loss(node: &Node) {
 }
 
 /// Repeats an upload until it succeeds, as a script would.
-fn upload_until_stored(tools: &Tools, file: &Path) -> String {
+fn upload_until_stored(tools: &Tools, file: &Path, have_kills_ended: &AtomicBool) -> String {
     for _ in 0..ATTEMPTS {
-        let output = tools.try_upload(file, &[]);
+        // On a slow machine the node may never live long enough to finish an upload, so the time
+        // limit counts from the last kill.
+        let mut upload = tools.start_upload(file, &[]);
+        while upload.is_alive() && !have_kills_ended.load(Ordering::SeqCst) {
+            thread::sleep(POLL_INTERVAL);
+        }
+
+        let output = upload.wait();
         if output.code == 0 {
             let report = output.json_lines().pop().expect("there is a line for the file");
             assert_eq!(report["status"], "ready", "{output}");

@@ -168,6 +168,23 @@ impl Client {
         let answer = self.repeat_until_known(video, request, call_id.as_ref()).await;
         let returned = self.shared.now();
 
+        let target = (!matches!(request, Call::List)).then_some(video);
+        let unfinished = Record {
+            kind,
+            video: target,
+            client: self.no,
+            called,
+            returned,
+            is_known: false,
+            operations: Vec::new(),
+        };
+
+        // A leader that could not reach the chunks of a video doubts them until its next survey, and
+        // asks for the bytes again. No client sends them, so that upload must change nothing.
+        if let (Call::Create { .. }, Some(Err(()))) = (request, &answer) {
+            return unfinished;
+        }
+
         if answer.is_none() {
             self.session = None;
         } else {
@@ -198,9 +215,7 @@ impl Client {
         };
         let reads: Vec<_> = self.seen(&videos).into_iter().map(read).collect();
         let operations = change.into_iter().chain(reads).collect();
-
-        let target = (!matches!(request, Call::List)).then_some(video);
-        Record { kind, video: target, client: self.no, called, returned, is_known, operations }
+        Record { is_known, operations, ..unfinished }
     }
 
     /// The states of the videos in an answer.
@@ -279,8 +294,22 @@ impl Client {
                     ..v1::BeginRequest::default()
                 };
                 let answer =
-                    call(CALL_TIMEOUT, connection.upload().begin(call_id.attach(request))).await?;
-                let session = answer.session.expect("the answer has a session");
+                    call(CALL_TIMEOUT, connection.upload().begin(call_id.attach(request))).await;
+                if let Err(failure) = &answer {
+                    assert_ne!(
+                        failure.code,
+                        ErrorCode::Conflict,
+                        "no upload is refused: {failure}"
+                    );
+                }
+
+                let session = answer?.session.expect("the answer has a session");
+                if session.state() == v1::SessionState::Receiving {
+                    return Err(Failure::new(
+                        ErrorCode::Conflict,
+                        "the library asks for the bytes",
+                    ));
+                }
                 assert!(
                     session.deduplicated && session.video == video,
                     "the library has these bytes: {session:?}"

@@ -70,6 +70,12 @@ impl History {
         self.records.iter().filter(|record| record.is_known).count()
     }
 
+    /// Uploads that have ended as duplicates.
+    #[must_use]
+    pub fn completed_uploads(&self) -> usize {
+        self.records.iter().filter(|record| record.is_known && record.kind == Kind::Create).count()
+    }
+
     /// For each video the share of its operations that overlapped one of another client. Lists do
     /// not count.
     #[must_use]

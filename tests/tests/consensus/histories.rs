@@ -53,6 +53,7 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     eprintln!("{}", history.summary());
 
     assert!(history.completed() >= operations);
+    assert!(history.completed_uploads() >= operations / 10, "a fifth of all calls are uploads");
     assert!(
         history.overlaps().iter().all(|share| *share >= OVERLAP_MIN),
         "operations of different clients overlap"
