@@ -18,10 +18,9 @@ use crate::{
     library::transcripts::HOW_TO_GET_WHISPER,
 };
 
-/// Reads standard input, writes JSON to standard output, and keeps cues to two lines.
-const ARGS: &str =
-    "--file - --output-json --output-file - --no-prints --max-len 84 --split-on-word";
-/// As `--max-len` above.
+/// Reads standard input, and writes JSON to standard output.
+const ARGS: &str = "--file - --output-json --output-file - --no-prints --split-on-word";
+/// The longest cue, which fills two lines on a screen.
 const CUE_CHARS_MAX: usize = 84;
 
 #[derive(Debug)]
@@ -85,7 +84,8 @@ impl Transcriber for Whisper {
     async fn hear(&self, samples: &[u8], language: Option<&LanguageTag>) -> Result<Heard, Failure> {
         let model = self.speech.model.to_string_lossy();
         let language = language.map_or("auto", whisper_code);
-        let args: Vec<_> = ["--model", &model, "--language", language]
+        let cue_chars = CUE_CHARS_MAX.to_string();
+        let args: Vec<_> = ["--model", &model, "--language", language, "--max-len", &cue_chars]
             .into_iter()
             .chain(ARGS.split(' '))
             .collect();
