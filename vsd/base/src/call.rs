@@ -12,7 +12,7 @@ use axum::http::uri::Authority;
 use vs_wire::v1::Consistency;
 use vsd_core_state::{access::caller::Caller, meta::table::ClientId};
 
-/// The hint of a call that has failed for want of a quorum.
+/// The hint of a call that has failed because there is no quorum.
 pub const STALE_HINT: &str = "reads still work with --stale; see `vsctl help consistency`";
 
 /// On whose behalf a command is proposed.

@@ -31,6 +31,7 @@ use crate::state::{Gateway, Shared};
 
 pub(crate) const PPM: &str = "image/x-portable-pixmap";
 const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
+const PICTURES: [PictureRole; 3] = [PictureRole::Poster, PictureRole::Still, PictureRole::Backdrop];
 
 /// The query string of a poster for terminals.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -40,7 +41,7 @@ pub(crate) struct TerminalSize {
     width: Option<u32>,
     /// `poster`, `still` or `backdrop`: that picture in its own shape and at most 320 pixels,
     /// whatever `width` is.
-    #[schemars(with = "Option<String>", extend("enum" = ["poster", "still", "backdrop"]))]
+    #[schemars(with = "Option<String>", extend("enum" = PICTURES.map(PictureRole::as_str)))]
     picture: Option<PictureRole>,
 }
 
@@ -48,7 +49,7 @@ pub(crate) struct TerminalSize {
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct WantedPicture {
     /// `poster`, `still` or `backdrop`, in place of the thumbnail. A backdrop has up to 1,920 pixels.
-    #[schemars(with = "Option<String>", extend("enum" = ["poster", "still", "backdrop"]))]
+    #[schemars(with = "Option<String>", extend("enum" = PICTURES.map(PictureRole::as_str)))]
     picture: Option<PictureRole>,
 }
 

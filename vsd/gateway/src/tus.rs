@@ -33,7 +33,8 @@ use crate::{
     uploads::{begin_request, url_of},
 };
 
-pub(crate) const RESUMABLE: Header = Header::required("tus-resumable", "`1.0.0`");
+pub(crate) const RESUMABLE: Header =
+    Header::among("tus-resumable", "The version of tus.", &[VERSION]);
 pub(crate) const LENGTH: Header = Header::number("upload-length", "Bytes of the file.");
 pub(crate) const OFFSET: Header = Header::number("upload-offset", "Where the body begins.");
 pub(crate) const METADATA: Header = Header::optional(

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::{
     problem::{PROBLEM_JSON, ProblemJson},
-    route::{Content, RouteSpec, VariableValues},
+    route::{Content, RouteSpec, Values},
 };
 
 /// What the variable parts of paths mean.
@@ -133,11 +133,8 @@ fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> 
     for name in variables {
         let about = PATH_VARIABLES.iter().find(|(known, _)| *known == name);
         let (_, about) = about.expect("every variable of a path is in PATH_VARIABLES");
-        let schema = match route.typed_variable.filter(|(typed, _)| *typed == name) {
-            Some((_, VariableValues::OfType(schema_of))) => schema_of(generator).to_value(),
-            Some((_, VariableValues::Words(words))) => json!({ "type": "string", "enum": words }),
-            None => json!({ "type": "string" }),
-        };
+        let typed = route.typed_variable.filter(|(typed, _)| *typed == name);
+        let schema = schema_of_values(typed.map(|(_, values)| values), generator);
         add(name, "path", true, Some(about), schema);
     }
 
@@ -154,10 +151,18 @@ fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> 
     }
 
     for header in &route.headers {
-        let kind = if header.is_number { "integer" } else { "string" };
-        add(header.name, "header", header.is_required, Some(header.about), json!({ "type": kind }));
+        let schema = schema_of_values(header.values, generator);
+        add(header.name, "header", header.is_required, Some(header.about), schema);
     }
     parameters
+}
+
+fn schema_of_values(values: Option<Values>, generator: &mut SchemaGenerator) -> Value {
+    match values {
+        Some(Values::OfType(schema_of)) => schema_of(generator).to_value(),
+        Some(Values::Words(words)) => json!({ "type": "string", "enum": words }),
+        None => json!({ "type": "string" }),
+    }
 }
 
 /// The schema of a field, for a URL. That has no null, and the default of a field only stands for a

@@ -46,7 +46,7 @@ pub struct RouteSpec {
     pub path: &'static str,
     pub summary: &'static str,
     /// A variable of the path that takes only some values. All others take any text.
-    pub(super) typed_variable: Option<(&'static str, VariableValues)>,
+    pub(super) typed_variable: Option<(&'static str, Values)>,
     /// The struct that the query string is read into.
     pub query: Option<SchemaOf>,
     pub(super) may_be_stale: bool,
@@ -55,8 +55,9 @@ pub struct RouteSpec {
     pub answers: Vec<Answer>,
 }
 
+/// What a variable of a path or a header may be.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum VariableValues {
+pub(super) enum Values {
     OfType(SchemaOf),
     Words(&'static [&'static str]),
 }
@@ -67,7 +68,8 @@ pub struct Header {
     pub name: &'static str,
     pub about: &'static str,
     pub(crate) is_required: bool,
-    pub(crate) is_number: bool,
+    /// `None` allows any text.
+    pub(super) values: Option<Values>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -99,16 +101,21 @@ impl<S: Clone + 'static> Handler<(), S> for BoxedHandler<S> {
 
 impl Header {
     pub const fn optional(name: &'static str, about: &'static str) -> Self {
-        Self { name, about, is_required: false, is_number: false }
+        Self { name, about, is_required: false, values: None }
     }
 
-    pub const fn required(name: &'static str, about: &'static str) -> Self {
-        Self { is_required: true, ..Self::optional(name, about) }
+    /// It is required, and one of these words.
+    pub const fn among(
+        name: &'static str,
+        about: &'static str,
+        words: &'static [&'static str],
+    ) -> Self {
+        Self { name, about, is_required: true, values: Some(Values::Words(words)) }
     }
 
     /// A number that is required.
     pub const fn number(name: &'static str, about: &'static str) -> Self {
-        Self { is_number: true, ..Self::required(name, about) }
+        Self { name, about, is_required: true, values: Some(Values::OfType(u64::json_schema)) }
     }
 }
 
@@ -154,13 +161,13 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
 
     /// This variable of its path is a `T`.
     pub fn variable<T: JsonSchema>(mut self, name: &'static str) -> Self {
-        self.spec.typed_variable = Some((name, VariableValues::OfType(T::json_schema)));
+        self.spec.typed_variable = Some((name, Values::OfType(T::json_schema)));
         self
     }
 
     /// This variable of its path is one of these words.
     pub fn variable_among(mut self, name: &'static str, words: &'static [&'static str]) -> Self {
-        self.spec.typed_variable = Some((name, VariableValues::Words(words)));
+        self.spec.typed_variable = Some((name, Values::Words(words)));
         self
     }
 

@@ -45,7 +45,8 @@ fn watching() -> Routes {
             .query::<library::Shown>()
             .gives(HTML),
         Route::new("GET /browse/{list}", READ, lists::page)
-            .summary("The page films, series, folders, timeline, new, continue or next")
+            .summary("The page of a list")
+            .variable_among("list", &lists::NAMES)
             .query::<lists::Place>()
             .gives(HTML),
         Route::new("GET /film/{id}", READ, film::page).summary("The page of a film").gives(HTML),

@@ -19,7 +19,7 @@ use super::{
     read::read_list,
     sections::sections,
     series,
-    wall::{Wall, WallView},
+    wall::{ORDERS, Wall, WallView},
 };
 use crate::{
     state::{Gateway, Shared},
@@ -33,6 +33,10 @@ use crate::{
     },
 };
 
+/// The lists that [`page`] knows.
+pub(crate) const NAMES: [&str; 7] =
+    ["films", "series", "folders", "timeline", "new", "continue", "next"];
+
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
@@ -43,7 +47,8 @@ pub(crate) struct Place {
     from: u64,
     /// For a folder: also say who sees its videos.
     changed: bool,
-    /// For films and series: `name`, `added`, `newest`, `oldest`, `longest` or `rating`.
+    /// For films and series.
+    #[schemars(extend("enum" = ORDERS.map(|(_, name, _)| name)))]
     sort: String,
     /// For films and series.
     genre: String,

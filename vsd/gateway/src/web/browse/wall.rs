@@ -26,7 +26,7 @@ const PAGE_POSTERS: u32 = 120;
 /// With more years than this, the menu offers decades.
 const LISTED_YEARS_MAX: usize = 12;
 /// Each order with its name in the URL and its label.
-const ORDERS: [(Order, &str, &str); 6] = [
+pub(super) const ORDERS: [(Order, &str, &str); 6] = [
     (Order::Name, "name", "A to Z"),
     (Order::Added, "added", "Recently added"),
     (Order::Newest, "newest", "Newest"),
