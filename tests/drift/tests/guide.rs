@@ -93,6 +93,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl video viewers Heat group", "vsctl group add adults", End::Succeeds),
     ("vsctl upload -r Media", "mkdir -p Media/Films && cp film.mkv Media/Films", End::Succeeds),
     ("vsctl user add", "", End::AsksForPassword),
+    ("vsctl user set admin --password", "", End::AsksForPassword),
     ("vsctl user rm ana", "vsctl user add ana", End::Succeeds),
     ("vsctl user passwd", AS_ANA, End::AsksForPassword),
     ("vsctl logout", AS_ANA, End::Succeeds),
