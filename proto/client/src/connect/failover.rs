@@ -29,6 +29,10 @@ pub const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the next nodes may take to accept a connection.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// The reason that a node adds to `NoQuorum` if it had already sent the change to a leader. Nodes and
+/// clients of other builds use the same words, so they must not change.
+pub const MAYBE_MADE: &str = "the change may have been made before the quorum was lost";
+
 /// Calls a cluster. Cheap to clone; all clones share the connection.
 #[derive(Clone, Debug)]
 pub struct FailoverClient {
@@ -293,7 +297,7 @@ impl CallFailures {
             self.no_quorum = Some(failure.clone());
         }
 
-        self.may_have_applied |= error.may_have_applied();
+        self.may_have_applied |= error.may_have_applied() || says_maybe_made(&failure);
         self.last = Some(failure);
         error
     }
@@ -334,8 +338,18 @@ impl CallFailures {
     }
 }
 
+/// Whether one of its reasons is [`MAYBE_MADE`].
+#[must_use]
+pub fn says_maybe_made(failure: &Failure) -> bool {
+    failure.why.iter().any(|why| why == MAYBE_MADE)
+}
+
 fn with_unknown_outcome(failure: Failure, is_unknown: bool) -> Failure {
-    if is_unknown { failure.because("whether the request took effect is unknown") } else { failure }
+    if is_unknown && !says_maybe_made(&failure) {
+        failure.because("whether the request took effect is unknown")
+    } else {
+        failure
+    }
 }
 
 #[cfg(test)]
@@ -348,6 +362,26 @@ mod tests {
         let mut failures = CallFailures { last, ..CallFailures::default() };
         failures.timed_out(Duration::from_millis(68));
         failures.last().to_string()
+    }
+
+    #[test]
+    fn a_later_node_does_not_hide_that_a_change_may_have_been_made() {
+        let refusal = Failure::new(ErrorCode::NoQuorum, "no quorum");
+        let warning = refusal.clone().because(MAYBE_MADE);
+        let reasons_after = |answers: [&Failure; 2]| {
+            let mut failures = CallFailures { is_write: true, ..CallFailures::default() };
+            for answer in answers {
+                failures.refused(&vs_wire::status_from_failure(answer));
+            }
+            failures.no_quorum().why
+        };
+
+        assert_eq!(
+            reasons_after([&warning, &refusal]),
+            ["whether the request took effect is unknown"]
+        );
+        assert_eq!(reasons_after([&refusal, &warning]), [MAYBE_MADE]);
+        assert!(reasons_after([&refusal, &refusal]).is_empty());
     }
 
     #[test]

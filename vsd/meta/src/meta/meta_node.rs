@@ -326,7 +326,7 @@ impl MetaNode {
                 .await
                 .map(|to| (self.node, to)),
             CurrentLeader::Unknown => {
-                Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await)
+                Err(quorum::no_quorum_error(&self.leadership, &self.peers).await)
             }
             CurrentLeader::Other(leader) if to == Some(leader) => Ok((leader, leader)),
             CurrentLeader::Other(leader) => {

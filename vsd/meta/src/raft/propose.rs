@@ -154,23 +154,15 @@ impl Proposals {
         };
         let forwarded = ForwardedCommand { client, command };
 
-        let until = Instant::now() + PROPOSE_TIMEOUT;
-        let leaderless_until = Instant::now() + self.leadership.leaderless_max();
+        let began = Instant::now();
+        let until = began + PROPOSE_TIMEOUT;
+        let leaderless_until = began + self.leadership.leaderless_max();
         let mut is_outcome_unknown = false;
         loop {
-            let timeout = leaderless_until.saturating_duration_since(Instant::now());
-            let leads = self.leadership.wait_for_leader(timeout).await;
-            let attempt = match leads {
+            let attempt = match self.wait_for_leader(leaderless_until).await {
                 CurrentLeader::ThisNode => self.propose_as_leader(&forwarded).await,
                 CurrentLeader::Other(leader) => self.forward(leader, &forwarded, until).await,
-                CurrentLeader::Unknown => {
-                    return Err(quorum::no_quorum_error(
-                        &self.leadership,
-                        &self.peers,
-                        is_outcome_unknown,
-                    )
-                    .await);
-                }
+                CurrentLeader::Unknown => Err(self.no_quorum().await),
             };
 
             // A command that may have been applied is repeated only if that does no harm.
@@ -179,10 +171,18 @@ impl Proposals {
                 Err(unknown @ MetaError::OutcomeUnknown(_))
                     if origin == CommandOrigin::Anonymous =>
                 {
-                    return Err(self.lost_quorum(leaderless_until).await.unwrap_or(unknown));
+                    return Err(match self.wait_for_leader(leaderless_until).await {
+                        CurrentLeader::Unknown => {
+                            self.no_quorum().await.after_unanswered(began.elapsed())
+                        }
+                        CurrentLeader::ThisNode | CurrentLeader::Other(_) => unknown,
+                    });
                 }
                 Err(MetaError::OutcomeUnknown(_)) if Instant::now() < until => {
                     is_outcome_unknown = true
+                }
+                Err(error) if is_outcome_unknown => {
+                    return Err(error.after_unanswered(began.elapsed()));
                 }
                 ended => return ended,
             }
@@ -190,15 +190,12 @@ impl Proposals {
         }
     }
 
-    /// The error for a command that was sent and not answered, if there is no leader by `until`.
-    async fn lost_quorum(&self, until: Instant) -> Option<MetaError> {
-        let timeout = until.saturating_duration_since(Instant::now());
-        match self.leadership.wait_for_leader(timeout).await {
-            CurrentLeader::Unknown => {
-                Some(quorum::no_quorum_error(&self.leadership, &self.peers, true).await)
-            }
-            CurrentLeader::ThisNode | CurrentLeader::Other(_) => None,
-        }
+    async fn wait_for_leader(&self, until: Instant) -> CurrentLeader {
+        self.leadership.wait_for_leader(until.saturating_duration_since(Instant::now())).await
+    }
+
+    async fn no_quorum(&self) -> MetaError {
+        quorum::no_quorum_error(&self.leadership, &self.peers).await
     }
 
     /// Proposes as the leader, for this node or for another one.

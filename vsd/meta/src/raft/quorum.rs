@@ -21,12 +21,8 @@ const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 const OFFLINE_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Probes the voters, and returns the error that says which of them answer, or that this node was
-/// removed. `is_outcome_unknown` means that a command was sent that may have been applied.
-pub(crate) async fn no_quorum_error(
-    leadership: &Leadership,
-    peers: &Peers,
-    is_outcome_unknown: bool,
-) -> MetaError {
+/// removed.
+pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers) -> MetaError {
     let metrics = leadership.metrics();
     if let Err(fatal) = metrics.running_state {
         return MetaError::stopped(fatal);
@@ -54,7 +50,7 @@ pub(crate) async fn no_quorum_error(
         reachable: probes.iter().filter(|probe| probe.answered).count(),
         voters: voters.len(),
         lines: probes.into_iter().map(|probe| probe.line).collect(),
-        is_outcome_unknown,
+        is_outcome_unknown: false,
     })
 }
 
@@ -62,7 +58,7 @@ pub(crate) async fn no_quorum_error(
 /// has the answer.
 pub(crate) async fn find_removal(leadership: Leadership, peers: Peers) {
     if peers.removal_witness().is_none() {
-        no_quorum_error(&leadership, &peers, false).await;
+        no_quorum_error(&leadership, &peers).await;
     }
 }
 

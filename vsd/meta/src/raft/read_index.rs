@@ -87,7 +87,7 @@ impl ReadIndexWorker {
             let timeout = leaderless_until.saturating_duration_since(Instant::now());
             let leads = self.leadership.wait_for_leader(timeout).await;
             if leads == CurrentLeader::Unknown {
-                return Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await);
+                return Err(quorum::no_quorum_error(&self.leadership, &self.peers).await);
             }
 
             let within = until.saturating_duration_since(Instant::now());

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use openraft::{AnyError, BasicNode, ErrorSubject, ErrorVerb, StorageIOError};
+use vs_client::connect::failover::MAYBE_MADE;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -65,7 +66,7 @@ pub enum MetaError {
     )]
     NoTransferTarget { wanted: Option<NodeId> },
     /// The command may have been applied, or may be later.
-    #[error("no answer within {0:?}: the command may have been applied")]
+    #[error("no answer within {0:.1?}: the command may have been applied")]
     OutcomeUnknown(Duration),
     #[error("too many commands are in flight")]
     Busy,
@@ -81,6 +82,25 @@ pub enum MetaError {
 impl MetaError {
     pub fn stopped(why: impl ToString) -> Self {
         Self::Stopped(why.to_string())
+    }
+
+    /// What to report instead of this error if an earlier attempt at the command was not answered. A
+    /// plain refusal would tell the caller that nothing has changed.
+    pub(crate) fn after_unanswered(self, waited: Duration) -> Self {
+        match self {
+            Self::NoQuorum(report) => {
+                Self::NoQuorum(QuorumReport { is_outcome_unknown: true, ..report })
+            }
+            Self::NotLeader { .. }
+            | Self::Removed { .. }
+            | Self::Busy
+            | Self::OutcomeUnknown(_) => Self::OutcomeUnknown(waited),
+            Self::Stopped(why) => {
+                Self::Stopped(format!("{why}; the command may have been applied"))
+            }
+            // None of these follows an attempt that has reached the log.
+            Self::TooLong(_) | Self::Tables(_) | Self::NoTransferTarget { .. } => self,
+        }
     }
 }
 
@@ -111,9 +131,8 @@ impl From<MetaError> for Failure {
             }
             MetaError::NoQuorum(call) => {
                 let failure = call.lines.into_iter().fold(failure, Failure::because);
-                let unknown = "the change may have been made before the quorum was lost";
                 let failure =
-                    if call.is_outcome_unknown { failure.because(unknown) } else { failure };
+                    if call.is_outcome_unknown { failure.because(MAYBE_MADE) } else { failure };
                 failure.hint(vsd_base::call::STALE_HINT)
             }
             _ => failure,
@@ -147,6 +166,27 @@ impl std::fmt::Display for QuorumReport {
                 "no quorum: {} of {} voters reachable, and none leads yet",
                 self.reachable, self.voters
             )
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_refusal_hides_that_an_earlier_attempt_may_have_been_applied() {
+        let report =
+            QuorumReport { reachable: 1, voters: 3, lines: Vec::new(), is_outcome_unknown: false };
+        for refusal in [
+            MetaError::NoQuorum(report),
+            MetaError::NotLeader { leader: None },
+            MetaError::Removed { node: NodeId(1), member: String::new() },
+            MetaError::Busy,
+            MetaError::stopped("it is shutting down"),
+        ] {
+            let failure = Failure::from(refusal.after_unanswered(Duration::from_secs(1)));
+            assert!(format!("{failure:?}").contains("may have been"), "{failure:?}");
         }
     }
 }

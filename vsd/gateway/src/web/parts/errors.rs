@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
-use vs_client::span::Span;
+use vs_client::{connect::failover::says_maybe_made, span::Span};
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::{
     call::Call,
@@ -85,6 +85,11 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
     use ErrorCode::{Conflict, Denied, Invalid, Limited, MediaRejected, NoSpace, Unauthenticated};
 
     let (what, advice) = in_general(failure.code);
+    if failure.code == ErrorCode::Timeout || says_maybe_made(failure) {
+        let warning = "if you were changing something, look first whether it was saved";
+        return (what.to_owned(), vec![advice.to_owned(), warning.to_owned()]);
+    }
+
     let is_about_the_request = matches!(
         failure.code,
         Conflict | Denied | Invalid | Limited | MediaRejected | NoSpace | Unauthenticated
@@ -127,4 +132,22 @@ pub(crate) fn for_people(sentence: &str) -> Option<String> {
     let has_id = sentence.split([' ', '-', '`', ',', ':']).any(is_id);
     let is_technical = has_id || TECHNICAL.iter().any(|sign| sentence.contains(sign));
     (!is_technical).then(|| sentence.replace('`', "\""))
+}
+
+#[cfg(test)]
+mod tests {
+    use vs_client::connect::failover::MAYBE_MADE;
+
+    use super::*;
+
+    #[test]
+    fn a_page_warns_of_a_change_that_may_have_been_made() {
+        let warns =
+            |failure: &Failure| explain(failure).1.concat().contains("whether it was saved");
+        let refusal = Failure::new(ErrorCode::NoQuorum, "no quorum");
+
+        assert!(!warns(&refusal));
+        assert!(warns(&refusal.because(MAYBE_MADE)));
+        assert!(warns(&Failure::new(ErrorCode::Timeout, "no answer")));
+    }
 }
