@@ -118,6 +118,9 @@ impl<'a> Cutter<'a> {
             return Ok(segments);
         }
 
+        // The splitter can use its memory again only if nobody has its last fragment.
+        self.segmenter.copy_first_fragment();
+
         let joined =
             self.joiner.as_mut().map(|joiner| joiner.push(bytes)).transpose().map_err(failed)?;
         for piece in self.splitter.push(joined.as_deref().unwrap_or(bytes)).map_err(failed)? {

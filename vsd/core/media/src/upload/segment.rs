@@ -90,16 +90,24 @@ impl SegmentBuffers {
     /// An empty buffer with room for a segment like the last one.
     fn take(&mut self) -> BytesMut {
         let free = self.lent.iter_mut().position(|buffer| buffer.try_reclaim(self.last_bytes));
+        if let Some(buffer) = free.and_then(|at| self.lent.remove(at)) {
+            return buffer;
+        }
+
+        // Any buffer that is free is too short, and would only take up memory.
+        let is_in_use = |buffer: &mut BytesMut| !buffer.try_reclaim(1);
+        self.lent.retain_mut(is_in_use);
+
         let generous_bytes = (self.last_bytes + self.last_bytes / 4).min(SEGMENT_BYTES_MAX);
-        free.and_then(|at| self.lent.remove(at))
-            .unwrap_or_else(|| BytesMut::with_capacity(generous_bytes))
+        BytesMut::with_capacity(generous_bytes)
     }
 
     fn lend(&mut self, mut buffer: BytesMut) -> Bytes {
         let bytes = buffer.split().freeze();
         self.last_bytes = bytes.len();
 
-        self.lent.push_front(buffer);
+        // The handle has no capacity, so that `try_reclaim` succeeds only after the segment is dropped.
+        self.lent.push_front(buffer.split_off(buffer.capacity()));
         self.lent.truncate(Self::LENT_MAX);
         bytes
     }
@@ -111,12 +119,15 @@ struct OpenSegment {
     end_us: u64,
     /// Its duration without still frames.
     moving_us: u64,
+    /// Its first fragment, until that is [copied to a buffer](Segmenter::copy_first_fragment).
+    first: Bytes,
     bytes: BytesMut,
     fragments: Vec<FragmentRef>,
 }
 
 impl OpenSegment {
     fn close(self, buffers: &mut SegmentBuffers) -> MediaSegment {
+        debug_assert!(self.first.is_empty(), "its first fragment is copied");
         MediaSegment {
             start_us: self.start_us,
             duration_us: self.end_us.saturating_sub(self.start_us),
@@ -125,11 +136,15 @@ impl OpenSegment {
         }
     }
 
+    fn length(&self) -> usize {
+        self.first.len() + self.bytes.len()
+    }
+
     fn wants_to_end(&self, at_us: u64) -> bool {
         // Half a fragment too early is closer to the target than a whole one too late.
         let long_enough =
             at_us.saturating_sub(self.start_us) + 500_000 >= SEGMENT_SECONDS * 1_000_000;
-        long_enough || self.bytes.len() >= SEGMENT_BYTES_SOFT
+        long_enough || self.length() >= SEGMENT_BYTES_SOFT
     }
 }
 
@@ -139,6 +154,8 @@ impl Segmenter {
     /// # Errors
     /// When the stream cannot be cut.
     pub fn push(&mut self, fragment: &Fragment) -> Result<Option<MediaSegment>, SegmentError> {
+        self.copy_first_fragment();
+
         let is_keyframe = fragment.start != FragmentStart::Dependent;
         let ended = self.open.take_if(|open| is_keyframe && open.wants_to_end(fragment.start_us));
         let done = ended
@@ -147,14 +164,15 @@ impl Segmenter {
             return Err(SegmentError::StartsInside);
         }
 
-        let fresh = || OpenSegment {
-            start_us: fragment.start_us,
-            bytes: self.buffers.take(),
-            ..OpenSegment::default()
-        };
+        let fresh = || OpenSegment { start_us: fragment.start_us, ..OpenSegment::default() };
         let open = self.open.get_or_insert_with(fresh);
-        index_fragment(&mut open.fragments, open.bytes.len(), fragment);
-        open.bytes.extend_from_slice(&fragment.bytes);
+        let offset = open.length();
+        index_fragment(&mut open.fragments, offset, fragment);
+        if offset == 0 {
+            open.first = fragment.bytes.clone();
+        } else {
+            open.bytes.extend_from_slice(&fragment.bytes);
+        }
 
         // Frames are reordered across fragments, so the end may lie a little after that of this
         // fragment. The long duration of an earlier still frame must not extend it further.
@@ -165,18 +183,30 @@ impl Segmenter {
         if open.moving_us > (SEGMENT_SECONDS + KEYFRAME_GAP_SECONDS_MAX) * 1_000_000 {
             return Err(SegmentError::NoKeyframe(open.moving_us));
         }
-        if open.bytes.len() > SEGMENT_BYTES_MAX {
-            return Err(SegmentError::TooLong(open.bytes.len()));
+        if open.length() > SEGMENT_BYTES_MAX {
+            return Err(SegmentError::TooLong(open.length()));
         }
         Ok(done)
     }
 
+    /// Copies the first fragment of the open segment to a buffer, unless that is done.
+    ///
+    /// The `push` that opens a segment leaves this for later. Its caller waits for earlier segments to
+    /// be stored, and one of their buffers is free after that.
+    pub(crate) fn copy_first_fragment(&mut self) {
+        if let Some(open) = self.open.as_mut().filter(|open| !open.first.is_empty()) {
+            open.bytes = self.buffers.take();
+            open.bytes.extend_from_slice(&std::mem::take(&mut open.first));
+        }
+    }
+
     pub(crate) fn buffered_bytes(&self) -> usize {
-        self.open.as_ref().map_or(0, |open| open.bytes.len())
+        self.open.as_ref().map_or(0, OpenSegment::length)
     }
 
     /// The stream has ended. Returns its last segment.
     pub fn finish(&mut self) -> Option<MediaSegment> {
+        self.copy_first_fragment();
         self.open.take().map(|open| open.close(&mut self.buffers))
     }
 }
@@ -230,23 +260,54 @@ mod tests {
         assert!(matches!(all, Err(SegmentError::TooLong(_))));
     }
 
+    /// Cuts segments of these lengths, and drops each at once. Returns how many buffers are kept.
+    fn buffers_after(lengths: &[usize]) -> usize {
+        let mut segmenter = Segmenter::default();
+        for (nth, length) in (0..).zip(lengths) {
+            segmenter.push(&fragment(10 * nth, 10, true, *length)).expect("cuttable");
+        }
+        segmenter.buffers.lent.len()
+            + usize::from(segmenter.open.expect("open").bytes.capacity() > 0)
+    }
+
+    #[test]
+    fn one_buffer_is_enough_if_each_segment_is_stored_before_the_next_is_read() {
+        assert_eq!(buffers_after(&[1_000; 6]), 1);
+        assert_eq!(buffers_after(&[100, 1_000, 10_000, 100, 100_000, 100]), 1);
+    }
+
+    #[test]
+    fn a_free_buffer_that_is_too_short_is_given_up() {
+        let mut buffers = SegmentBuffers::default();
+        drop(buffers.lend(BytesMut::zeroed(100)));
+        let long = buffers.lend(BytesMut::zeroed(1_000));
+        let address = long.as_ptr();
+
+        assert_ne!(buffers.take().as_ptr(), address, "it is in use");
+        assert_eq!(buffers.lent.len(), 1);
+
+        drop(long);
+        assert_eq!(buffers.take().as_ptr(), address);
+    }
+
     proptest! {
         #[test]
         fn no_byte_is_lost_and_every_segment_starts_on_a_keyframe(
             keyframes in proptest::collection::vec(any::<bool>(), 1..200),
         ) {
             let mut segmenter = Segmenter::default();
-            let (mut given, mut taken, mut starts) = (0, 0, Vec::new());
+            let (mut given, mut taken, mut starts) = (Vec::new(), Vec::new(), Vec::new());
             for (i, keyframe) in (0u64..).zip(keyframes) {
                 let keyframe = keyframe || i % 10 == 0;
-                given += 5;
-                if let Some(cut) = segmenter.push(&fragment(2 * i, 2, keyframe, 5)).expect("cuttable") {
-                    taken += cut.bytes.len();
+                let next = fragment(2 * i, 2, keyframe, 5);
+                given.extend_from_slice(&next.bytes);
+                if let Some(cut) = segmenter.push(&next).expect("cuttable") {
+                    taken.extend_from_slice(&cut.bytes);
                     starts.push(cut.start_us);
                     prop_assert!(cut.duration_us >= 10_000_000 && cut.duration_us <= 40_000_000);
                 }
             }
-            taken += segmenter.finish().map_or(0, |cut| cut.bytes.len());
+            taken.extend_from_slice(&segmenter.finish().expect("one is open").bytes);
             prop_assert_eq!(given, taken);
             prop_assert!(starts.is_sorted());
         }
