@@ -21,6 +21,7 @@ use vs_tests::{
     storage::{Video, await_chunk_count, await_healthy, flip_bit, generate, is_derived, jobs},
     wait::poll_slowly,
 };
+use vsd_core_state::meta::table::upgrade::COMMAND_VERSION as NEWEST;
 
 use crate::{
     media::encoding::{Gate, assert_follows_source, await_done, await_job, source_video},
@@ -222,7 +223,8 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&19.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&f64::from(NEWEST)))
+            .then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -258,7 +260,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[19, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[NEWEST, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -271,7 +273,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[19, 19, 19]);
+        let status = await_versions(&upgraded, 8, &[NEWEST, NEWEST, NEWEST]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -282,16 +284,19 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[19, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[NEWEST, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[19, 19, 19]);
+        await_versions(&upgraded, 8, &[NEWEST, NEWEST, NEWEST]);
         tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 19, &[19, 19, 19])["can_go_back"], false);
+        assert_eq!(
+            await_versions(&upgraded, NEWEST, &[NEWEST, NEWEST, NEWEST])["can_go_back"],
+            false
+        );
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -324,8 +329,10 @@ fn the_way_back_ends_after_the_delay() {
         .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 19, &[19])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 19"]);
+    assert_eq!(await_versions(cluster.tools(0), NEWEST, &[NEWEST])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old)
+        .fails(13, "VS-E1301")
+        .says(&[&format!("the cluster needs {NEWEST}")]);
     video.assert_reads(cluster.tools(0));
 }
 
@@ -378,7 +385,7 @@ fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished()
 
     // All that a new leader writes, the old nodes must read, and compute the same state from.
     switch(&mut cluster, 0, &new);
-    await_versions(cluster.tools(0), 14, &[19, 14, 14]);
+    await_versions(cluster.tools(0), 14, &[NEWEST, 14, 14]);
     poll_slowly("n1 to lead", || (vsctl(tools, "cluster transfer n1").code == 0).then_some(()));
     s3.add_tier(tools);
     move_to(tools, &video, "cold");
@@ -393,9 +400,9 @@ fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished()
     cluster.assert_replicas_agree();
     video.assert_downloads(tools, &[]);
     [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-    await_versions(tools, 14, &[19, 19, 19]);
+    await_versions(tools, 14, &[NEWEST, NEWEST, NEWEST]);
     must(tools, "cluster upgrade finish --yes");
-    await_versions(tools, 19, &[19, 19, 19]);
+    await_versions(tools, NEWEST, &[NEWEST, NEWEST, NEWEST]);
 
     must(tools, "tier snapshot cold");
     assert_ne!(try_to_go_back(&mut cluster, 1, &old).code, 0);
