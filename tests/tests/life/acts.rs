@@ -166,7 +166,16 @@ impl Owner {
 
     /// No restore brings a trimmed video back from an earlier state, so the owner saves the new one.
     fn trim(&mut self, id: &str) {
+        let duration_ms = |shown: Value| shown["duration_ms"].as_u64().expect("it has a duration");
+        let uncut_ms = duration_ms(self.show(id));
         let trimmed = self.json(&format!("clip {id} --from 2 --replace"));
+
+        // The start moves to a GOP, and the open GOPs of the HEVC clips do not begin at even seconds.
+        let start_ms = trimmed["start_ms"].as_u64().expect("it has a start");
+        let removed_ms = uncut_ms - duration_ms(self.show(id));
+        assert!((2_000..=4_000).contains(&start_ms), "{trimmed}");
+        assert!(removed_ms.abs_diff(start_ms) < 200, "{removed_ms} ms are gone: {trimmed}");
+
         let mut uncut = Video {
             position_ms: 0,
             is_in_playlist: false,
@@ -182,10 +191,10 @@ impl Owner {
             media: self.downloaded(id),
             sidecars: sidecars_in(&self.show(id)),
             messages: BTreeSet::new(),
-            position_ms: self.videos[id].position_ms.saturating_sub(2_000),
+            position_ms: self.videos[id].position_ms.saturating_sub(start_ms),
             intro_ms: self.videos[id]
                 .intro_ms
-                .and_then(|ms| ms.checked_sub(2_000))
+                .and_then(|ms| ms.checked_sub(start_ms))
                 .filter(|ms| *ms > 0),
             ..self.videos[id].clone()
         };
