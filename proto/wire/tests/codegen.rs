@@ -5,7 +5,8 @@ use std::{fs, path::Path};
 
 #[test]
 fn generated_code_is_current() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    // Tests run in the folder of their crate.
+    let root = Path::new(".");
     let protos = [
         "access",
         "admin",

@@ -76,6 +76,18 @@ enum Call {
     List,
 }
 
+/// How a call has ended, with all its repetitions.
+#[derive(Debug)]
+enum Outcome {
+    /// With the videos that the answer shows.
+    Done(Vec<v1::Video>),
+    Conflict,
+    /// A leader that could not reach the chunks of a video doubts them until its next survey, and
+    /// asks for the bytes again. No client sends them, so that upload must change nothing.
+    AskedForBytes,
+    Unknown,
+}
+
 /// Identifies a call, so that its repetitions are applied once (CON-3).
 #[derive(Clone, Debug)]
 struct CallId {
@@ -165,7 +177,7 @@ impl Client {
             _ => Some(self.call_id().await),
         };
         let called = self.shared.now();
-        let answer = self.repeat_until_known(video, request, call_id.as_ref()).await;
+        let outcome = self.repeat_until_known(video, request, call_id.as_ref()).await;
         let returned = self.shared.now();
 
         let target = (!matches!(request, Call::List)).then_some(video);
@@ -179,26 +191,21 @@ impl Client {
             operations: Vec::new(),
         };
 
-        // A leader that could not reach the chunks of a video doubts them until its next survey, and
-        // asks for the bytes again. No client sends them, so that upload must change nothing.
-        if let (Call::Create { .. }, Some(Err(()))) = (request, &answer) {
-            return unfinished;
-        }
-
-        if answer.is_none() {
-            self.session = None;
-        } else {
-            self.shared.completed.fetch_add(1, Ordering::SeqCst);
-        }
-
-        let is_known = answer.is_some();
-        let (output, videos) = match answer {
-            Some(Ok(videos)) => {
+        let (output, videos) = match outcome {
+            Outcome::Done(videos) => {
                 (Some(Output::Done(videos.first().map(|video| video.revision))), videos)
             }
-            Some(Err(())) => (Some(Output::Conflict), Vec::new()),
-            None => (None, Vec::new()),
+            Outcome::Conflict => (Some(Output::Conflict), Vec::new()),
+            Outcome::AskedForBytes => return unfinished,
+            Outcome::Unknown => (None, Vec::new()),
         };
+
+        let is_known = output.is_some();
+        if is_known {
+            self.shared.completed.fetch_add(1, Ordering::SeqCst);
+        } else {
+            self.session = None;
+        }
 
         let operation =
             |input, output| Operation { client: self.no, input, output, called, returned };
@@ -251,25 +258,25 @@ impl Client {
         call_id.clone()
     }
 
-    /// Repeats a call until its outcome is known, or returns `None`. An error is a conflict.
+    /// Repeats a call until its outcome is known or time is up.
     async fn repeat_until_known(
         &mut self,
         video: usize,
         request: &Call,
         call_id: Option<&CallId>,
-    ) -> Option<Result<Vec<v1::Video>, ()>> {
+    ) -> Outcome {
         let began = Instant::now();
         let timeout = if self.no == IMPATIENT_CLIENT { Duration::ZERO } else { OPERATION_TIMEOUT };
         loop {
             match self.attempt(video, request, call_id).await {
-                Ok(videos) => return Some(Ok(videos)),
+                Ok(outcome) => return outcome,
                 Err(failure) if failure.code == ErrorCode::Conflict && call_id.is_some() => {
-                    return Some(Err(()));
+                    return Outcome::Conflict;
                 }
                 Err(failure) => self.next_node(&failure).await,
             }
             if began.elapsed() > timeout {
-                return None;
+                return Outcome::Unknown;
             }
         }
     }
@@ -279,12 +286,12 @@ impl Client {
         video: usize,
         request: &Call,
         call_id: Option<&CallId>,
-    ) -> Result<Vec<v1::Video>, Failure> {
+    ) -> Result<Outcome, Failure> {
         let connection = self.connection().await?;
         let shared = &self.shared.videos[video];
         let video = shared.id.clone();
 
-        match (request, call_id) {
+        let videos = match (request, call_id) {
             (Call::Create { upload }, Some(call_id)) => {
                 let request = v1::BeginRequest {
                     upload: upload.clone(),
@@ -305,16 +312,13 @@ impl Client {
 
                 let session = answer?.session.expect("the answer has a session");
                 if session.state() == v1::SessionState::Receiving {
-                    return Err(Failure::new(
-                        ErrorCode::Conflict,
-                        "the library asks for the bytes",
-                    ));
+                    return Ok(Outcome::AskedForBytes);
                 }
                 assert!(
                     session.deduplicated && session.video == video,
                     "the library has these bytes: {session:?}"
                 );
-                Ok(Vec::new())
+                Vec::new()
             }
             (Call::Edit { title, if_revision }, Some(call_id)) => {
                 let request = v1::EditVideoRequest {
@@ -323,22 +327,22 @@ impl Client {
                     if_revision: if_revision.unwrap_or(0),
                     ..v1::EditVideoRequest::default()
                 };
-                Ok(vec![
+                vec![
                     call(CALL_TIMEOUT, connection.meta().edit_video(call_id.attach(request)))
                         .await?,
-                ])
+                ]
             }
             (Call::Delete, Some(call_id)) => {
                 let request = v1::VideoRef { video, dry_run: false };
-                Ok(vec![
+                vec![
                     call(CALL_TIMEOUT, connection.meta().trash_video(call_id.attach(request)))
                         .await?,
-                ])
+                ]
             }
             (Call::Read, None) => {
                 let request = v1::GetVideoRequest { video, ..v1::GetVideoRequest::default() };
                 let answer = call(CALL_TIMEOUT, connection.meta().get_video(request)).await?;
-                Ok(vec![answer.video.expect("the answer has a video")])
+                vec![answer.video.expect("the answer has a video")]
             }
             (Call::List, None) => {
                 let statuses = ALL_STATUSES.into_iter().map(Into::into).collect();
@@ -353,10 +357,11 @@ impl Client {
                     self.shared.videos.len(),
                     "every video is listed once: {items:?}"
                 );
-                Ok(items)
+                items
             }
             _ => unreachable!("only changes have a call id"),
-        }
+        };
+        Ok(Outcome::Done(videos))
     }
 
     async fn connection(&mut self) -> Result<Connection, Failure> {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use vs_client::{connect::channel::call, read::video::VideoManifest, rpc};
-use vs_core::error::Failure;
+use vs_core::{error::Failure, manifest::Part};
 use vs_wire::v1;
 
 use super::cluster::{CALL_TIMEOUT, Cluster, CorruptedReplica, POLL_INTERVAL};
@@ -41,17 +41,18 @@ async fn is_needed(cluster: &Cluster, replica: &CorruptedReplica) -> Result<bool
     let manifest = VideoManifest::load_from(&cluster.client, &video, false, CALL_TIMEOUT).await?;
     let Some(layout) = manifest.layouts.last() else { return Ok(true) };
     let holder = cluster.members[replica.at].id;
+    let has_replica = |part: &Part| {
+        part.groups(manifest.asset, manifest.scheme).any(|group| {
+            let mut locations = group.replica_locations(layout);
+            locations.any(|(node, chunk)| node == holder && replica.chunk.hash == chunk.hash.0)
+        })
+    };
 
     for track in manifest.stored_tracks() {
         for (no, _) in (0..).zip(&track.parts) {
             let part = manifest.part(track, no).await?;
-            for group in part.groups(manifest.asset, manifest.scheme) {
-                let mut locations = group.replica_locations(layout);
-                if locations
-                    .any(|(node, chunk)| node == holder && replica.chunk.hash == chunk.hash.0)
-                {
-                    return Ok(true);
-                }
+            if has_replica(&part) {
+                return Ok(true);
             }
         }
     }

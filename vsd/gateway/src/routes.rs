@@ -425,7 +425,8 @@ mod tests {
 
     #[test]
     fn the_openapi_file_is_what_the_routes_say() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../proto/openapi.json");
+        // Tests run in the folder of their crate.
+        let path = "../../proto/openapi.json";
         if std::env::var_os("VS_FIX").is_some() {
             fs::write(path, &*OPENAPI).expect("the file can be written");
         }

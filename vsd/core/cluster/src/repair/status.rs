@@ -104,7 +104,7 @@ pub struct RepairStatus {
     pub repair: JobProgress,
     /// Moves to the current layout, also those that drain a node.
     pub moves: JobProgress,
-    /// Data chunks, as the last full survey found them.
+    /// Data chunks, as the last survey found them.
     pub chunks_healthy: u64,
     pub chunks_degraded: u64,
     pub chunks_missing: u64,
