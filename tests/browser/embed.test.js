@@ -62,8 +62,10 @@ scenario('the HTML of the Share page and of oEmbed plays in the sites that a lin
   });
 
   const refused = visit(WIDE, async (page) => {
-    await page.goto(stranger.pageWith(html));
-    await until('the frame to be refused', () => page.frames()[1].url().startsWith('chrome-error:'));
+    const blocked = page.waitForEvent('requestfailed', (request) => request.url().startsWith(node.url));
+    const reported = page.waitForEvent('console', (message) => message.text().includes('frame-ancestors'));
+    const [request] = await Promise.all([blocked, reported, page.goto(stranger.pageWith(html))]);
+    assert.equal(request.failure().errorText, 'net::ERR_BLOCKED_BY_RESPONSE');
   });
   await assert.rejects(refused, /frame-ancestors/);
 });
