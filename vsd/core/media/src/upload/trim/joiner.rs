@@ -178,7 +178,8 @@ impl<'a> Joiner<'a> {
         let Frame { decoded_at, decoded_until, .. } = frames[leading_end - 1];
         self.note_earlier(&Vec::from_iter(frames.drain(1..leading_end)));
         let key = &mut frames[0];
-        key.decoded_at = decoded_at;
+        // A damaged file may show it before it is decoded, and hls.js would then drop it.
+        key.decoded_at = decoded_at.min(key.shown_at);
         key.decoded_until = decoded_until;
 
         let (init, _) = self.init.as_ref().ok_or(JoinError::OtherFrames)?;
