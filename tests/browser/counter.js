@@ -44,7 +44,8 @@ export async function framesAt(stops) {
 }
 
 /**
- * Firefox is not steered: a proxy puts a script into a page, which reports back.
+ * Firefox is not steered: a proxy puts a script into a page, which reports back. A whole file comes
+ * slowly, so that Firefox has only its beginning at first, as it has of a long one.
  *
  * @param {import('node:test').TestContext} t
  * @param {string} site
@@ -58,7 +59,7 @@ export async function inFirefox(t, site, path, expression) {
   const proxy = await startProxy(t, site, ({ url }) => {
     if (url.startsWith('/report?')) report = url.split('?')[1];
     return url.endsWith('/app.js') ? { status: 200, type: 'text/javascript', body: script } : undefined;
-  });
+  }, /\/stream$/);
 
   const args = ['--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-')), proxy + path];
   const browser = spawn('firefox-esr', args, { env: { PATH: process.env.PATH, HOME: folder }, detached: true, stdio: 'ignore' });

@@ -37,32 +37,38 @@ pub fn init(video: Option<&VideoFormat>, audio: Option<&AudioFormat>) -> Bytes {
     let tracks: Vec<_> =
         video.map(Track::video).into_iter().chain(audio.map(Track::audio)).collect();
     let traks: Vec<_> = tracks.iter().flat_map(Track::trak).collect();
-    movie(&traks, tracks.iter().map(|track| track.id))
+    movie(&traks, tracks.iter().map(|track| track.id), None)
 }
 
 /// The init segment of a video track whose fragments show every picture `delay` ticks too late.
 pub fn delayed_video_init(format: &VideoFormat, timescale: u32, delay: u32) -> Bytes {
     let track = Track { timescale, delay, ..Track::video(format) };
-    movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK)
+    movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK, None)
 }
 
 /// One init segment from those of video and then audio. `None` unless [`init`] has written them.
 #[must_use]
-pub fn joined_init(inits: &[&[u8]]) -> Option<Bytes> {
+pub fn joined_init(inits: &[&[u8]], duration_us: u64) -> Option<Bytes> {
     let mut traks = Vec::new();
     for (id, init) in (VIDEO_TRACK..).zip(inits) {
         let trak = boxed(b"trak", &[find(find(init, b"moov")?, b"trak")?]);
-        traks.extend((movie(&trak, id..=id) == init).then_some(trak)?);
+        traks.extend((movie(&trak, id..=id, None) == init).then_some(trak)?);
     }
-    Some(movie(&traks, (VIDEO_TRACK..).take(inits.len())))
+    Some(movie(&traks, (VIDEO_TRACK..).take(inits.len()), Some(duration_us)))
 }
 
-fn movie(traks: &[u8], ids: impl Iterator<Item = u32>) -> Bytes {
+/// Without `duration_us`, Firefox knows only the length of those fragments that it has loaded.
+fn movie(traks: &[u8], ids: impl Iterator<Item = u32>, duration_us: Option<u64>) -> Bytes {
+    const TIMESCALE: u32 = 1_000;
+
+    let mehd = duration_us.map(|us| table(b"mehd", &[0, word(to_ticks(us, TIMESCALE))]));
     let defaults = ids.flat_map(|id| table(b"trex", &[0, id, 1, 0, 0, 0]));
-    let timing = [0, 0, 0, 1_000, 0, ONE, FULL_VOLUME, 0, 0];
+    let mvex = boxed(b"mvex", &[&mehd.unwrap_or_default(), &Vec::from_iter(defaults)]);
+
+    let timing = [0, 0, 0, TIMESCALE, 0, ONE, FULL_VOLUME, 0, 0];
     let mvhd =
         table(b"mvhd", &[&timing[..], &IDENTITY_MATRIX, &[0; 6], &[AUDIO_TRACK + 1]].concat());
-    let moov = boxed(b"moov", &[&mvhd, traks, &boxed(b"mvex", &[&Vec::from_iter(defaults)])]);
+    let moov = boxed(b"moov", &[&mvhd, traks, &mvex]);
     [boxed(b"ftyp", &[b"iso6", &[0; 4], b"iso6mp41"]), moov].concat().into()
 }
 

@@ -1,8 +1,8 @@
 //! What makes fragmented MP4 a file that players can seek in.
 //!
 //! Without an index, players read a whole file before they start. With one, ffmpeg, and so Chromium,
-//! skips every `moof` that it does not list, and Firefox takes the length from the tracks that have
-//! one. So each track has an index, and the many fragments of an entry become a single one.
+//! skips every `moof` that it does not list. So each track has an index, and the many fragments of an
+//! entry become a single one.
 
 use std::collections::BTreeMap;
 

@@ -19,7 +19,7 @@ use crate::frames::{
 
 /// Part of the file's identity. Raise it when the same tracks give other bytes, so that no client joins
 /// a range of them to what it has kept.
-const LAYOUT_VERSION: u8 = 2;
+const LAYOUT_VERSION: u8 = 3;
 
 #[derive(Debug)]
 pub struct JoinedFile<'a> {
@@ -76,7 +76,10 @@ impl<'a> JoinedFile<'a> {
     pub fn of(all: &'a [Track]) -> Option<Self> {
         let named = |name: &str| all.iter().find(|track| track.name == name);
         let tracks: Vec<_> = [named(VIDEO_TRACK)?].into_iter().chain(named(AUDIO_TRACK)).collect();
-        let init = mp4::joined_init(&Vec::from_iter(tracks.iter().map(|track| &track.init[..])))?;
+
+        let inits: Vec<_> = tracks.iter().map(|track| &track.init[..]).collect();
+        let duration_us = tracks.iter().map(|track| track.duration_us).max()?;
+        let init = mp4::joined_init(&inits, duration_us)?;
         Some(Self { tracks, init })
     }
 
