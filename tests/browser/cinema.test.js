@@ -137,7 +137,9 @@ async function watchWithSubtitles(tv) {
   await pressCode(tv, 461);
   await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
 
+  // A browser applies `autofocus` when it first draws the page, which may be after that has loaded.
   await tv.waitForLoadState();
+  await until('the focus on Resume', async () => (await focusedName(tv)).startsWith('Resume at'));
   await goTo(tv, 'Right', 'Mark as watched');
   await open(tv);
   await tv.getByText('forgets where you have stopped').waitFor();
