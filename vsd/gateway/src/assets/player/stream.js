@@ -49,7 +49,7 @@ const NOT_MADE = 'The library cannot deliver this part just now. Trying again…
 /** A video that changes more often than this is gone. */
 const CHANGE_MS_MIN = 10_000;
 const PROGRESS_POLL_MS = 20_000;
-/** A stall this close to the end is the end. */
+/** A video that stalls with less than this left to load has been loaded to its end. */
 const LAST_MOMENT_S = 0.25;
 
 /** @param {string} text An empty one hides the message. */
@@ -338,8 +338,9 @@ export class Stream {
     const isStall = error.details === BUFFER_STALLED_ERROR && !this.video.seeking;
     this.#hasStalled ||= isStall;
 
-    // hls.js misses the end of a track that is shorter than the others, once it has played past it.
-    if (isStall && this.video.duration - this.video.currentTime < LAST_MOMENT_S) {
+    // hls.js misses the end of a track that is shorter than the others.
+    const { buffered, currentTime, duration } = this.video;
+    if (isStall && duration - bufferedUntil(buffered, currentTime) < LAST_MOMENT_S) {
       hls.trigger(Hls.Events.BUFFER_EOS, { type: null });
       return;
     }
