@@ -10,6 +10,8 @@ const skip = FULL_ONLY.skip || (!existsSync(collection) && 'there is no ../share
 const names = readFileSync(inRepo('tests/fixtures/media.txt'), 'utf8').match(/^[\w-]+\/.*?(?= +\| \d)/gm);
 // Chromium gives up at their damaged packets. The page must say so.
 const UNDECODABLE = ['bitflip.mkv', 'bitflip_moov.mp4', 'sample_with_invalid_nalu.mp4'].map((name) => `malformed/${name}`);
+// ffmpeg ends DASH, also its own, with the track that ends first. After a single frame it has read no audio yet.
+const SINGLE_FRAME = 'malformed/stts_bomb.mp4';
 
 const isExplained = (url) => visit({}, async (page) => {
   await page.goto(url);
@@ -42,7 +44,8 @@ scenario('the collection of real media', { skip, concurrency: 3 }, async (t) => 
     else for (const player of PLAYERS) {
       await watch(player, node, id, async (page) => assert.deepEqual(await page.evaluate(playEnds), kinds)).catch(noteFor(player));
     }
-    for (const file of ['master.m3u8', 'manifest.mpd']) await openOutside(`${node.url}/videos/${id}/${file}`, kinds).catch(noteFor(file));
+    await openOutside(`${node.url}/videos/${id}/master.m3u8`, kinds).catch(noteFor('HLS'));
+    await openOutside(`${node.url}/videos/${id}/manifest.mpd`, name === SINGLE_FRAME ? ['video'] : kinds).catch(noteFor('DASH'));
     assert(!failures.length, failures.join('\n'));
   };
   await Promise.all(names.filter((name) => name.match(process.env.VS_ONLY)).map((name) =>
