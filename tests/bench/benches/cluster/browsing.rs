@@ -24,13 +24,16 @@ const KEY_MS_MAX: f64 = 50.0;
 /// The screen is complete once nothing was drawn for this long.
 const QUIET: Duration = Duration::from_millis(400);
 const END: &str = "\x1b[F";
-const RIGHT: &str = "\x1b[C";
+const UP: &str = "\x1b[A";
 const DOWN: &str = "\x1b[B";
 const BACK: &str = "\x7f";
 /// Opens a series and all clips, jumps to the end of those, and searches by words and by letters.
-const KEYS: [&str; 22] = [
-    RIGHT, "\r", DOWN, BACK, END, "\r", END, BACK, "s", "h", "o", "w", " ", "1", "2", " ", "1",
-    "0", "\x15", "v", "d", "7",
+///
+/// The series is reached from the end of the first screen, past the folders and their heading. The
+/// newest titles at its top are in no fixed order, and Enter on a video among them would play it.
+const KEYS: [&str; 25] = [
+    END, UP, UP, UP, "\r", DOWN, BACK, END, "\r", END, BACK, "s", "h", "o", "w", " ", "1", "2",
+    " ", "1", "0", "\x15", "v", "d", "7",
 ];
 
 const VIEWERS: usize = 10_000;
