@@ -130,12 +130,48 @@ for (const protocol of ['WebRTC', 'HLS']) {
       page.on('load', () => assert.fail('the page was loaded again'));
 
       await receiver.kill();
+      await page.locator('#on-air').getByText('Reconnecting').waitFor();
       await page.getByText('The stream is reconnecting').waitFor();
       const { rtmp_servers } = await live(survivor, 'show', 'Wedding');
       await publish(`${rtmp_servers[0]}/${stream.key}`, 120);
       await seePictures(page, protocol, 120);
     });
   });
+}
+
+/**
+ * Lets a page fall behind its stream, as on a slow device, and returns the publisher.
+ *
+ * @param {Page} page
+ */
+async function fallBehind(page) {
+  const stream = await live(await Node.create(), 'create', 'Wedding');
+  const publisher = await publish(stream.rtmp_url, 160);
+  await page.goto(`${stream.watch_url}?via=hls`);
+  await seePictures(page, 'HLS', 160);
+
+  await until('a lag of ten seconds', () => page.locator('video').evaluate((video) => {
+    video.hls.config.maxLiveSyncPlaybackRate = 1;
+    video.playbackRate = 0.1;
+    return video.duration - video.currentTime > 10;
+  }));
+  return publisher;
+}
+
+for (const [what, act, followsStream] of [
+  ['the player skips a gap', (video) => { video.currentTime += 0.1; }, true],
+  ['the viewer rewinds', (video) => { video.currentTime -= 1; }, false],
+  ['the viewer ends a pause', (video) => { video.pause(); return video.play(); }, false],
+]) {
+  const outcome = followsStream ? 'still follows the stream' : 'stays behind';
+  scenario(`a page that is behind ${outcome} when ${what}`, followsStream ? {} : FULL_ONLY, () => visit({}, async (page) => {
+    const publisher = await fallBehind(page);
+    await page.locator('video').evaluate(act);
+
+    publisher.kill('SIGKILL');
+    await page.locator('#on-air').getByText('Reconnecting').waitFor();
+    assert.equal(await page.getByText('The stream is reconnecting').isVisible(), followsStream);
+  }));
 }
 
 scenario('the low quality plays over both protocols', FULL_ONLY, async () => {

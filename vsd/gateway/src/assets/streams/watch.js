@@ -16,7 +16,7 @@ import { watchOverWebRtc } from './webrtc.js';
 
 const POLL_MS = 1000;
 const COUNTDOWN_MS = 250;
-/** A viewer who is further behind has rewound or paused, and is left there. */
+/** A viewer who is further behind after rewinding, or at the end of a pause, is left there. */
 const EDGE_SECONDS = 8;
 const WEBRTC_RETRY_MS = 30_000;
 
@@ -35,6 +35,8 @@ let stream;
 /** Its signal ends WebRTC. */
 let current = new AbortController();
 let stopHls = () => {};
+/** Where the video stood before a seek began. */
+let playedToSeconds = 0;
 
 /**
  * Adds a menu to the settings. The address of the page may choose from it.
@@ -151,11 +153,16 @@ function showCountdown() {
   if (stream) need('#countdown', HTMLElement).textContent = countdownOf(stream);
 }
 
-/** WebRTC and a new take must not pull such a viewer back to the present. */
-function stayIfRewound() {
+/** WebRTC and a new take must not pull a viewer who chose to be behind to the live edge. */
+function stayIfBehind() {
   if (!follower.isAtLiveEdge || !isBehind() || video.played.length === 0) return;
   follower.isAtLiveEdge = false;
   current.abort();
+}
+
+/** hls.js seeks a little forward to get out of a stall, which is not the viewer's choice. */
+function stayIfRewound() {
+  if (video.currentTime < playedToSeconds) stayIfBehind();
 }
 
 video.controls = false;
@@ -165,7 +172,11 @@ controller.classList.add('ready');
 listenToKeys(video);
 listenToTaps(video);
 video.addEventListener('loadedmetadata', autoplay);
+video.addEventListener('timeupdate', () => {
+  if (!video.seeking) playedToSeconds = video.currentTime;
+});
 video.addEventListener('seeking', stayIfRewound);
+video.addEventListener('play', stayIfBehind);
 video.addEventListener('volumechange', () => {
   if (!video.muted) need('#unmute', HTMLElement).hidden = true;
 });
