@@ -1,7 +1,7 @@
 //! What the pages that play a video have in common: a player, or the reason why there is none.
 
 use maud::{Markup, html};
-use vs_core::error::Failure;
+use vs_core::{error::Failure, state::NodeState};
 use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Role;
@@ -123,8 +123,22 @@ fn other_gateways(gateway: &Gateway) -> Vec<String> {
     let mut cluster = gateway.node.meta.cluster_state();
     cluster.nodes.retain(|other| other.id != gateway.node.id.0 && fits_policy(&other.addr));
 
-    let addrs = addrs_with_role(&cluster, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
+    let addrs = gateway_addrs(&cluster).into_iter().take(OTHER_GATEWAYS_MAX);
     addrs.map(|addr| format!("http://{addr}")).collect()
+}
+
+/// The gateways that are up, and then those that may come back. A page keeps its list for hours,
+/// so a few late heartbeats must not empty it.
+fn gateway_addrs(cluster: &v1::ClusterState) -> Vec<String> {
+    let silent = cluster.nodes.iter().filter(|node| node.status().is_silent());
+    let (gateways, others): (Vec<_>, Vec<_>) =
+        silent.partition(|node| node.has_role(Role::Gateway));
+    // Only a heartbeat tells whether a node is a gateway.
+    let unreported = others.into_iter().filter(|node| node.status() == NodeState::Unknown);
+
+    let mut addrs = addrs_with_role(cluster, Role::Gateway);
+    addrs.extend(gateways.into_iter().chain(unreported).map(|node| node.addr.clone()));
+    addrs
 }
 
 fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
@@ -142,5 +156,31 @@ fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
             }
         },
         _ => html! { p.note data-reload { "This video is being prepared." } },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn silent_gateways_are_listed_after_those_that_are_up() {
+        let node = |addr: &str, state: NodeState, role: Role| v1::NodeInfo {
+            addr: addr.to_owned(),
+            state: state.as_str().to_owned(),
+            roles: vec![role.as_str().to_owned()],
+            ..v1::NodeInfo::default()
+        };
+        let nodes = vec![
+            node("suspect", NodeState::Suspect, Role::Gateway),
+            node("unreported", NodeState::Unknown, Role::Storage),
+            node("other role", NodeState::Suspect, Role::Storage),
+            node("down", NodeState::Down, Role::Gateway),
+            node("removed", NodeState::Out, Role::Gateway),
+            node("up", NodeState::Up, Role::Gateway),
+        ];
+
+        let cluster = v1::ClusterState { nodes, ..v1::ClusterState::default() };
+        assert_eq!(gateway_addrs(&cluster), ["up", "suspect", "down", "unreported"]);
     }
 }
