@@ -167,13 +167,16 @@ impl Owner {
     /// No restore brings a trimmed video back from an earlier state, so the owner saves the new one.
     fn trim(&mut self, id: &str) {
         let duration_ms = |shown: Value| shown["duration_ms"].as_u64().expect("it has a duration");
-        let uncut_ms = duration_ms(self.show(id));
+        let shown = self.show(id);
+        let is_hevc = tracks_in(&shown).any(|track| track["codec"] == "hevc");
+        let uncut_ms = duration_ms(shown);
         let trimmed = self.json(&format!("clip {id} --from 2 --replace"));
 
         // The start moves to a GOP, and the open GOPs of the HEVC clips do not begin at even seconds.
+        let start_ms_max = if is_hevc { 4_000 } else { 2_000 };
         let start_ms = trimmed["start_ms"].as_u64().expect("it has a start");
         let removed_ms = uncut_ms - duration_ms(self.show(id));
-        assert!((2_000..=4_000).contains(&start_ms), "{trimmed}");
+        assert!((2_000..=start_ms_max).contains(&start_ms), "{trimmed}");
         assert!(removed_ms.abs_diff(start_ms) < 200, "{removed_ms} ms are gone: {trimmed}");
 
         let mut uncut = Video {
