@@ -158,21 +158,43 @@ async function fallBehind(page) {
   return publisher;
 }
 
-for (const [what, act, followsStream] of [
-  ['the player skips a gap', (video) => { video.currentTime += 0.1; }, true],
-  ['the viewer rewinds', (video) => { video.currentTime -= 1; }, false],
-  ['the viewer ends a pause', (video) => { video.pause(); return video.play(); }, false],
-]) {
-  const outcome = followsStream ? 'still follows the stream' : 'stays behind';
-  scenario(`a page that is behind ${outcome} when ${what}`, followsStream ? {} : FULL_ONLY, () => visit({}, async (page) => {
-    const publisher = await fallBehind(page);
-    await page.locator('video').evaluate(act);
+/**
+ * Whether a page that is behind still follows its stream after `act`. Only such a page says in
+ * its picture that the publisher is gone.
+ *
+ * @param {(video: HTMLVideoElement) => unknown} act It runs in the page.
+ * @returns {Promise<boolean>}
+ */
+const followsStreamAfter = (act) => visit({}, async (page) => {
+  const publisher = await fallBehind(page);
+  await page.locator('video').evaluate(act);
 
-    publisher.kill('SIGKILL');
-    await page.locator('#on-air').getByText('Reconnecting').waitFor();
-    assert.equal(await page.getByText('The stream is reconnecting').isVisible(), followsStream);
-  }));
-}
+  publisher.kill('SIGKILL');
+  await page.locator('#on-air').getByText('Reconnecting').waitFor();
+  return page.getByText('The stream is reconnecting').isVisible();
+});
+
+scenario('a page that is behind still follows the stream when the player skips a gap', {}, async () => {
+  const skipGap = (video) => {
+    video.currentTime += 0.1;
+  };
+  assert.equal(await followsStreamAfter(skipGap), true);
+});
+
+scenario('a page that is behind stays behind when the viewer rewinds', FULL_ONLY, async () => {
+  const rewind = (video) => {
+    video.currentTime -= 1;
+  };
+  assert.equal(await followsStreamAfter(rewind), false);
+});
+
+scenario('a page that is behind stays behind when the viewer ends a pause', FULL_ONLY, async () => {
+  const pauseAndPlay = (video) => {
+    video.pause();
+    return video.play();
+  };
+  assert.equal(await followsStreamAfter(pauseAndPlay), false);
+});
 
 scenario('the low quality plays over both protocols', FULL_ONLY, async () => {
   const stream = await live(await Node.create(), 'create', 'Wedding');
