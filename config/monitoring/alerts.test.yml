@@ -123,7 +123,7 @@ tests:
           - exp_labels: {job: vsd, instance: a, severity: ticket}
             exp_annotations:
               summary: "A disk has returned damaged chunks."
-              runbook: "Repair replaces them. If it goes on, `vsctl node drain` it and replace the disk."
+              runbook: "Repair replaces them from other nodes; a single node needs `vsctl backup restore`. If it goes on, replace the disk, in a cluster after `vsctl node drain`."
   - interval: 1m
     input_series:
       - {series: 'vsd_dir_scrub_ended_timestamp_seconds{job="vsd", instance="a"}', values: '0x9 -4000000x60'}

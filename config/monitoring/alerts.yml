@@ -71,7 +71,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "A disk has returned damaged chunks."
-          runbook: "Repair replaces them. If it goes on, `vsctl node drain` it and replace the disk."
+          runbook: "Repair replaces them from other nodes; a single node needs `vsctl backup restore`. If it goes on, replace the disk, in a cluster after `vsctl node drain`."
       - alert: VsdScrubOverdue
         expr: time() - vsd_dir_scrub_ended_timestamp_seconds > 35 * 86400
         for: 10m
