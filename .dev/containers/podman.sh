@@ -84,7 +84,7 @@ fi
 
 [ "$(id -u)" = 0 ] || { echo "this needs root: sudo -E make packages" >&2; exit 1; }
 packages=(podman runc catatonit netavark aardvark-dns iptables iproute2 debootstrap)
-dpkg --status "${packages[@]}" > /dev/null 2>&1 || apt-get install -y -qq "${packages[@]}"
+dpkg --status "${packages[@]}" > /dev/null 2>&1 || apt-get install -y -qq --no-remove "${packages[@]}"
 .dev/servers.sh install docker-compose
 .dev/servers.sh install minio-server
 
