@@ -15,7 +15,7 @@ echo 'services: {n1: {volumes: ["./root.pem:/etc/ssl/certs/test-root.pem:ro"]}}'
 "$repo/.dev/servers.sh" minio "$work/s3" 19000 > minio.log 2>&1 &
 
 echo "== one node starts, with TLS roots and drivers"
-export COMPOSE_FILE=compose.home.yaml:test.yaml VIDEOS=$work/videos
+export COMPOSE_FILE=compose.home.yaml:test.yaml VIDEOS=$work/videos TZ=Asia/Tokyo
 make_clip "$VIDEOS/Wedding.mp4" 2
 IMAGE=${FIRST_IMAGE:-$IMAGE} compose up --wait --wait-timeout 300
 compose exec -T n1 sh -ec 'ls /etc/ssl/certs/ISRG_Root_X1.pem /usr/lib/*/dri/radeonsi_drv_video.so'
@@ -55,4 +55,7 @@ vsctl download Wedding - | cmp - "$VIDEOS/Wedding.mp4"
 vsctl download Lecture - | cmp - Lecture.mp4
 vsplay Lesson --headless --no-clock
 [ "$(vsctl ls --quiet | wc -l)" = 4 ]
+
+echo "== the container has the time zone that was passed"
+prints JST compose exec -T n1 date +%Z
 echo "the container for one machine works"

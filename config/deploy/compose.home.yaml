@@ -11,6 +11,7 @@ x-container: &container
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
   # The node knows the machine's address this way, which it needs for links and WebRTC, and hears the search of apps.
   network_mode: host
 
@@ -28,6 +29,8 @@ services:
       VSD_LIVE_RTMP_PORT: "1935"
       VSD_LIVE_PLAIN_RTMP: "true"
       VSD_LOG_FORMAT: text
+      # The nightly scrub and the dates of recordings follow this zone. Set it in the file .env.
+      TZ: ${TZ:-UTC}
       # A restore from a bucket needs room for a whole video, and /tmp is in memory.
       TMPDIR: /var/lib/vsd
       ISSUE_UPLOAD_TOKEN: /run/v-stack-upload/token
@@ -47,6 +50,7 @@ services:
     environment:
       VSCTL_ENDPOINT: 127.0.0.1:7400
       VSCTL_TOKEN_FILE: /run/v-stack-upload/token
+      TZ: ${TZ:-UTC}
     volumes:
       - watcher:/var/lib/vsd
       - upload-token:/run/v-stack-upload:ro

@@ -6,6 +6,8 @@ x-environment: &environment
   PEERS: n1:7400,n2:7400,n3:7400
   # A restore from a bucket needs room for a whole video, and /tmp is in memory.
   TMPDIR: /var/lib/vsd
+  # The nightly scrub and the dates of recordings follow this zone. Set it in the file .env.
+  TZ: ${TZ:-UTC}
 
 x-node: &node
   image: ${IMAGE:-v-stack:0.1.0}
@@ -16,6 +18,7 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
   stop_grace_period: 40s
   mem_limit: 4g
   # `up --wait` waits for this. No node may wait for the health of another, since none is ready without a majority.

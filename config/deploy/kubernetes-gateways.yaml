@@ -54,6 +54,8 @@ spec:
             - {name: CREDENTIALS_DIRECTORY, value: /run/v-stack-key}
             - {name: VSD_GATEWAY_HTTP_LISTEN, value: "0.0.0.0:7480"}
             - {name: VSD_GATEWAY_URL, value: "https://films.example.org"}
+            # Enter the same zone as in kubernetes.yaml.
+            - {name: TZ, value: UTC}
             # The pods of your Ingress. Otherwise all viewers share the limits of one address.
             - {name: VSD_GATEWAY_PROXIES, value: "192.0.2.0/24"}
           ports:

@@ -87,7 +87,11 @@ spec:
             - name: VSD_LIVE_PUBLIC_ADDRESS
               valueFrom:
                 fieldRef: {fieldPath: status.hostIP}
+            # kubectl merges ports by number and ignores the protocol, so WebRTC cannot share 7400.
+            - {name: VSD_LIVE_WEBRTC_PORT, value: "7401"}
             - {name: VSD_LIVE_RTMP_PORT, value: "1935"}
+            # The nightly scrub and the dates of recordings follow this zone. Enter yours, such as Europe/Berlin.
+            - {name: TZ, value: UTC}
             - {name: FIRST_NODE, value: "vsd-0.vsd:7400"}
             - {name: PEERS, value: "vsd-0.vsd:7400,vsd-1.vsd:7400,vsd-2.vsd:7400"}
             # Tiers and restores write temporary files, and /tmp is read-only.
@@ -98,7 +102,7 @@ spec:
             - {name: vsd, containerPort: 7400}
             - {name: http, containerPort: 7480}
             - {name: rtmp, containerPort: 1935}
-            - {name: webrtc, containerPort: 7400, protocol: UDP}  # For WebRTC from outside, add hostPort: 7400.
+            - {name: webrtc, containerPort: 7401, protocol: UDP}  # For WebRTC from outside, add hostPort: 7401.
           startupProbe:
             httpGet: {path: /livez, port: vsd}
             periodSeconds: 5
