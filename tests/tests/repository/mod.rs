@@ -2,6 +2,7 @@
 
 mod backed_up;
 mod citations;
+mod deployment_files;
 mod imports;
 mod mutants;
 mod rocksdb_build;
