@@ -24,6 +24,9 @@ const SKIPPED_MAX: usize = 4_000;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
 const OPEN_FILES_MAX: i32 = 256;
+/// The format of RocksDB's table files. Snapshots carry such files to nodes of earlier releases, so
+/// it must not follow the default of a newer RocksDB.
+const TABLE_FORMAT_VERSION: i32 = 7;
 
 /// Why the metadata of a node cannot be opened.
 #[derive(Debug, thiserror::Error)]
@@ -103,6 +106,7 @@ pub(crate) fn options() -> Options {
 
 fn table_options() -> BlockBasedOptions {
     let mut tables = BlockBasedOptions::default();
+    tables.set_format_version(TABLE_FORMAT_VERSION);
     tables.set_block_cache(&Cache::new_lru_cache(BLOCK_CACHE_BYTES));
     tables
 }
@@ -183,20 +187,35 @@ mod tests {
 
     use super::*;
 
+    /// Returns the table file of a new database that holds only this value.
+    fn table_file(options: &Options, value: &[u8]) -> Vec<u8> {
+        let folder = tempfile::tempdir().expect("a folder");
+        let database = open(folder.path(), options).expect("it opens");
+        database.put(b"key", value).expect("it is written");
+        database.flush().expect("it is flushed");
+
+        let tables = database.live_files().expect("it lists its tables");
+        let [table] = &tables[..] else { panic!("one flush writes one table: {tables:?}") };
+        fs::read(folder.path().join(table.name.trim_start_matches('/'))).expect("it exists")
+    }
+
+    #[test]
+    fn tables_have_the_format_that_earlier_releases_read() {
+        for options in [options(), state_options()] {
+            let bytes = table_file(&options, b"value");
+
+            // A table ends with its format version and a magic number of 8 bytes.
+            let footer: &[u8; 12] = bytes.last_chunk().expect("the table has a footer");
+            assert_eq!(footer[..4], 7_u32.to_le_bytes());
+        }
+    }
+
     #[test]
     fn tables_are_not_compressed_whichever_rocksdb_is_linked() {
         let value = vec![b'v'; 64 << 10];
 
         for options in [options(), state_options()] {
-            let folder = tempfile::tempdir().expect("a folder");
-            let database = open(folder.path(), &options).expect("it opens");
-            database.put(b"key", &value).expect("it is written");
-            database.flush().expect("it is flushed");
-
-            let tables = database.live_files().expect("it lists its tables");
-            let [table] = &tables[..] else { panic!("one flush writes one table: {tables:?}") };
-            let bytes = fs::read(folder.path().join(table.name.trim_start_matches('/')))
-                .expect("it exists");
+            let bytes = table_file(&options, &value);
             assert!(bytes.len() > value.len(), "{} bytes became {}", value.len(), bytes.len());
         }
     }
