@@ -3,7 +3,7 @@
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
 use vs_tests::{
-    Cluster, Mount, Node, Timing, media::Clip, process, program, storage::await_ids_healthy,
+    Cluster, Mount, Node, Timing, http, media::Clip, process, program, storage::await_ids_healthy,
 };
 
 use super::stream::{
@@ -64,6 +64,10 @@ fn without_a_quorum_viewers_go_on_for_a_while_and_all_that_they_saw_is_recorded_
     assert_ne!(sending.wait().code, 0, "the publisher is disconnected");
     let seen = hls.current_segment();
     assert!(seen >= before + 5, "{before} {seen}");
+
+    // This node cannot know of a newer stream, and a page would take 404 as final.
+    let unknown = http::get(cluster.node(0).addr(), "/videos/Newer/messages?viewer=1");
+    assert_eq!(unknown.expect("the node answers").status, 503);
 
     cluster.restart_all(&[1, 2]);
     stream.await_trouble("too few nodes");

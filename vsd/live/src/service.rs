@@ -171,7 +171,8 @@ impl LiveService {
     }
 
     /// Finds a video that the caller may play. The leader is asked only about a video that this
-    /// node does not know yet.
+    /// node does not know yet. Without a quorum that fails as unavailable: this replica may be
+    /// behind, and a player gives up when it is told that its stream does not exist.
     pub(crate) async fn find_soon(
         &self,
         caller: &Caller,
@@ -180,7 +181,7 @@ impl LiveService {
         let found = find_playable(&self.hub.meta.local().view(), caller, name);
         match found {
             Ok(video) => Ok(video),
-            Err(_) => find_playable(&self.hub.meta.freshest().await.view(), caller, name),
+            Err(_) => find_playable(&self.hub.meta.read().await?.view(), caller, name),
         }
     }
 

@@ -45,6 +45,7 @@ export class Gateways {
       throw new Refusal('the library does not answer', 0);
     });
     if (answer.ok) return answer;
+    if (answer.status >= 500) this.#leave(used);
 
     const { title } = await answer.json().catch(() => ({ title: 'the library does not answer' }));
     throw new Refusal(title, answer.status);
