@@ -46,6 +46,7 @@ always\t''
 never\t''"
 complete -c vsplay -l resume -d 'Go on where the video was left, also with --headless'
 complete -c vsplay -l no-resume -d 'Start at the beginning, not where the video was left'
+complete -c vsplay -l dashboard -d 'Start with all panes, also with one node or in a small terminal'
 complete -c vsplay -s h -l help -d 'Print help'
 complete -c vsplay -l help-all -d 'Also the options for buffer, scheduler and hedging'
 complete -c vsplay -l headless -d 'Play without a terminal'

@@ -93,6 +93,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "HOW", value_enum, default_value = "auto")]
     #[arg(hide_possible_values = true, hide_default_value = true)]
     video: VideoMode,
+    /// Start with all panes, also with one node or in a small terminal
+    #[arg(long, conflicts_with = "headless", hide_short_help = true)]
+    #[arg(long_help = "Start with all panes, also with one node or in a small terminal")]
+    dashboard: bool,
     /// builtin, mpv, ffplay or none
     ///
     /// The default is builtin, and none with --headless.
@@ -257,6 +261,7 @@ impl Args {
             folder: self.folder,
             playlist: self.playlist,
             mode: self.video,
+            starts_with_panes: self.dashboard,
             player,
             has_start: self.start.is_some(),
             resumes: saves_position && !self.no_resume && self.start.is_none(),

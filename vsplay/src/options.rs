@@ -64,6 +64,8 @@ pub(crate) struct Options {
     pub(crate) folder: Option<String>,
     pub(crate) playlist: Option<String>,
     pub(crate) mode: VideoMode,
+    /// Show the panes even where the picture would otherwise get the whole screen.
+    pub(crate) starts_with_panes: bool,
     pub(crate) player: PlayerKind,
     /// Start at the saved position, if there is one.
     pub(crate) resumes: bool,

@@ -87,7 +87,7 @@ pub(crate) struct Dashboard {
     context: Option<String>,
     /// The place of a video in its season or its playlist, as in `2 of 11`.
     place: Option<String>,
-    /// The user has switched panes, so the view no longer follows the size of the screen.
+    /// The user has chosen the panes, so the view no longer follows the size of the screen.
     is_view_chosen: bool,
     /// Once [`Input::Gone`] has ended a video, it has to end the library too.
     is_gone: bool,
@@ -129,10 +129,10 @@ impl Dashboard {
             hung_up: hung_up?,
             aborted: aborted?,
             mode: options.mode,
+            is_view_chosen: options.starts_with_panes,
             options,
             context: connection.context_name().map(|name| format!("ctx {name}")),
             place: None,
-            is_view_chosen: false,
             is_gone: false,
             has_ffmpeg: find_ffmpeg().is_some(),
             view: View::default(),

@@ -306,7 +306,11 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
     Paragraph::new(lines).block(block).render(area, cells);
 }
 
-const NODES_TITLE: &str = "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)";
+/// The pane of the nodes has the first of these titles that fits.
+const NODES_TITLES: [&str; 2] = [
+    "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)",
+    "Nodes — score, latency, bandwidth",
+];
 
 /// Draws one row for each node. With `with_downloads` the rows also show the progress of fetches.
 pub(crate) fn draw_nodes(
@@ -324,11 +328,9 @@ pub(crate) fn draw_nodes(
     } else {
         format!("ping {} s", scene.ping_interval.as_secs_f64())
     };
-    let name = if usize::from(area.width) > NODES_TITLE.chars().count() + summary.len() + 8 {
-        NODES_TITLE
-    } else {
-        "Nodes"
-    };
+    let room = usize::from(area.width).saturating_sub(summary.len() + 8);
+    let name =
+        NODES_TITLES.into_iter().find(|title| title.chars().count() < room).unwrap_or("Nodes");
     let block = theme.frame(name, Line::styled(summary, theme.dim()));
 
     // In the full-screen pane the nodes are sorted by id, so that the mark stays on its node.
