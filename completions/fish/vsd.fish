@@ -74,6 +74,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand dev" -l keep -d 'Keep the data o
 complete -c vsd -n "__fish_vsd_using_subcommand dev" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -l print-effective -d 'Print every key with its value'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l wait -d 'Keep asking for this long, as in 30s, while the node is not ready' -r
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l config -d 'Configuration file' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l data-dir -d 'Where metadata and chunks are stored' -r -F

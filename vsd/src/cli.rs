@@ -50,8 +50,8 @@ enum Command {
     CheckConfig(CheckArgs),
     /// Ask the node on this machine whether it is ready.
     #[command(after_help = "Exits with 1 when it is not.\n\nExamples:\n  vsd healthcheck\n  vsd \
-                            healthcheck --config /etc/vsd.toml")]
-    Healthcheck(ConfigFlags),
+                            healthcheck --config /etc/vsd.toml --wait 30s")]
+    Healthcheck(healthcheck::HealthcheckArgs),
     /// Print a new admin token; run it on the machine of a running node.
     #[command(after_help = "Examples:\n  vsd admin-token | vsctl login 127.0.0.1:7400\n  vsd \
                             admin-token --config /etc/vsd.toml")]
@@ -174,7 +174,7 @@ pub fn main() -> ExitCode {
         Command::Rejoin(args) => init::rejoin(&args).map(|()| Exit::Ok),
         Command::Dev(args) => dev::main(&args),
         Command::CheckConfig(args) => check_config(&args).map(|()| Exit::Ok),
-        Command::Healthcheck(flags) => healthcheck::main(&flags),
+        Command::Healthcheck(args) => healthcheck::main(&args),
         Command::AdminToken(flags) => admin_token::run(&flags).map(|()| Exit::Ok),
         Command::NewKey { file } => new_key::main(&file).map(|()| Exit::Ok),
         Command::LostKey(args) => lost_key::main(&args).map(|()| Exit::Ok),

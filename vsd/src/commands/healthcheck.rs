@@ -1,41 +1,68 @@
 //! `vsd healthcheck`: asks the node on this machine whether it is ready, for containers without
-//! curl.
+//! curl and for scripts that have just started it.
 
 use std::{
-    io::{Read, Write},
-    net::TcpStream,
-    time::Duration,
+    io::{self, Read, Write},
+    net::{SocketAddr, TcpStream},
+    thread,
+    time::{Duration, Instant},
 };
 
-use vs_core::error::{ErrorCode, Exit, Failure};
+use clap::Args;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    unit::parse_seconds,
+};
 use vsd_base::system::print;
 
 use super::config_flags::ConfigFlags;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 const ANSWER_BYTES_MAX: u64 = 64 << 10;
 
+#[derive(Debug, Args)]
+pub(crate) struct HealthcheckArgs {
+    /// Keep asking for this long, as in 30s, while the node is not ready
+    #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
+    wait: Option<Duration>,
+    #[command(flatten)]
+    config: ConfigFlags,
+}
+
 /// Runs `vsd healthcheck`.
-pub(crate) fn main(flags: &ConfigFlags) -> Result<Exit, Failure> {
-    let addr = flags.load()?.node.local_addr();
-    let ask = || {
-        let mut stream = TcpStream::connect_timeout(&addr, TIMEOUT)?;
-        stream.set_read_timeout(Some(TIMEOUT))?;
-        stream
-            .write_all(b"GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
-        let mut answer = String::new();
-        stream.take(ANSWER_BYTES_MAX).read_to_string(&mut answer).map(|_| answer)
+pub(crate) fn main(args: &HealthcheckArgs) -> Result<Exit, Failure> {
+    let addr = args.config.load()?.node.local_addr();
+    let began = Instant::now();
+
+    while let Err(failure) = check_ready(addr) {
+        if began.elapsed() >= args.wait.unwrap_or_default() {
+            return Err(failure);
+        }
+        thread::sleep(RETRY_INTERVAL);
+    }
+    print("ready\n").map(|()| Exit::Ok)
+}
+
+fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
+    let why = match get_readyz(addr) {
+        Ok(response) if response.starts_with("HTTP/1.1 200") => return Ok(()),
+        Ok(response) => response.lines().next().unwrap_or("it is starting").to_owned(),
+        Err(error) => error.to_string(),
     };
 
     // Docker takes only the exit statuses 0 and 1, so every cause gets the same error code.
-    let why = match ask() {
-        Ok(answer) if answer.starts_with("HTTP/1.1 200") => {
-            return print("ready\n").map(|()| Exit::Ok);
-        }
-        Ok(answer) => answer.lines().next().unwrap_or("it is starting").to_owned(),
-        Err(error) => error.to_string(),
-    };
     Err(Failure::new(ErrorCode::TargetMissed, format!("the node at {addr} is not ready"))
         .because(why)
         .hint("vsctl doctor"))
+}
+
+fn get_readyz(addr: SocketAddr) -> io::Result<String> {
+    let mut stream = TcpStream::connect_timeout(&addr, TIMEOUT)?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
+    stream.write_all(b"GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
+
+    let mut response = String::new();
+    stream.take(ANSWER_BYTES_MAX).read_to_string(&mut response)?;
+    Ok(response)
 }
