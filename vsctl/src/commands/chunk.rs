@@ -493,7 +493,10 @@ impl VerifyResult {
         }
         failure.why.extend(self.bad.iter().find_map(|row| row.why.clone()));
         Err(failure.hint(if self.damaged > 0 {
-            format!("repair replaces them; list them: `vsctl chunk ls --damaged --node {node}`")
+            format!(
+                "repair replaces those that other nodes can supply, and the rest need a backup; \
+                 list them: `vsctl chunk ls --damaged --node {node}`"
+            )
         } else {
             "other nodes may have them: `vsctl chunk verify --node N`".to_owned()
         }))
