@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
+# It never removes a package: apt refuses one that conflicts with what is installed.
 # With `lint`, `tests`, `browsers` or `encoders`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
@@ -32,14 +33,16 @@ if [ "${1:-}" = tests ]; then
   command -v tmux >/dev/null || packages+=(tmux)
   command -v rclone >/dev/null || packages+=(rclone)
   command -v cadaver >/dev/null || packages+=(cadaver)
-  command -v pulseaudio >/dev/null || packages+=(pulseaudio)
-  command -v parec >/dev/null || packages+=(pulseaudio-utils)
 
   command -v faketime >/dev/null || optional+=(faketime)
   command -v ip >/dev/null || optional+=(iproute2)
   command -v zsh >/dev/null || optional+=(zsh)
   command -v fish >/dev/null || optional+=(fish)
   [ -x /sbin/mkfs.btrfs ] || optional+=(btrfs-progs)
+fi
+if [ "${1:-}" = lint ] || [ "${1:-}" = tests ]; then
+  command -v shellcheck >/dev/null || packages+=(shellcheck)
+  python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 fi
 if [ -n "${1:-}" ]; then
   command -v node >/dev/null || packages+=(nodejs)
@@ -70,22 +73,26 @@ install() {
 
   echo "installing $* …" >&2
   "${sudo[@]}" apt-get update -qq &&
-    "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+    "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --no-remove -y -qq --no-install-recommends "$@" >/dev/null
 }
 
 if [ ${#packages[@]} -gt 0 ] && ! install "${packages[@]}"; then
   echo "missing: ${packages[*]}. Install them with:" >&2
-  echo "  sudo apt-get update && sudo apt-get install ${packages[*]}" >&2
+  echo "  sudo apt-get update && sudo apt-get install --no-remove ${packages[*]}" >&2
   exit 1
 fi
 if [ ${#optional[@]} -gt 0 ] && ! install "${optional[@]}"; then
-  echo "some tests will be skipped. To run them: sudo apt-get update && sudo apt-get install ${optional[*]}" >&2
+  echo "some tests will be skipped. To run them: sudo apt-get update && sudo apt-get install --no-remove ${optional[*]}" >&2
 fi
 
 # It only saves time, and not every distribution has it.
 shell=chromium-headless-shell
 if [ "${1:-}" = tests ] && ! command -v $shell >/dev/null && apt-cache show $shell >/dev/null 2>&1; then
-  install $shell || echo "the browser tests are faster after: sudo apt-get install $shell" >&2
+  install $shell || echo "the browser tests are faster after: sudo apt-get install --no-remove $shell" >&2
+fi
+
+if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install pulseaudio >/dev/null; then
+  echo "the test of audio sync will be skipped, since PulseAudio cannot be downloaded. Try: sudo apt-get update" >&2
 fi
 
 if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install garage >/dev/null; then

@@ -2,7 +2,8 @@
 # Installs and runs the outside programs that tests and benchmarks need.
 # They come from conda-forge, Debian, PyPI, npm and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model, yt-dlp, jellyfin-clients or python; prints the folder
+#   servers.sh install PACKAGE         one of conda-forge, or nginx, pulseaudio, ruff, whisper-model, yt-dlp,
+#                                      jellyfin-clients or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
@@ -16,12 +17,36 @@
 set -euo pipefail
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/servers"
 
+# Installing PulseAudio would make apt remove PipeWire, and with it parts of a desktop. So its packages are only
+# unpacked, together with the libraries that this machine does not have. PREFIX/bin gets scripts that start it there.
+unpack_pulseaudio() {
+  local prefix=$1 missing libraries modules
+  missing=$(apt-get --simulate --no-install-recommends install pulseaudio | awk '$1 == "Inst" && $2 ~ /^lib/ { print $2 }')
+  rm -rf "$prefix"
+  unpack_debian_packages "$prefix" pulseaudio pulseaudio-utils libpulse0 $missing || return 1
+
+  libraries=$(find "$prefix" -name 'lib*.so*' -printf '%h\n' | sort -u | paste -s -d :)
+  modules=$(find "$prefix" -name module-null-sink.so -printf '%h')
+  mkdir -p "$prefix/bin"
+  printf '#!/bin/bash\nLD_LIBRARY_PATH=%q exec %q --dl-search-path=%q "$@"\n' \
+    "$libraries" "$prefix/usr/bin/pulseaudio" "$modules" > "$prefix/bin/pulseaudio"
+  printf '#!/bin/bash\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$libraries" "$prefix/usr/bin/parec" > "$prefix/bin/parec"
+  chmod +x "$prefix"/bin/{pulseaudio,parec}
+}
+
+unpack_debian_packages() {
+  mkdir -p "$1" && (cd "$1" && apt-get download -qq "${@:2}" &&
+    for package in *.deb; do dpkg-deb --extract "$package" . || exit 1; done)
+}
+
 install_once() {
   local prefix="$cache/$1"
   # Root runs OpenSearch as nobody, who cannot read root's home.
   [ "$1 $(id -u)" != "opensearch 0" ] || prefix=/var/cache/v-stack/opensearch
   # An earlier install has no module for RTMP.
   [ "$1" != nginx ] || [ -d "$prefix/usr/lib/nginx/modules" ] || rm -f "$prefix/installed"
+  # An upgrade of the system may have taken a library away.
+  [ "$1" != pulseaudio ] || "$prefix/bin/pulseaudio" --version > /dev/null 2>&1 || rm -f "$prefix/installed"
   if [ ! -e "$prefix/installed" ]; then
     if [ "$1" = python ]; then
       python3 -m venv "$prefix" &&
@@ -35,8 +60,11 @@ install_once() {
       mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
     elif [ "$1" = nginx ]; then
       # That of conda-forge has no auth_request.
-      mkdir -p "$prefix" && (cd "$prefix" && apt-get download nginx libnginx-mod-stream &&
-        for package in *.deb; do dpkg-deb --extract "$package" .; done)
+      unpack_debian_packages "$prefix" nginx libnginx-mod-stream
+    elif [ "$1" = pulseaudio ]; then
+      unpack_pulseaudio "$prefix"
+    elif [ "$1" = ruff ]; then
+      python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet --disable-pip-version-check 'ruff~=0.15.0'
     elif command -v micromamba > /dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$1"
     else

@@ -2,7 +2,8 @@
 
 use std::{
     io::Read,
-    process::Stdio,
+    path::{Path, PathBuf},
+    process::{Command, Stdio},
     sync::mpsc::{self, Receiver},
     thread,
     time::{Duration, Instant},
@@ -32,11 +33,18 @@ fn beeps(mut audio: impl Read) -> impl Iterator<Item = usize> {
     })
 }
 
+/// Returns the folder with `pulseaudio` and `parec`, which are unpacked into the user's cache.
+fn pulseaudio_folder() -> Option<PathBuf> {
+    let output = Command::new("../.dev/servers.sh").args(["install", "pulseaudio"]).output();
+    let output = output.expect("tests run in the folder of their crate");
+    let prefix = String::from_utf8_lossy(&output.stdout);
+    output.status.success().then(|| Path::new(prefix.trim_end()).join("bin"))
+}
+
 /// A private PulseAudio with only a null sink, its recorder, and when each beep is heard.
-fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
-    ["pulseaudio", "parec"].into_iter().for_each(|tool| machine.install(tool));
+fn listen(machine: &Machine, programs: &Path) -> ([Process; 2], Receiver<Instant>) {
     let socket = machine.path("pulse.socket");
-    let mut server = machine.command("pulseaudio");
+    let mut server = machine.command(programs.join("pulseaudio"));
     server.args(
         "-n --daemonize=no --exit-idle-time=-1 --disable-shm --realtime=no --high-priority=no"
             .split(' '),
@@ -47,7 +55,8 @@ fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
     wait_until(|| std::os::unix::net::UnixStream::connect(&socket));
     let args =
         "-d null.monitor --format=s16le --rate=48000 --channels=2 --latency-msec=10".split(' ');
-    let mut recorder = Process::spawn(machine.command("parec").args(args).stdout(Stdio::piped()));
+    let mut recorder =
+        Process::spawn(machine.command(programs.join("parec")).args(args).stdout(Stdio::piped()));
     let mut audio = recorder.0.stdout.take().expect("piped");
     let (heard, times) = mpsc::channel();
     audio.read_exact(&mut [0; BYTES_PER_MS]).expect("a recording");
@@ -77,13 +86,16 @@ fn offsets_ms(terminal: &Terminal, heard: &Receiver<Instant>) -> [f64; 5] {
 
 #[test]
 fn sound_and_picture_are_within_40_ms() {
-    if !has_tools(&["ffmpeg", "pulseaudio", "parec"]) {
+    if !has_tools(&["ffmpeg"]) {
         return;
     }
+    let Some(programs) = pulseaudio_folder() else {
+        return eprintln!("skipped: PulseAudio cannot be downloaded");
+    };
 
     let mut fake = FakeCluster::start(clips::flash_and_beep(), 1);
     let _alone = fake.machine.alone();
-    let (_processes, heard) = listen(&fake.machine);
+    let (_processes, heard) = listen(&fake.machine, &programs);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     let start = offsets_ms(&terminal, &heard);
 
