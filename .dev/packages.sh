@@ -2,7 +2,7 @@
 # Tries each way to install in a fresh Debian root, and the unit under systemd. Needs root, and `make dist` before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || apt-get install -y -qq debootstrap systemd-container
+hash debootstrap systemd-nspawn qemu-x86_64 2>/dev/null || apt-get install --no-remove -y -qq debootstrap systemd-container qemu-user
 export VS_ROCKSDB=source
 . .dev/env.sh
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
@@ -24,9 +24,14 @@ tar --extract --strip-components 1 --directory "$root/opt/archive" --file "$targ
 nspawn=(systemd-nspawn --quiet --register=no --keep-unit --directory "$root")
 
 echo "== the packages install what they need"
-"${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends /srv/*.deb' | tail -1
+"${nspawn[@]}" --pipe sh -ec 'apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install --no-remove -qq --no-install-recommends /srv/*.deb' | tail -1
 [ -s "$root/etc/ssl/certs/ca-certificates.crt" ]
-"${nspawn[@]}" --pipe sh -ec 'DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends curl' >/dev/null
+"${nspawn[@]}" --pipe sh -ec 'DEBIAN_FRONTEND=noninteractive apt-get install --no-remove -qq --no-install-recommends curl' >/dev/null
+
+if [ "$(uname -m)" = x86_64 ]; then
+  echo "== the programs run on the oldest x86-64"
+  .dev/oldest-cpu.sh "$root/usr/bin"
+fi
 
 echo "== make install, and cargo install"
 make --no-print-directory install PREFIX="$root/opt/make" >/dev/null

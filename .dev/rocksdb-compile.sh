@@ -2,6 +2,7 @@
 # Compiles the sources of librocksdb-sys into OUT/librocksdb.a. .dev/rocksdb.sh calls it.
 #
 #   .dev/rocksdb-compile.sh SOURCES OUT
+#   .dev/rocksdb-compile.sh --flags-id    prints a word that changes with the compiler's flags, to name OUT by
 #
 # The crate's own build compiles 343 files separately, again for every cargo profile, and spends most of that time on
 # the same headers. This script joins the files into a few units, which is a third of the work. Each finished unit is
@@ -46,20 +47,24 @@ compile_list() {
 
 finished_units() { find "$units" -name '*.done' | wc -l; }
 
-[ $# -ge 2 ] || { sed -n '2,4s/^# \{0,1\}//p' "$0" >&2; exit 2; }
-sources=$1
-out=$2
-units="$out/units"
-
 # The defines are those of the crate's build script. man/guide/decisions.md gives the reason for -O1.
 flags=(-std=c++20 -O1 -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
   -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT
-  -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT
-  "-I$sources/rocksdb/include" "-I$sources/rocksdb" "-I$sources")
-case $(uname -m) in
-  x86_64) flags+=(-msse4.2 -mpclmul) ;;
-  aarch64) flags+=(-march=armv8-a+crc+crypto) ;;
-esac
+  -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT)
+# On ARM64, RocksDB checks at run time whether the processor has these instructions. On x86-64 it does not, so a flag
+# such as -msse4.2 would make vsd die on older processors and in many virtual machines.
+[ "$(uname -m)" != aarch64 ] || flags+=(-march=armv8-a+crc+crypto)
+
+if [ "${1:-}" = --flags-id ]; then
+  echo "${flags[*]}" | sha256sum | cut -c 1-8
+  exit 0
+fi
+
+[ $# -ge 2 ] || { sed -n '2,5s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+sources=$1
+out=$2
+units="$out/units"
+flags+=("-I$sources/rocksdb/include" "-I$sources/rocksdb" "-I$sources")
 
 # xargs runs this script once more for each unit.
 if [ $# = 3 ]; then

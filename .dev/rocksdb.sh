@@ -33,7 +33,7 @@ version=${crate_version#*+}
 
 compiler=$(${CXX:-g++} -dumpfullversion 2>/dev/null) || fail "there is no C++ compiler; install g++"
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack"
-compiled="$cache/rocksdb-$crate_version-$(uname -m)-gcc$compiler"
+compiled="$cache/rocksdb-$crate_version-$(uname -m)-gcc$compiler-$(.dev/rocksdb-compile.sh --flags-id)"
 fetched="$cache/rocksdb-$version-$(uname -m)-conda"
 
 # Whether a program links with the shared library in this folder and starts. The library may need a newer C library
@@ -103,5 +103,6 @@ if $wants_static; then
   say "these programs get their own copy of it, so that they need no library when they run"
   compile
 elif ! find_installed && ! fetch_from_conda; then
+  command -v micromamba >/dev/null || say "with micromamba installed, a ready-made library would be fetched in seconds"
   compile
 fi
