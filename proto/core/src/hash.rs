@@ -12,6 +12,11 @@ const LANES_COST: usize = 3;
 /// Whether this build was made to measure a processor without SHA instructions.
 const IGNORES_SHA_INSTRUCTIONS: bool = cfg!(sha2_backend = "soft");
 
+/// Whether `tape-sha256` is optimised, without which lanes are very slow. Optimising it takes over
+/// two minutes, so only a release does. Other builds form the same batches, but hash one message at
+/// a time.
+const ARE_LANES_OPTIMISED: bool = !cfg!(debug_assertions);
+
 /// A SHA-256, shown as 64 lower-case hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Hash(pub [u8; 32]);
@@ -60,6 +65,10 @@ fn has_sha_instructions() -> bool {
 /// How many messages [`hash_each`] hashes at once. It is 1 where more would be no faster.
 #[must_use]
 pub fn lanes() -> usize {
+    if !ARE_LANES_OPTIMISED {
+        return processor_lanes();
+    }
+
     // Each processor has its own code for lanes, and all replicas would share a wrong name.
     static LANES: LazyLock<usize> =
         LazyLock::new(|| Some(processor_lanes()).filter(|it| are_lanes_right(*it)).unwrap_or(1));
@@ -77,15 +86,20 @@ fn processor_lanes() -> usize {
 /// Whether these lanes give the same hashes as [`Hash::of`], for a sample of each way to pad.
 fn are_lanes_right(lanes: usize) -> bool {
     let bytes = Vec::from_iter(0..=u8::MAX);
-    let messages = Vec::from_iter((0..64).map(|skipped| &bytes[skipped..]));
-    hash_in_lanes(&messages, lanes).into_iter().eq(messages.into_iter().map(Hash::of))
+    let unequally_long = Vec::from_iter((0..64).map(|skipped| &bytes[skipped..]));
+    // Whole chunks are equally long, and the library has separate code for such a batch.
+    let equally_long = Vec::from_iter(bytes.windows(192).take(lanes));
+
+    [unequally_long, equally_long].into_iter().all(|messages| {
+        hash_in_lanes(&messages, lanes).into_iter().eq(messages.into_iter().map(Hash::of))
+    })
 }
 
 /// The hash of each message. Without SHA instructions, that is several times as fast as
 /// [`Hash::of`] for [`lanes`] messages of similar length.
 #[must_use]
 pub fn hash_each(messages: &[&[u8]]) -> Vec<Hash> {
-    hash_in_lanes(messages, lanes())
+    hash_in_lanes(messages, if ARE_LANES_OPTIMISED { lanes() } else { 1 })
 }
 
 fn hash_in_lanes(messages: &[&[u8]], lanes: usize) -> Vec<Hash> {
@@ -249,6 +263,7 @@ mod tests {
 
     #[test]
     fn the_lanes_of_this_processor_are_used() {
+        assert!(are_lanes_right(processor_lanes()));
         assert_eq!(lanes(), processor_lanes());
     }
 
