@@ -28,7 +28,8 @@ use crate::{
 const SEEDS: u64 = 200;
 
 /// Mutants that are caught only after hundreds of seeds. The model of the chunk store catches
-/// `DuplicateAckedEarly` and `TombstoneResequenced` in every test run.
+/// `DuplicateAckedEarly` and `TombstoneResequenced` in every test run, and the simulator has a case
+/// that is made for the latter.
 const RARE: &[Mutant] = &[
     Mutant::VersionCommittedAtQuorum,
     Mutant::MissingReplicaUncounted,

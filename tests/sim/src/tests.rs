@@ -1,4 +1,4 @@
-//! The simulator's tests. They are part of the library, so that `make test` compiles the simulator
+//! The simulator's tests. They are part of the library, so that the runner compiles the simulator
 //! once.
 
 use std::{collections::BTreeSet, sync::Mutex, time::Duration};
@@ -110,6 +110,64 @@ fn every_common_mutant_is_caught() {
         }
     }
     assert!(missed.is_empty(), "{missed:?} are not caught within {SEEDS} seeds");
+}
+
+/// Returns a case in which replicas are dropped and written again while slow compactions run, and
+/// whose nodes restart after each round.
+#[cfg(feature = "mutants")]
+fn rewrites_during_compaction(seed: u64) -> Case {
+    use vsd_core_state::meta::table::SettingName;
+
+    use crate::case::{Fault, Trigger};
+
+    const VIDEOS: u64 = 4;
+    const ROUND_S: u64 = 200;
+    let at = Duration::from_secs;
+
+    let mut acts = Vec::new();
+    let mut faults = Vec::new();
+    for file in 0..VIDEOS {
+        acts.push((at(1), Act::Upload { file, node: 0, redundancy: 3 }));
+    }
+    for video in 0..VIDEOS {
+        let start = 30 + video * ROUND_S;
+        acts.push((at(start), Act::SetRedundancy { video, redundancy: 1 }));
+        acts.push((at(start + 60), Act::Upload { file: VIDEOS + video, node: 0, redundancy: 3 }));
+        acts.extend((0..3).map(|node| (at(start + 80), Act::Compact { node })));
+        acts.push((at(start + 81), Act::SetRedundancy { video, redundancy: 3 }));
+        for node in 0..3 {
+            let fault = Fault::Crash { node, down: at(1) };
+            faults.push(Trigger { at: at(start + 170 + node * 10), on: None, fault });
+        }
+    }
+
+    let shape = Shape {
+        machines: 3,
+        drives: 1,
+        disk_bytes: 64 << 20,
+        superblock_bytes: 96 << 10,
+        compact_bytes_per_s: 1 << 10,
+        settings: vec![(SettingName::DropDelay, 1_000)],
+        length: at(30 + VIDEOS * ROUND_S),
+        ..Case::new(seed).shape
+    };
+    Case { seed, shape, faults, acts, mutant: None }
+}
+
+/// This bug shows only if a chunk is written again between the plan of a compaction and the move of
+/// its tombstone, and the node then restarts. Hardly any drawn case has that.
+#[cfg(feature = "mutants")]
+#[test]
+fn a_resequenced_tombstone_is_caught() {
+    let mutant = Some(vs_core::mutant::Mutant::TombstoneResequenced);
+    let catching = (0..FIRST_SEEDS).map(rewrites_during_compaction).find(|case| {
+        let violations = run(Case { mutant, ..case.clone() }, Tracing::Off).violations;
+        violations.iter().any(|violation| violation.id == "DSK-1")
+    });
+
+    let case = catching.expect("some seed catches it");
+    eprintln!("seed {} catches it", case.seed);
+    assert_eq!(run(case, Tracing::Off).violations, []);
 }
 
 fn table_of_mutants() -> String {
