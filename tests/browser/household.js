@@ -1,6 +1,7 @@
 // Small videos in folders, and the steps that people take on the pages.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { PATIENCE_MS, folder, inRepo, until } from './nodes.js';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -35,6 +36,32 @@ export function copyVideo(source, path, boxBytes = 256) {
   box.writeUInt32BE(boxBytes);
   box.write('free', 4);
   return write(path, Buffer.concat([readFileSync(source), box]));
+}
+
+/**
+ * Puts files into a file input. It passes their bytes, because Ubuntu's Chromium is a snap and cannot see our /tmp.
+ *
+ * @param {import('playwright-core').Locator} input
+ * @param {string[]} paths
+ */
+export async function chooseFiles(input, ...paths) {
+  // Playwright's own way to pass bytes gives a file a new date each time, so its upload would not resume.
+  const files = paths.map((path) => ({
+    name: basename(path),
+    gzipped: gzipSync(readFileSync(path), { level: 1 }).toString('base64'),
+    lastModified: Math.floor(statSync(path).mtimeMs),
+  }));
+
+  await input.evaluate(async (element, files) => {
+    const transfer = new DataTransfer();
+    for (const { name, gzipped, lastModified } of files) {
+      const packed = new Blob([Uint8Array.from(atob(gzipped), (char) => char.charCodeAt(0))]);
+      const bytes = await new Response(packed.stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer();
+      transfer.items.add(new File([bytes], name, { lastModified }));
+    }
+    element.files = transfer.files;
+    for (const type of ['input', 'change']) element.dispatchEvent(new Event(type, { bubbles: true }));
+  }, files);
 }
 
 /**

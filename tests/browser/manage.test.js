@@ -1,6 +1,6 @@
 // Editing, selecting, the trash and people. Each page on the way is checked by axe-core in both themes.
 import assert from 'node:assert/strict';
-import { PASSWORD, PHONE, accept, copyVideo, logIn, openMenu, press, subtitles, write } from './household.js';
+import { PASSWORD, PHONE, accept, chooseFiles, copyVideo, logIn, openMenu, press, subtitles, write } from './household.js';
 import { inspect } from './inspect.js';
 import { Node, clock, remux, until } from './nodes.js';
 import { menu, scenario, visit } from './players.js';
@@ -59,7 +59,7 @@ async function editVideo(page, node) {
   for (const size of ['64x64', '60x90']) {
     if (size !== '64x64') for (const step of ['Remove Poster', 'Remove']) await press(page, step);
     const poster = await remux(`${size}.png`, `-f lavfi -i testsrc=s=${size} -frames:v 1`);
-    await page.getByLabel('A picture').setInputFiles([poster, write('cake.fr.srt', subtitles('Gâteau'))]);
+    await chooseFiles(page.getByLabel('A picture'), poster, write('cake.fr.srt', subtitles('Gâteau')));
     await press(page, 'Add');
   }
   const shape = await page.locator('.preview').evaluate((image) => image.decode().then(() => `${image.naturalWidth}x${image.naturalHeight}`));

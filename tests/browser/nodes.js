@@ -19,6 +19,8 @@ export const folder = mkdtempSync(join(tmpdir(), 'vs-browser-'));
 
 const program = (name) => inRepo(process.env.CARGO_TARGET_DIR || 'target', 'debug', name);
 const env = { PATH: process.env.PATH, HOME: folder, SDL_VIDEODRIVER: 'dummy', SDL_AUDIODRIVER: 'dummy' };
+// Short waits spare a thumbnail for each upload. `make browsers` runs the nodes as people do.
+let timing = IS_FULL ? {} : { VS_TEST_TIMING: 'short' };
 const nodes = [];
 process.on('exit', () => {
   nodes.forEach((node) => node.process.kill('SIGKILL'));
@@ -64,6 +66,11 @@ export async function freeAddr() {
   return `${address}:${port}`;
 }
 
+/** Gives the nodes of this file the waits of a real library. */
+export function useStandardTiming() {
+  timing = {};
+}
+
 export class Node {
   // Joins `first`, or begins a library.
   static async create(first, ...settings) {
@@ -87,7 +94,7 @@ export class Node {
 
   async start(args = []) {
     let log = '';
-    this.process = spawn(program('vsd'), ['serve', '--listen', this.addr, ...this.args, ...args], { env });
+    this.process = spawn(program('vsd'), ['serve', '--listen', this.addr, ...this.args, ...args], { env: { ...env, ...timing } });
     this.process.stderr.on('data', (text) => (log += text));
     this.ended = once(this.process, 'exit');
     await until('a node to start', () => {

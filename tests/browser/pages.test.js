@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, createReadStream, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
+import { chooseFiles } from './household.js';
 import { IS_FULL, LONG_MS, Node, PATIENCE_MS, clock, until } from './nodes.js';
 import { scenario, visit } from './players.js';
 
@@ -22,7 +23,9 @@ async function sha256(stream) {
 }
 
 async function submit(page, file) {
-  await page.getByLabel('Choose videos').setInputFiles(file);
+  const input = page.getByLabel('Choose videos');
+  // The file of `make browsers` is too large to pass as bytes.
+  await (IS_FULL ? input.setInputFiles(file) : chooseFiles(input, file));
   await page.getByRole('button', { name: 'Upload' }).click();
 }
 

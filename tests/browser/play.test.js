@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FULL_ONLY, Node, clip, clock, folder, remux } from './nodes.js';
+import { FULL_ONLY, IS_FULL, Node, clip, clock, folder, remux } from './nodes.js';
 import { PLAYERS, choose, openOutside, scenario, watch } from './players.js';
 
 const SYNC_MS = 40;
@@ -19,13 +19,17 @@ async function chooseWidth(player, page, width) {
   await page.evaluate((width) => probe.until(() => video.videoWidth === width), width);
 }
 
-scenario('a film of ten minutes', { concurrency: 2 }, async (t) => {
+scenario('a long film', { concurrency: 2 }, async (t) => {
+  const seconds = IS_FULL ? 600 : 200;
+  const seeks = IS_FULL
+    ? [300.5, 17, 555.3, 120, 433.9, 61.2, 240, 3.3, 489, 598.5]
+    : [100.5, 17, 185.3, 40, 143.9, 61.2, 80, 3.3, 163, 198.5];
   const node = await Node.create();
-  const id = await node.upload(await clock('film.mp4', 600), '360p');
+  const id = await node.upload(await clock('film.mp4', seconds), '360p');
 
   await withBothPlayers(t, 'ten seeks show the right picture', {}, (player, t) => watch(player, node, id, async (page) => {
     const waits = [];
-    for (const time of [300.5, 17, 555.3, 120, 433.9, 61.2, 240, 3.3, 489, 598.5]) {
+    for (const time of seeks) {
       const began = Date.now();
       await page.evaluate((time) => probe.playTo((video.currentTime = time) - 0.01), time);
       waits.push(Date.now() - began);

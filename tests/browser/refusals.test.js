@@ -1,7 +1,7 @@
 // What the pages say when a proxy, a session or the browser itself refuses.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { accept, copyVideo, logIn } from './household.js';
+import { accept, chooseFiles, copyVideo, logIn } from './household.js';
 import { Node, clock, remux, until } from './nodes.js';
 import { scenario, visit } from './players.js';
 import { startProxy } from './proxy.js';
@@ -19,7 +19,7 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
 
   const upload = async (name) => {
     const file = copyVideo(clip, `${name}.mp4`, 1_500_000);
-    await page.getByLabel('Choose videos').setInputFiles(file);
+    await chooseFiles(page.getByLabel('Choose videos'), file);
     await page.getByRole('button', { name: 'Upload' }).click();
     return file;
   };

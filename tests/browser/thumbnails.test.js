@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { copyVideo } from './household.js';
-import { IS_FULL, LONG_MS, Node, clip, until } from './nodes.js';
+import { IS_FULL, LONG_MS, Node, clip, until, useStandardTiming } from './nodes.js';
 import { scenario, visit } from './players.js';
 
 const VIDEOS = IS_FULL ? 48 : 2;
@@ -12,6 +12,9 @@ const TALL = { viewport: { width: 1440, height: 2400 } };
 
 /** @param {Node} node */
 const made = async (node) => Number(/^vsd_thumbnails_made_total (\S+)/m.exec(await node.get('/metrics'))[1]);
+
+// With short waits, thumbnails are made only on demand.
+useStandardTiming();
 
 scenario(`a page of ${VIDEOS} cards needs no ffmpeg after a restart`, {}, async (t) => {
   const worker = await Node.create();

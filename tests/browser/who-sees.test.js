@@ -1,7 +1,7 @@
 // A parent keeps a child to its folder, and a partner uploads a film that the library has.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { PHONE, accept, copyVideo, openMenu, press } from './household.js';
+import { PHONE, accept, chooseFiles, copyVideo, openMenu, press } from './household.js';
 import { inspect } from './inspect.js';
 import { Node, clock, folder } from './nodes.js';
 import { scenario, visit } from './players.js';
@@ -53,7 +53,7 @@ async function addChildAndGroup(page) {
 /** @param {Page} page */
 async function uploadKnownFilm(page) {
   const upload = async (outcome) => {
-    await page.getByLabel('Choose videos').setInputFiles(join(folder, 'videos/Films/Heat.mp4'));
+    await chooseFiles(page.getByLabel('Choose videos'), join(folder, 'videos/Films/Heat.mp4'));
     await page.getByRole('button', { name: 'Upload' }).tap();
     await page.locator('#transfers').getByText(outcome).waitFor();
   };
