@@ -1,12 +1,13 @@
 # What a person types. Each target says what it needs, and installs it where it may.
 #
-#   make demo [FILE=film.mp4]   a video goes in, appears in the library and plays
+#   make demo [FILE=film.mp4]   three nodes store a video, and it plays on while their leader is killed
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make image [BASE=IMAGE]     the container image, with Docker or Podman
 #   make dist [ENGINE=docker]   the packages, an archive and checksums, into target/dist; with ENGINE also the image
-#   make test                   all quick tests; CI runs `make lint` and then this
-#   make test ONLY=moves::      the tests that have these words in their names
+#   make test                   the quick tests and a story for each main subject, on the demo's build
+#   make test ALL=1             all tests, on an optimised build; CI runs `make lint` and then this
+#   make test ONLY=moves::      those of all tests that have these words in their names; also with ALL=1
 #   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds
@@ -36,7 +37,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-root need-tests build test-build clean
+.PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-engine need-lint need-root need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -44,7 +45,11 @@ CARGO = . .dev/env.sh && cargo
 RELEASE_CARGO = export VS_ROCKSDB=source && $(CARGO)
 export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 PROGRAMS = --package vsd --package vsctl --package vsplay
-RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
+# The demo is most people's first build, so it does without incremental data and the line numbers of backtraces.
+DEMO_BUILD = export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false
+RUNNER = "$${CARGO_TARGET_DIR:-target}/debug/vs-test-runner"
+RUN_ON_DEMO_BUILD = $(DEMO_BUILD) && $(CARGO) build-runner && $(RUNNER)
+RUN_OPTIMISED = $(CARGO) build-runner --profile test && $(RUNNER) --all
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 # With the profile of the tests, the macros and the libraries in C are built once for both.
 CLIPPY = clippy --workspace --all-targets --profile test
@@ -67,9 +72,9 @@ need-root:
 need-tests: need
 	@.dev/need.sh tests
 
-# the three programs, and nothing that only tests need
+# the three programs, from libraries that `make test` can use too
 build: need
-	@$(CARGO) build $(PROGRAMS) --bins
+	@$(CARGO) build-programs
 
 # the programs as tests run them, and the tests
 test-build: need
@@ -80,11 +85,10 @@ override FILE := $(value FILE)
 export FILE
 
 # A mistyped FILE is refused before the build, which takes minutes.
-# The demo is most people's first build, so it does without incremental data and the line numbers of backtraces.
 demo:
 	@[ -z "$$FILE" ] || [ -f "$$FILE" ] || { echo "$$FILE is not a file: correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
-	@CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false $(MAKE) --no-print-directory build
-	@.dev/demo.sh "$$FILE"
+	@$(DEMO_BUILD) && $(MAKE) --no-print-directory build
+	@.dev/demo/run.sh "$$FILE"
 
 PREFIX ?= /usr/local
 SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)
@@ -96,13 +100,16 @@ deb: release
 	@cargo deb --version >/dev/null 2>&1 || cargo install --locked cargo-deb
 	@for package in vsd vsctl; do cargo deb --no-build --package $$package || exit 1; done
 
-image: release
+need-engine:
+	@.dev/image.sh --check
+
+image: need-engine release
 	@.dev/image.sh
 
-image-test: release
+image-test: need-engine release
 	@IMAGE=$$(.dev/image.sh) && export IMAGE && .dev/containers/home.sh
 
-dist: deb
+dist: $(if $(ENGINE),need-engine) deb
 	@.dev/dist.sh
 
 packages: need-root dist
@@ -119,11 +126,19 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service config/vsctl-import.{service,timer}
 
 # tests/runner/README.md has the flags for ARGS.
+ifeq ($(ALL),1)
 test: need-tests
-	@$(RUN_TESTS) $(ARGS) $(ONLY)
+	@$(RUN_OPTIMISED) $(ARGS) $(ONLY)
+else ifeq ($(filter-out 0,$(ALL)),)
+test: need
+	@$(RUN_ON_DEMO_BUILD) $(ARGS) $(ONLY)
+else
+test:
+	@echo "ALL must be 1 or 0. To run all tests, type: make test ALL=1" >&2; exit 2
+endif
 
 check: need lint
-	@$(RUN_TESTS) --quick $(ARGS) $(ONLY)
+	@$(RUN_OPTIMISED) --quick $(ARGS) $(ONLY)
 
 browsers: need-tests test-build
 	@.dev/need.sh browsers
@@ -134,6 +149,7 @@ lint: need-lint
 	@$(IN_ASSETS) tsc
 	@$(IN_LAB_SITE) biome check --error-on-warnings
 	@$(IN_LAB_SITE) tsc
+	@.dev/lint-scripts.sh
 	@cargo fmt --all --check
 	@$(CARGO) $(CLIPPY) -- -D warnings
 
@@ -142,7 +158,7 @@ fix: need-lint
 	@$(IN_LAB_SITE) biome check --write
 	@cargo fmt --all
 	@$(CARGO) $(CLIPPY) --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd-gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
+	@export VS_FIX=1; $(RUN_OPTIMISED) --jobs 1 vs-wire:: vsd-gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
 	  the_guide_lists_every_type
 
 long: test-build
@@ -178,7 +194,7 @@ s3: need-tests test-build
 	done
 
 speech: test-build
-	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install espeak-ng"; exit 1; }
+	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install --no-remove espeak-ng"; exit 1; }
 	@.dev/servers.sh install whisper.cpp && .dev/servers.sh install whisper-model
 	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
 

@@ -26,6 +26,7 @@ compgen -G '/usr/lib/llvm-*/lib/libclang[.-][s0-9]*' >/dev/null || compgen -G '/
 command -v ffmpeg >/dev/null && command -v ffprobe >/dev/null || packages+=(ffmpeg)
 command -v curl >/dev/null || packages+=(curl)
 command -v prlimit >/dev/null || packages+=(util-linux)
+command -v pgrep >/dev/null || packages+=(procps)
 if [ "${1:-}" = tests ]; then
   command -v chromium >/dev/null || command -v chromium-browser >/dev/null || packages+=(chromium)
   command -v ffplay >/dev/null || packages+=(ffmpeg)
@@ -89,6 +90,10 @@ fi
 shell=chromium-headless-shell
 if [ "${1:-}" = tests ] && ! command -v $shell >/dev/null && apt-cache show $shell >/dev/null 2>&1; then
   install $shell || echo "the browser tests are faster after: sudo apt-get install --no-remove $shell" >&2
+fi
+
+if [ "${1:-}" = tests ]; then
+  "$(dirname "$0")/servers.sh" install ruff >/dev/null
 fi
 
 if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install pulseaudio >/dev/null; then

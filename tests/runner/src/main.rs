@@ -1,23 +1,25 @@
 //! Builds the tests of the workspace and runs them from one pool, each in a process of its own, the
 //! longest first.
 
+mod budget;
 mod build;
+mod calibration;
 mod catalog;
+mod environment;
 mod outcome;
 mod pool;
 mod process;
 mod report;
 mod schedule;
-mod search_path;
 mod selection;
 mod workspace;
 
 use std::{
     collections::BTreeSet,
-    env, fs,
+    fs,
     num::NonZero,
-    path::{Path, PathBuf},
-    process::ExitCode,
+    path::Path,
+    process::{Command, ExitCode},
     thread,
 };
 
@@ -25,34 +27,59 @@ use anyhow::{Context, Result, ensure};
 use clap::Parser;
 
 use crate::{
+    budget::{Cost, Costs},
+    build::Build,
+    calibration::Calibration,
     catalog::Test,
     pool::Slots,
     report::Report,
-    schedule::Schedule,
+    schedule::{Planned, Schedule},
     selection::{Needs, Word},
-    workspace::Workspace,
+    workspace::{Workspace, repository_root},
 };
 
 /// Tests with real processes mostly wait, so several of them share a core.
 const TESTS_PER_TWO_CORES: usize = 5;
 /// Each folder in it is a subject of the black-box tests.
 const SUBJECTS_FOLDER: &str = "tests/tests";
+/// A quick test that takes less processor time is left out of `times.toml`.
+const SAVED_COST_MIN_S: f64 = 3.0;
 
-/// Runs the tests that the words select, or all tests.
+/// Runs the tests that the words select, or else the quick tests and the main stories.
 #[derive(Debug, Parser)]
 #[command(name = "make test")]
 struct Args {
     /// A subject such as `moves::`, a crate such as `vsd-search::`, or any part of a name
     words: Vec<String>,
+    /// Use the optimised build, and without words run all tests. `make test ALL=1` passes this
+    #[arg(long)]
+    all: bool,
+    /// Fail if a test is skipped for a reason that schedule.toml does not allow
+    #[arg(long)]
+    forbid_skips: bool,
     /// Run only the tests that start no cluster
     #[arg(long)]
     quick: bool,
     /// How many tests with real processes run at a time; by default five for two cores
     #[arg(long)]
     jobs: Option<NonZero<usize>>,
-    /// Write the times of this run to tests/runner/times.toml, which orders later runs
-    #[arg(long, conflicts_with_all = ["words", "quick"])]
+    /// Write the times of these tests to tests/runner/times.toml. It needs ALL=1
+    #[arg(long, requires = "all")]
     save_times: bool,
+}
+
+impl Args {
+    fn build(&self) -> Build {
+        if self.all { Build::Optimised } else { Build::Demo }
+    }
+
+    fn is_whole_run(&self) -> bool {
+        self.all && self.words.is_empty() && !self.quick
+    }
+
+    fn is_default_run(&self) -> bool {
+        !self.all && self.words.is_empty()
+    }
 }
 
 fn main() -> ExitCode {
@@ -77,34 +104,94 @@ fn run(args: &Args) -> Result<bool> {
     let words: Vec<_> = args.words.iter().map(parse).collect();
 
     // The simulator takes minutes to compile, so it is built only when it is wanted.
-    let is_whole_run = words.is_empty() && !args.quick;
     let mut needs = Needs::of(&words, &workspace.packages);
-    needs.simulator |= is_whole_run;
-    let programs = build::build(&root, &workspace, &needs)?;
+    needs.simulator |= args.is_whole_run();
+    let programs = build::build(&root, &workspace, &needs, args.build())?;
 
     let catalog = catalog::list(&root, &programs)?;
-    if is_whole_run {
-        schedule.check_names(&catalog.tests)?;
+    let tests = select(catalog.tests.clone(), &words, args, &schedule)?;
+    if !args.all && !tests.iter().all(|test| schedule.needs_only_demo_packages(&test.name)) {
+        install_packages_of_all_tests(&root)?;
     }
-    let tests = select(catalog.tests, &words, args, &schedule)?;
 
+    let mut costs = Costs::load(&root)?;
+    let mut notes = Vec::new();
+    if args.is_whole_run() {
+        schedule.check_names(&catalog.tests)?;
+        costs.0.retain(|name, _| catalog.tests.iter().any(|test| test.name == *name));
+        notes.push(format!(
+            "{} more tests are left to `make long` and other targets: see `make help`",
+            catalog.ignored
+        ));
+    } else if args.is_default_run() {
+        notes.push(format!(
+            "{} tests and the simulator were left out; `make test ALL=1` runs them too",
+            catalog.tests.len() - tests.len()
+        ));
+    }
+
+    // A whole run fails before its tests, so that nobody waits half an hour for this.
+    let stories = tests.iter().map(|test| &*test.name).filter(|name| !schedule.is_quick(name));
+    if !args.save_times {
+        let missing = costs.unmeasured(stories);
+        ensure!(missing.is_empty() || !args.is_whole_run(), missing.join("\n"));
+        notes.extend(missing);
+    }
+
+    let calibration = args.save_times.then(Calibration::start);
+    let mut report = run_tests(&root, schedule.order(tests, &costs), args.jobs)?;
+    report.write_times(&workspace.target_directory.join("test-times.tsv"))?;
+
+    if let Some(calibration) = calibration {
+        let speed = calibration.finish()?;
+        update_costs(&mut costs, report.costs(speed), &schedule);
+        costs.save(&root)?;
+        report.add_errors(costs.overruns(&schedule.allowances_s));
+        notes.push(format!(
+            "the times are saved; this machine has {speed:.2} of the reference speed"
+        ));
+    }
+
+    if args.all && !args.save_times {
+        notes.extend(costs.outgrown(report.costs(1.0)));
+    }
+    if args.forbid_skips {
+        report.forbid_skips(&schedule);
+    }
+
+    report.print_summary(args.build(), &notes);
+    Ok(report.is_success())
+}
+
+fn run_tests(root: &Path, tests: Vec<Planned>, jobs: Option<NonZero<usize>>) -> Result<Report> {
     let scripts = tempfile::tempdir().context("cannot create a temporary folder")?;
-    let search_path = search_path::with_quick_ffmpeg(&root, scripts.path())?;
+    let environment = environment::for_tests(root, scripts.path())?;
 
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     let slots = Slots {
-        shared: args.jobs.map_or(cores * TESTS_PER_TWO_CORES / 2, NonZero::get),
+        shared: jobs.map_or(cores * TESTS_PER_TWO_CORES / 2, NonZero::get),
         background: cores,
     };
-    let mut report = Report::begin(tests.len());
-    pool::run(schedule.order(tests), slots, &search_path, &mut report)?;
 
-    report.write_times(&workspace.target_directory.join("test-times.tsv"))?;
-    if args.save_times {
-        schedule::save_times(&root, report.times())?;
-    }
-    report.print_summary(is_whole_run.then_some(catalog.ignored));
-    Ok(report.is_success())
+    let mut report = Report::begin(tests.len());
+    pool::run(tests, slots, &environment, &mut report)?;
+    Ok(report)
+}
+
+/// Without `ALL=1`, make installs only the demo's packages. `ONLY` may select tests that need more.
+fn install_packages_of_all_tests(root: &Path) -> Result<()> {
+    let status = Command::new(root.join(".dev/need.sh")).arg("tests").status();
+    ensure!(status.context("cannot start .dev/need.sh")?.success(), "packages are missing");
+    Ok(())
+}
+
+fn update_costs<'a>(
+    costs: &mut Costs,
+    measured: impl Iterator<Item = (&'a str, Cost)>,
+    schedule: &Schedule,
+) {
+    costs.0.extend(measured.map(|(name, cost)| (name.to_owned(), cost)));
+    costs.0.retain(|name, cost| !schedule.is_quick(name) || cost.processor_s >= SAVED_COST_MIN_S);
 }
 
 fn subjects(root: &Path) -> Result<BTreeSet<String>> {
@@ -129,20 +216,13 @@ fn select(
     if !words.is_empty() {
         tests.retain(|test| words.iter().any(|word| word.selects(&test.name)));
     }
+    if args.is_default_run() {
+        tests.retain(|test| schedule.runs_by_default(&test.name));
+    }
     if args.quick {
         tests.retain(|test| schedule.is_quick(&test.name));
     }
 
     ensure!(!tests.is_empty(), "none of these tests is quick; run them with `make test`");
     Ok(tests)
-}
-
-/// This is read at run time, because a target folder, and this program in it, may be shared by
-/// several checkouts.
-fn repository_root() -> Result<PathBuf> {
-    let own_folder = env::var_os("CARGO_MANIFEST_DIR")
-        .context("cargo has not started this program; run `make test`")?;
-    let root =
-        Path::new(&own_folder).ancestors().nth(2).context("this crate is not in tests/runner")?;
-    Ok(root.to_owned())
 }

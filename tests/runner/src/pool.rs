@@ -2,7 +2,6 @@
 
 use std::{
     collections::VecDeque,
-    ffi::OsStr,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -15,6 +14,7 @@ use anyhow::{Result, ensure};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 
 use crate::{
+    environment::Environment,
     process::Running,
     report::Report,
     schedule::{Lane, Planned},
@@ -41,11 +41,11 @@ impl Slots {
     }
 }
 
-/// Runs all tests, and starts them in the given order. `search_path` is their `PATH`.
+/// Runs all tests, and starts them in the given order.
 pub(crate) fn run(
     planned: Vec<Planned>,
     slots: Slots,
-    search_path: &OsStr,
+    environment: &Environment,
     report: &mut Report,
 ) -> Result<()> {
     // Each test has a process group of its own, which Ctrl-C does not reach. Returning from here
@@ -66,7 +66,7 @@ pub(crate) fn run(
             while let Some(next) =
                 queue.pop_front_if(|next| slots.have_room(next.lane, &lanes(&running)))
             {
-                running.push(Running::start(next, search_path)?);
+                running.push(Running::start(next, environment)?);
             }
         }
         if running.is_empty() {
@@ -92,16 +92,12 @@ fn lanes(running: &[Running]) -> Vec<Lane> {
 
 #[cfg(test)]
 mod tests {
-    use std::{ffi::OsString, path::Path};
+    use std::path::Path;
 
     use super::*;
     use crate::catalog::{Harness, Test};
 
     const PASS: &str = "echo 'test result: ok. 1 passed;'";
-
-    fn own_path() -> OsString {
-        std::env::var_os("PATH").unwrap_or_default()
-    }
 
     fn script(lane: Lane, folder: &Path, script: &str) -> Planned {
         let args = vec!["-ec".to_owned(), script.to_owned()];
@@ -137,7 +133,7 @@ mod tests {
         ];
 
         let mut report = Report::begin(planned.len());
-        run(planned, Slots { shared: 4, background: 1 }, &own_path(), &mut report)
+        run(planned, Slots { shared: 4, background: 1 }, &Environment::new(), &mut report)
             .expect("the pool runs");
         assert_eq!(report.last_line(), "4 passed, 0 failed, 0 skipped");
         assert!(report.is_success());
@@ -151,7 +147,7 @@ mod tests {
             scripts.iter().map(|text| script(Lane::Shared, Path::new("."), text)).collect();
 
         let mut report = Report::begin(planned.len());
-        run(planned, Slots { shared: 1, background: 1 }, &own_path(), &mut report)
+        run(planned, Slots { shared: 1, background: 1 }, &Environment::new(), &mut report)
             .expect("the pool runs");
         assert_eq!(report.last_line(), "1 passed, 1 failed, 1 skipped");
         assert!(!report.is_success());

@@ -1,7 +1,6 @@
 //! One test as a running process.
 
 use std::{
-    ffi::OsStr,
     fs::File,
     io::{Read, Seek},
     os::unix::process::CommandExt,
@@ -20,6 +19,7 @@ use nix::{
 };
 
 use crate::{
+    environment::Environment,
     outcome::Outcome,
     schedule::{Lane, Planned},
 };
@@ -52,7 +52,7 @@ pub(crate) struct Ended {
 }
 
 impl Running {
-    pub(crate) fn start(planned: Planned, search_path: &OsStr) -> Result<Self> {
+    pub(crate) fn start(planned: Planned, environment: &Environment) -> Result<Self> {
         let test = &planned.test;
         let mut command = match planned.lane {
             Lane::Shared | Lane::Alone => Command::new(&test.program),
@@ -67,7 +67,9 @@ impl Running {
             .args(&test.args)
             .current_dir(&test.folder)
             .env("CARGO_MANIFEST_DIR", &test.folder)
-            .env("PATH", search_path)
+            .envs(environment)
+            // With this variable a test would build the programs itself.
+            .env_remove("CARGO")
             .process_group(0);
 
         let output =
@@ -87,9 +89,9 @@ impl Running {
 
         // The kernel adds a child's time to the total when the child is reaped, and only this
         // thread reaps.
-        let total_before = processor_time_of_children()?;
+        let total_before = processor_time(UsageWho::RUSAGE_CHILDREN)?;
         let Some(status) = self.child.try_wait()? else { return Ok(None) };
-        let processor = processor_time_of_children()?.saturating_sub(total_before);
+        let processor = processor_time(UsageWho::RUSAGE_CHILDREN)?.saturating_sub(total_before);
 
         let mut bytes = Vec::new();
         self.output.rewind()?;
@@ -124,8 +126,8 @@ impl Drop for Running {
     }
 }
 
-fn processor_time_of_children() -> Result<Duration> {
-    let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
+pub(crate) fn processor_time(who: UsageWho) -> Result<Duration> {
+    let usage = getrusage(who)?;
     let micros = (usage.user_time() + usage.system_time()).num_microseconds();
     Ok(Duration::from_micros(micros.unsigned_abs()))
 }

@@ -11,7 +11,12 @@ use std::{
 
 use anyhow::{Context, Result};
 
-use crate::{process::Ended, schedule::Lane};
+use crate::{
+    budget::Cost,
+    build::Build,
+    process::Ended,
+    schedule::{Lane, Schedule},
+};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 const SLOWEST_SHOWN: usize = 10;
@@ -20,6 +25,8 @@ const SLOWEST_SHOWN: usize = 10;
 pub(crate) struct Report {
     expected: usize,
     ended: Vec<Ended>,
+    /// What fails the run although no test has failed.
+    errors: Vec<String>,
     began: Instant,
     progress_printed: Instant,
 }
@@ -30,6 +37,7 @@ impl Report {
         Self {
             expected,
             ended: Vec::new(),
+            errors: Vec::new(),
             began: Instant::now(),
             progress_printed: Instant::now(),
         }
@@ -54,13 +62,29 @@ impl Report {
         }
     }
 
-    pub(crate) fn is_success(&self) -> bool {
-        self.ended.iter().all(|test| test.outcome.failed == 0)
+    pub(crate) fn add_errors(&mut self, errors: Vec<String>) {
+        self.errors.extend(errors);
     }
 
-    /// The name of each test, and how long it takes.
-    pub(crate) fn times(&self) -> impl Iterator<Item = (&str, Duration)> {
-        self.ended.iter().map(|test| (test.name.as_str(), own_time(test)))
+    /// Fails the run for each test that was skipped for a reason that the schedule does not allow.
+    pub(crate) fn forbid_skips(&mut self, schedule: &Schedule) {
+        for test in &self.ended {
+            for reason in test.outcome.skipped.iter().filter(|it| !schedule.allows_skip(it)) {
+                self.errors.push(format!("{} must run here, but was skipped: {reason}", test.name));
+            }
+        }
+    }
+
+    pub(crate) fn is_success(&self) -> bool {
+        self.errors.is_empty() && self.ended.iter().all(|test| test.outcome.failed == 0)
+    }
+
+    /// Returns the cost of each test that has not failed, given this machine's relative `speed`.
+    pub(crate) fn costs(&self, speed: f64) -> impl Iterator<Item = (&str, Cost)> {
+        self.ended.iter().filter(|test| test.outcome.failed == 0).map(move |test| {
+            let processor_s = test.processor.as_secs_f64() * speed;
+            (test.name.as_str(), Cost { wall_s: own_time(test).as_secs(), processor_s })
+        })
     }
 
     pub(crate) fn write_times(&self, path: &Path) -> Result<()> {
@@ -76,8 +100,8 @@ impl Report {
         fs::write(path, table).with_context(|| format!("cannot write {}", path.display()))
     }
 
-    /// `ignored` is how many tests have a command of their own, if all others were run.
-    pub(crate) fn print_summary(&self, ignored: Option<usize>) {
+    /// Prints the slowest tests, what went wrong, each of the `notes`, and the totals.
+    pub(crate) fn print_summary(&self, build: Build, notes: &[String]) {
         println!("\n  wall  processor  slowest tests");
         for test in self.slowest_first().into_iter().take(SLOWEST_SHOWN) {
             println!(
@@ -100,12 +124,13 @@ impl Report {
             }
         }
         for test in self.ended.iter().filter(|test| test.outcome.failed > 0) {
-            println!("failed; run it again with: make test ONLY={}", test.name);
+            println!("failed; run it again with: {} ONLY={}", build.make_command(), test.name);
         }
-        if let Some(ignored) = ignored {
-            println!(
-                "{ignored} more tests are left to `make long` and other targets: see `make help`"
-            );
+        for error in &self.errors {
+            println!("failed: {error}");
+        }
+        for note in notes {
+            println!("{note}");
         }
 
         println!("{}", self.last_line());
@@ -115,6 +140,7 @@ impl Report {
         let passed: usize = self.ended.iter().map(|test| test.outcome.passed).sum();
         let failed: usize = self.ended.iter().map(|test| test.outcome.failed).sum();
         let skipped: usize = self.ended.iter().map(|test| test.outcome.skipped.len()).sum();
+        let failed = failed + self.errors.len();
         format!("{passed} passed, {failed} failed, {skipped} skipped")
     }
 
@@ -131,5 +157,34 @@ fn own_time(test: &Ended) -> Duration {
     match test.lane {
         Lane::Shared | Lane::Alone => test.wall,
         Lane::Background => test.processor,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{outcome::Outcome, workspace::repository_root};
+
+    fn passes_in_ci(skip_reason: &str) -> bool {
+        let mut report = Report::begin(1);
+        report.add(Ended {
+            name: "a::test".to_owned(),
+            lane: Lane::Shared,
+            outcome: Outcome { skipped: vec![skip_reason.to_owned()], ..Outcome::default() },
+            output: String::new(),
+            wall: Duration::ZERO,
+            processor: Duration::ZERO,
+        });
+
+        let root = repository_root().expect("tests run in the repository");
+        report.forbid_skips(&Schedule::load(&root).expect("the schedule is readable"));
+        report.is_success()
+    }
+
+    #[test]
+    fn a_skip_fails_ci_unless_its_reason_is_listed() {
+        assert!(passes_in_ci("mounting is not allowed (must be superuser)"));
+        assert!(!passes_in_ci("Garage cannot be installed"));
+        assert!(!passes_in_ci("127.0.0.1:17510 is in use"));
     }
 }

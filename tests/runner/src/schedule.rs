@@ -1,19 +1,14 @@
-//! Decides in which order tests start, and what may run beside each. `schedule.toml` has the rules,
-//! and `times.toml` the seconds that slow tests have taken.
+//! Decides which tests a command runs, in which order they start, and what may run beside each.
+//! `schedule.toml` has the rules.
 
-use std::{cmp::Reverse, collections::BTreeMap, fs, path::Path, time::Duration};
+use std::{cmp::Reverse, collections::BTreeMap, path::Path};
 
-use anyhow::{Context, Result, ensure};
-use serde::{Deserialize, de::DeserializeOwned};
+use anyhow::{Result, ensure};
+use serde::Deserialize;
 
-use crate::catalog::Test;
+use crate::{budget::Costs, catalog::Test, workspace::read_toml};
 
 const RULES_FILE: &str = "tests/runner/schedule.toml";
-const TIMES_FILE: &str = "tests/runner/times.toml";
-const TIMES_HEADER: &str = "# Seconds that the slow tests took, to start the longest first. `make \
-                            test ARGS=--save-times` writes this file.\n";
-/// The order of quicker tests makes no difference.
-const SAVED_TIME_MIN: Duration = Duration::from_secs(3);
 
 /// What may run beside a test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,31 +28,37 @@ pub(crate) struct Planned {
     pub(crate) lane: Lane,
 }
 
-/// Each list holds beginnings of names. `schedule.toml` explains them.
+/// The contents of `schedule.toml`, which explains each field.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Rules {
+pub(crate) struct Schedule {
     alone: Vec<String>,
     background: Vec<String>,
     quick: Vec<String>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Schedule {
-    rules: Rules,
-    seconds: BTreeMap<String, u64>,
+    main_stories: Vec<String>,
+    need_more_packages: Vec<String>,
+    slow_unoptimised: Vec<String>,
+    allowed_skips: Vec<String>,
+    pub(crate) allowances_s: BTreeMap<String, f64>,
 }
 
 impl Schedule {
     pub(crate) fn load(root: &Path) -> Result<Self> {
-        Ok(Self { rules: read_toml(root, RULES_FILE)?, seconds: read_toml(root, TIMES_FILE)? })
+        read_toml(root, RULES_FILE)
     }
 
     /// Refuses a rule that names no test, since a test that was renamed would lose its lane
     /// unnoticed.
     pub(crate) fn check_names(&self, all_tests: &[Test]) -> Result<()> {
-        let Rules { alone, background, quick } = &self.rules;
-        for prefix in alone.iter().chain(background).chain(quick) {
+        let lists = [
+            &self.alone,
+            &self.background,
+            &self.quick,
+            &self.main_stories,
+            &self.need_more_packages,
+            &self.slow_unoptimised,
+        ];
+        for prefix in lists.into_iter().flatten() {
             let is_used = all_tests.iter().any(|test| test.name.starts_with(prefix));
             ensure!(
                 is_used,
@@ -69,25 +70,40 @@ impl Schedule {
     }
 
     pub(crate) fn is_quick(&self, name: &str) -> bool {
-        begins_with_any(name, &self.rules.quick)
+        begins_with_any(name, &self.quick)
+    }
+
+    /// Whether `make test` runs this test without `ALL=1`.
+    pub(crate) fn runs_by_default(&self, name: &str) -> bool {
+        self.needs_only_demo_packages(name) && !begins_with_any(name, &self.slow_unoptimised)
+    }
+
+    pub(crate) fn needs_only_demo_packages(&self, name: &str) -> bool {
+        let is_listed = self.is_quick(name) || begins_with_any(name, &self.main_stories);
+        is_listed && !begins_with_any(name, &self.need_more_packages)
+    }
+
+    /// Whether CI accepts a test that was skipped for this reason.
+    pub(crate) fn allows_skip(&self, reason: &str) -> bool {
+        begins_with_any(reason, &self.allowed_skips)
     }
 
     /// The longest tests come first, so that no core waits for one at the end. Those that run alone
     /// come before all, while the background lane still has work for the cores that they leave
     /// idle.
-    pub(crate) fn order(&self, tests: Vec<Test>) -> Vec<Planned> {
+    pub(crate) fn order(&self, tests: Vec<Test>, costs: &Costs) -> Vec<Planned> {
         let mut planned: Vec<_> =
             tests.into_iter().map(|test| Planned { lane: self.lane(&test.name), test }).collect();
         planned.sort_by_key(|Planned { test, lane }| {
-            (*lane != Lane::Alone, Reverse(self.seconds.get(&test.name)))
+            (*lane != Lane::Alone, Reverse(costs.0.get(&test.name).map(|cost| cost.wall_s)))
         });
         planned
     }
 
     fn lane(&self, name: &str) -> Lane {
-        if begins_with_any(name, &self.rules.alone) {
+        if begins_with_any(name, &self.alone) {
             Lane::Alone
-        } else if begins_with_any(name, &self.rules.background) {
+        } else if begins_with_any(name, &self.background) {
             Lane::Background
         } else {
             Lane::Shared
@@ -99,27 +115,10 @@ fn begins_with_any(name: &str, prefixes: &[String]) -> bool {
     prefixes.iter().any(|prefix| name.starts_with(prefix))
 }
 
-fn read_toml<T: DeserializeOwned>(root: &Path, file: &str) -> Result<T> {
-    let text =
-        fs::read_to_string(root.join(file)).with_context(|| format!("cannot read {file}"))?;
-    toml::from_str(&text).with_context(|| format!("cannot read {file}"))
-}
-
-pub(crate) fn save_times<'a>(
-    root: &Path,
-    times: impl Iterator<Item = (&'a str, Duration)>,
-) -> Result<()> {
-    let slow = times.filter(|(_, took)| *took >= SAVED_TIME_MIN);
-    let seconds: BTreeMap<_, _> = slow.map(|(name, took)| (name, took.as_secs())).collect();
-
-    let text = format!("{TIMES_HEADER}{}", toml::to_string(&seconds)?);
-    fs::write(root.join(TIMES_FILE), text).with_context(|| format!("cannot write {TIMES_FILE}"))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalog::Harness;
+    use crate::{budget::Cost, catalog::Harness};
 
     fn tests(names: &[&str]) -> Vec<Test> {
         let test = |name: &&str| Test {
@@ -134,21 +133,32 @@ mod tests {
 
     fn schedule() -> Schedule {
         Schedule {
-            rules: Rules {
-                alone: vec!["a::timed".into()],
-                background: vec!["core::".into()],
-                quick: Vec::new(),
-            },
-            seconds: [("a::long", 60), ("a::short", 3), ("core::long", 20)]
-                .map(|(name, s)| (name.to_owned(), s))
-                .into(),
+            alone: vec!["a::timed".into()],
+            background: vec!["core::".into()],
+            ..Schedule::default()
         }
     }
 
     #[test]
+    fn only_listed_tests_run_by_default() {
+        let schedule = Schedule {
+            quick: vec!["core::".into()],
+            main_stories: vec!["a::short".into()],
+            slow_unoptimised: vec!["core::long".into()],
+            ..Schedule::default()
+        };
+
+        let mut names = vec!["a::long", "a::short", "core::long", "core::short"];
+        names.retain(|name| schedule.runs_by_default(name));
+        assert_eq!(names, ["a::short", "core::short"]);
+    }
+
+    #[test]
     fn tests_that_run_alone_come_first_and_then_the_longest() {
-        let planned =
-            schedule().order(tests(&["a::new", "a::short", "core::long", "a::timed", "a::long"]));
+        let costs = [("a::long", 60), ("a::short", 3), ("core::long", 20)]
+            .map(|(name, wall_s)| (name.to_owned(), Cost { wall_s, processor_s: 1.0 }));
+        let tests = tests(&["a::new", "a::short", "core::long", "a::timed", "a::long"]);
+        let planned = schedule().order(tests, &Costs(costs.into()));
 
         let order: Vec<_> =
             planned.iter().map(|planned| (planned.test.name.as_str(), planned.lane)).collect();

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use crate::workspace::{Package, TargetKind};
 
 /// The package of the black-box tests, and their program.
-const BLACK_BOX_PACKAGE: &str = "vs-tests";
+pub(crate) const BLACK_BOX_PACKAGE: &str = "vs-tests";
 const BLACK_BOX_TARGET: &str = "black-box";
 /// What the names of the browser tests have in place of a package.
 const BROWSER: &str = "browser";
-/// The package that is built with a profile and a feature of its own.
+/// The package that is built from a patched copy of the sources.
 pub(crate) const SIMULATOR: &str = "vs-sim";
 
 /// One word of the command line.

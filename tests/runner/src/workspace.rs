@@ -1,13 +1,13 @@
 //! What cargo knows of the workspace, and how it is called.
 
 use std::{
-    env,
+    env, fs,
     path::{Path, PathBuf},
     process::{Command, Stdio},
 };
 
 use anyhow::{Context, Result, ensure};
-use serde::Deserialize;
+use serde::{Deserialize, de::DeserializeOwned};
 
 /// The output of `cargo metadata`.
 #[derive(Debug, Deserialize)]
@@ -51,20 +51,24 @@ impl Workspace {
     }
 }
 
+/// Finds the root from the current folder, because several checkouts may share a target folder, and
+/// this program in it.
+pub(crate) fn repository_root() -> Result<PathBuf> {
+    let current = env::current_dir()?;
+    let root = current.ancestors().find(|folder| folder.join("Cargo.lock").exists());
+    Ok(root.context("this is no checkout of V-Stack; run `make test` in one")?.to_owned())
+}
+
+pub(crate) fn read_toml<T: DeserializeOwned>(root: &Path, file: &str) -> Result<T> {
+    let text =
+        fs::read_to_string(root.join(file)).with_context(|| format!("cannot read {file}"))?;
+    toml::from_str(&text).with_context(|| format!("cannot read {file}"))
+}
+
 /// Runs cargo and returns its standard output. Progress and compiler errors go to the terminal.
 pub(crate) fn cargo(root: &Path, args: &[&str]) -> Result<String> {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.args(args).current_dir(root).stderr(Stdio::inherit());
-
-    // `cargo run` has described this crate in variables. Some build scripts watch them, and would
-    // run again.
-    for (name, _) in env::vars_os() {
-        if name.to_str().is_some_and(|name| {
-            name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_")
-        }) {
-            command.env_remove(name);
-        }
-    }
 
     let output = command.output().context("cannot start cargo")?;
     ensure!(output.status.success(), "`cargo {}` failed", args.join(" "));
