@@ -12,9 +12,10 @@
 //! - Tests run in many processes at once, so ports and other things that they could share need a
 //!   [`claim`].
 //! - A test that cannot run on this machine prints `skipped: ` and the reason, and returns. It is
-//!   counted as skipped.
+//!   counted as skipped, which fails CI unless `runner/schedule.toml` allows the reason.
 //! - Tests need nothing but ffmpeg: they generate their videos ([`media::Clip`]).
 
+mod build;
 pub mod claim;
 pub mod faults;
 mod hash;
@@ -44,7 +45,7 @@ pub mod wait;
 pub use crate::{
     hash::{sha256, sha256_of},
     nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing, ask},
-    program::Output,
+    program::{Checked, Output},
     proxy::{Cut, Link, Proxy},
     tools::{Tools, Upload},
 };

@@ -4,6 +4,7 @@ use std::{
     ffi::OsStr,
     fmt,
     io::{Read, Write},
+    ops::Deref,
     os::unix::process::ExitStatusExt,
     path::{Path, PathBuf},
     process::{Child, Command, ExitStatus, Stdio},
@@ -14,6 +15,7 @@ use std::{
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
+pub use crate::build::build_dir;
 use crate::{process::signal, wait::TIMEOUT};
 
 /// The shortest and the longest time between two checks whether a process has ended.
@@ -29,13 +31,6 @@ pub fn path(name: &str) -> PathBuf {
     let path = build_dir().join(name);
     assert!(path.is_file(), "{} does not exist; build it first: `make test-build`", path.display());
     path
-}
-
-/// The folder that cargo builds into: tests are in its `deps`.
-#[must_use]
-pub fn build_dir() -> PathBuf {
-    let own = std::env::current_exe().expect("a test has a path");
-    own.parent().and_then(Path::parent).expect("tests are two folders deep").to_owned()
 }
 
 /// A command whose environment has only `PATH` and a locale.
@@ -179,16 +174,6 @@ pub fn code_of(status: ExitStatus) -> i32 {
 }
 
 impl Output {
-    /// Requires each of these texts on standard output or standard error.
-    #[track_caller]
-    pub fn says(&self, texts: &[&str]) -> &Self {
-        let all = self.out() + &self.err;
-        texts
-            .iter()
-            .for_each(|text| assert!(all.contains(text), "it does not say `{text}`: {self}"));
-        self
-    }
-
     /// What standard error has between this text and the next backtick or the end of the line: a
     /// command to follow.
     #[must_use]
@@ -207,15 +192,29 @@ impl Output {
 
     /// Requires success.
     #[track_caller]
-    pub fn ok(self) -> Self {
+    pub fn ok(self) -> Checked {
         assert_eq!(self.code, 0, "{self}");
-        self
+        Checked(self)
+    }
+
+    /// Requires this exit status. For an error of our own programs, [`Self::fails`] checks more.
+    #[track_caller]
+    pub fn exits(&self, code: i32) -> Checked {
+        assert_eq!(self.code, code, "{self}");
+        Checked(self.clone())
+    }
+
+    /// Requires any failure, where the status varies, as it does between versions of ffmpeg.
+    #[track_caller]
+    pub fn exits_nonzero(&self) -> Checked {
+        assert_ne!(self.code, 0, "{self}");
+        Checked(self.clone())
     }
 
     /// Requires a failure with this exit status and error code, printed as an error block: one line
     /// that says what failed, indented lines that say why, at most one hint.
     #[track_caller]
-    pub fn fails(&self, exit: i32, code: &str) -> &Self {
+    pub fn fails(&self, exit: i32, code: &str) -> Checked {
         let lines: Vec<_> = self.err.lines().collect();
         let first = lines
             .iter()
@@ -230,7 +229,7 @@ impl Output {
             "not formatted as an error: {self}"
         );
         assert!(why.iter().all(|line| is_safe_text(line)) && is_safe_text(lines[first]), "{self}");
-        self
+        Checked(self.clone())
     }
 
     /// The code of the last error that was printed.
@@ -268,6 +267,43 @@ impl fmt::Display for Output {
             "exit {} of {}\n--- stdout\n{head}\n--- stderr\n{}",
             self.code, self.command, self.err
         )
+    }
+}
+
+/// An [`Output`] whose exit status has been checked. Only this has [`Checked::says`], so that no test
+/// accepts the right words with the wrong status.
+#[derive(Clone, Debug)]
+pub struct Checked(Output);
+
+impl Checked {
+    /// Requires each of these texts on standard output or standard error.
+    #[track_caller]
+    pub fn says(&self, texts: &[&str]) -> &Self {
+        let all = self.out() + &self.err;
+        for text in texts {
+            assert!(all.contains(text), "it does not say `{text}`: {self}");
+        }
+        self
+    }
+
+    /// Returns the output, so that its fields can be moved out.
+    #[must_use]
+    pub fn into_inner(self) -> Output {
+        self.0
+    }
+}
+
+impl Deref for Checked {
+    type Target = Output;
+
+    fn deref(&self) -> &Output {
+        &self.0
+    }
+}
+
+impl fmt::Display for Checked {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
     }
 }
 

@@ -36,6 +36,9 @@ enum End {
 }
 
 const UPLOAD: &str = "vsctl upload bunny.mp4";
+/// After a command with one of these words, the examples' video is uploaded again.
+const MAY_CHANGE_VIDEO: [&str; 9] =
+    ["$ID", "@last", " rm ", "purge", "trash", "upload", "restore", "clip", "replace"];
 /// Without this option, an example with a bucket would go to AWS.
 const STORE: &str = "--url https://s3.example.org";
 const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
@@ -53,7 +56,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd dev", "", End::RunsOn),
     ("vsd serve --bootstrap", "", End::RunsOn),
     ("vsd serve", "vsd init", End::RunsOn),
-    ("vsd init && ", "", End::RunsOn),
+    ("vsctl upload test-clip.mp4", "cp bunny.mp4 test-clip.mp4", End::Succeeds),
     (
         "vsd init --config /etc/vsd.toml --user vsd --join",
         "vsctl node token > join.token; cp join.token file",
@@ -260,6 +263,8 @@ struct Scene {
     cluster: Cluster,
     context: String,
     store: Option<S3>,
+    /// The id of the examples' video. It is `None` after a command that may have removed that.
+    video: Option<String>,
 }
 
 impl Scene {
@@ -307,6 +312,7 @@ impl Scene {
             context: fs::read_to_string(tools.context_file()).expect("there is a context"),
             cluster,
             store: None,
+            video: None,
         }
     }
 
@@ -319,15 +325,19 @@ impl Scene {
     }
 
     /// Returns what went wrong.
-    fn run(&self, command: &str) -> Option<String> {
+    fn run(&mut self, command: &str) -> Option<String> {
         let tools: &Tools = self.cluster.tools(0);
         let case = CASES.iter().find(|(start, ..)| command.starts_with(start));
         let (_, before, end) = case.copied().unwrap_or(("", "", End::Succeeds));
         fs::write(tools.context_file(), &self.context).expect("the context is written");
-        let id = tools
-            .shell(&format!("rm -rf stopped marker file dir v.snapshot && {UPLOAD} -q"))
-            .ok()
-            .out();
+        tools.shell("rm -rf stopped marker file dir v.snapshot").ok();
+
+        let id =
+            self.video.take().unwrap_or_else(|| tools.shell(&format!("{UPLOAD} -q")).ok().out());
+        let typed = format!("{before} {}", local(command));
+        if !MAY_CHANGE_VIDEO.iter().any(|word| typed.contains(word)) {
+            self.video = Some(id.clone());
+        }
 
         let line = match end {
             End::AsksForPassword => {

@@ -55,10 +55,12 @@ fn the_port_is_found_and_used_only_once_the_library_has_accounts() {
     let app = App::at_new_port();
     let node = Node::start(&[&app.setting(), "gateway.jellyfin_url=http://films.lan:8096"]);
     assert_eq!(["/System/Info/Public", "/Items"].map(|path| app.status(path)), [403, 403]);
-    assert!(vsctl(node.tools(), "doctor -o json").out().contains("need a library with accounts"));
+    assert!(
+        vsctl(node.tools(), "doctor -o json").ok().out().contains("need a library with accounts")
+    );
 
     must(node.tools(), "cluster secure --yes");
-    assert!(vsctl(node.tools(), "doctor").out().contains("type http://films.lan:8096 into"));
+    assert!(vsctl(node.tools(), "doctor").ok().out().contains("type http://films.lan:8096 into"));
 
     let ip = app.addr.parse::<SocketAddr>().expect("it is an address").ip();
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port is free");

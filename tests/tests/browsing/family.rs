@@ -63,7 +63,7 @@ fn a_new_film_is_not_put_beside_its_folder_unnoticed() {
     write_video(admin, "Films/Alien.mp4");
 
     let refused = vsctl(admin, "upload -r videos/Films");
-    assert_eq!(refused.says(&["2 files", "under Films", "--folder=Films"]).code, NOT_CONFIRMED);
+    refused.exits(NOT_CONFIRMED).says(&["2 files", "under Films", "--folder=Films"]);
     assert_eq!(admin.ls(&[]).len(), 3);
 
     let offered = answering(admin, "upload -r videos/Films", "y\n").ok();
@@ -124,7 +124,7 @@ fn allowing_the_child_one_film_asks_first_and_then_takes_it_from_nobody() {
     let admin = library.admin();
 
     let refused = vsctl(admin, "video viewers Heat jorg");
-    refused.says(&[
+    refused.fails(12, "VS-E1201").says(&[
         "jorg would not see it",
         "ben would no longer",
         "group:adults,jorg --move-to=/",

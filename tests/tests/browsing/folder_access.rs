@@ -94,7 +94,7 @@ fn viewers_and_links_follow_a_folder_and_a_wider_move_asks_first() {
     assert!(!link_gets("first", "stream"), "the link allows no downloads");
 
     for wider in ["mv first /", "tag first folder=Open", "folder rename Home/2024 Open"] {
-        assert_eq!(vsctl(&ana, wider).says(&["every account"]).code, NOT_CONFIRMED, "{wider}");
+        vsctl(&ana, wider).exits(NOT_CONFIRMED).says(&["every account"]);
     }
     assert_eq!(titles(&cleo, &by_title), ["beside", "foreign"]);
 

@@ -83,7 +83,7 @@ fn a_video_follows_its_file_unless_somebody_has_named_it_or_more_people_would_se
     await_title("Heron Bay S01E01");
     await_title("shown");
     poll_slowly("the move", || (ana.show("Ours")["folder"] == "Heron Bay").then_some(()));
-    watcher.interrupt().says(&["more people would see it"]);
+    watcher.interrupt().exits(130).says(&["more people would see it"]);
 
     assert_eq!(tree(&ana), ["Diary 1", "Heron Bay 2", "Heron Bay/Season 1 1"]);
     assert_eq!(titles(&ben, &["--sort", "title"]), ["Heron Bay S01E01", "Ours", "z"]);

@@ -69,9 +69,9 @@ fn clients_read_the_tree_that_their_account_sees() {
     assert!(ben.home().join("00000001.jpg").exists());
 
     assert_eq!(library.ask_with(&token_of(&ben), "GET", "/dav/Films/own.mp4").status, 404);
-    rclone(&library, &ben, "not-the-password", "ls :webdav:").says(&["401"]);
+    rclone(&library, &ben, "not-the-password", "ls :webdav:").exits_nonzero().says(&["401"]);
     must(admin, "user rm --yes ben");
-    as_ben("ls :webdav:").says(&["401"]);
+    as_ben("ls :webdav:").exits_nonzero().says(&["401"]);
 }
 
 #[test]

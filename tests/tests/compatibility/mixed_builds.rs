@@ -269,7 +269,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
             .vsctl(&["cluster", "upgrade", "finish", "--yes"])
             .fails(6, "VS-E0601")
             .says(&["older vsd"]);
-        upgraded.vsctl(&["doctor"]).says(&["upgrade the older nodes"]);
+        upgraded.vsctl(&["doctor"]).ok().says(&["upgrade the older nodes"]);
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
@@ -301,8 +301,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
         let refusal = try_to_go_back(&mut cluster, 1, &old);
-        assert_eq!(refusal.code, 3, "{refusal}");
-        refusal.says(&["unknown variant"]);
+        refusal.exits(3).says(&["unknown variant"]);
         await_progress(&[&reads], &reader);
     });
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());

@@ -107,7 +107,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     poll_slowly("the node to be down", || {
         cluster.state(&id, other).filter(|state| state == "down")
     });
-    tools.vsctl(&["status"]).says(&[&format!("{id} is down: last heartbeat ")]);
+    tools.vsctl(&["status"]).ok().says(&[&format!("{id} is down: last heartbeat ")]);
     poll_slowly("the grace to count down", || {
         tools.vsctl(&["repair", "status"]).out().find("replaced in 4m")
     });
@@ -124,7 +124,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
         (&damaged["title"], tools.ls(&["--filter", "status=ready"]).len()),
         (&"Only Copy".into(), 1)
     );
-    tools.vsctl(&["status"]).says(&[
+    tools.vsctl(&["status"]).ok().says(&[
         "1 damaged",
         "cannot be rebuilt: \"Only Copy\"",
         "first start nodes",
@@ -152,7 +152,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     poll_slowly("the new id to be down", || {
         cluster.state("n4", other).filter(|state| state == "down")
     });
-    tools.vsctl(&["node", "rm", "n4", "--yes"]).says(&["--lost"]);
+    tools.vsctl(&["node", "rm", "n4", "--yes"]).fails(6, "VS-E0601").says(&["--lost"]);
     tools
         .vsctl(&["node", "rm", "n4", "--lost", "--yes"])
         .fails(12, "VS-E1201")

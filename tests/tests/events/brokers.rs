@@ -5,7 +5,7 @@ use std::fs;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use vs_tests::{
-    Cluster, Node, Output,
+    Checked, Cluster, Node,
     line::{must, text, vsctl},
     media::Clip,
     program, repo,
@@ -23,7 +23,7 @@ use super::{
 const CLIENT: [&str; 2] = ["python", "tests/outside/brokers.py"];
 
 #[track_caller]
-fn client(line: &str) -> Output {
+fn client(line: &str) -> Checked {
     program::run(script(&CLIENT).args(line.split(' '))).ok()
 }
 

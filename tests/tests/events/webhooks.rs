@@ -56,7 +56,7 @@ fn a_webhook_is_signed_retried_paused_replayed_and_overtaken() {
     rename("third");
     let failing = await_sink(tools, "hook", |sink| sink["state"] == "failing" && sink["lag"] == 2);
     assert!(text(&failing["error"]).contains("redirects") && receiver.accepted().is_empty());
-    vsctl(tools, "doctor").says(&["hook is failing, 2 events behind"]);
+    vsctl(tools, "doctor").ok().says(&["hook is failing, 2 events behind"]);
     assert_eq!(node.metrics()[r#"vsd_sink_lag_events{sink="hook"}"#], 2.0);
 
     // A receiver that is gone is left alone for an hour, or until the sink is resumed.

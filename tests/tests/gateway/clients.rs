@@ -175,6 +175,5 @@ fn a_node_that_cannot_reach_its_advertised_address_takes_uploads_and_plays() {
     });
     assert_eq!(repair["chunks_missing"], 0, "{repair}");
     let doctor = vsctl(node.tools(), "doctor");
-    assert_eq!(doctor.code, 0, "{doctor}");
-    doctor.says(&["not at its node.advertise"]);
+    doctor.ok().says(&["not at its node.advertise"]);
 }

@@ -504,7 +504,7 @@ fn grey(media: &[u8], filter: &str) -> Vec<u8> {
     let args = format!(
         "-v error -i - -vf {filter},scale=1:1,format=gray -vsync passthrough -f rawvideo -"
     );
-    run_with(bare("ffmpeg").args(args.split(' ')), media).ok().stdout
+    run_with(bare("ffmpeg").args(args.split(' ')), media).ok().into_inner().stdout
 }
 
 #[track_caller]

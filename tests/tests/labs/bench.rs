@@ -35,7 +35,7 @@ fn every_target_is_measured_and_a_miss_fails_the_run() {
         );
     }
     assert!(read("b.xml").contains(r#"name="playbacks"><failure message="3, target >= 100"/>"#));
-    assert_eq!(tools.vsctl(&["ls", "-q"]).out().trim(), own.id);
+    assert_eq!(tools.vsctl(&["ls", "-q"]).ok().out().trim(), own.id);
 
     let earlier =
         r#"{"items": [{"name": "playbacks", "value": 100, "target": "", "outcome": "met"}]}"#;

@@ -132,7 +132,7 @@ fn a_fault_that_cannot_be_injected_breaks_no_promise() {
     let output = lab.wait();
     process::signal(dev.pid(), Signal::SIGCONT);
 
-    assert_ne!(output.says(&["could not inject"]).code, 0);
+    output.exits_nonzero().says(&["could not inject"]);
     assert!(promises(&output.json()).contains(&("DUR-1", &Value::Bool(true))), "{output}");
 }
 

@@ -26,7 +26,7 @@ fn a_file_that_was_sent_early_is_left_out_if_the_one_before_it_fails() {
     });
     ffmpeg.release();
 
-    batch.wait().says(&["0 uploaded, 1 failed, 1 left"]);
+    batch.wait().exits(1).says(&["0 uploaded, 1 failed, 1 left"]);
     assert_eq!(tools.ls(&[]).len(), 1, "the first is listed as failed");
     assert!(tools.sessions(&[]).iter().all(|session| session["state"] != "receiving"));
 }

@@ -157,6 +157,7 @@ fn after_trimming_nothing_leads_from_the_id_or_its_link_to_what_was_cut_away() {
     let first_run =
         admin.items(&["backup", "ls", &backup]).pop().expect("it has runs")["at"].clone();
     vsctl(admin, &format!("backup restore {backup} {id} --at {}", text(&first_run)))
+        .fails(12, "VS-E1201")
         .says(&["before it was trimmed"]);
     must(admin, &format!("backup restore {backup}"));
     assert_trimmed(&ana, &id, &lesson);
@@ -175,10 +176,7 @@ fn a_corrected_file_takes_the_place_of_the_old_one_unless_it_does_not_play() {
         ("Lesson.mp4", "has this content"),
         ("no.mp4", "no such file"),
     ] {
-        assert_ne!(
-            vsctl(tools, &format!("video replace Lesson videos/{file}")).says(&[why]).code,
-            0
-        );
+        vsctl(tools, &format!("video replace Lesson videos/{file}")).exits_nonzero().says(&[why]);
     }
     assert_eq!((titles(tools, &[]), stored(&id)), (vec!["Lesson".to_owned()], sha256(&lesson)));
 

@@ -40,7 +40,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
         )
         .ok();
     let uploaded = tools.vsctl(&["upload", "-r", "in", "--continue-on-error"]);
-    uploaded.says(&[
+    uploaded.fails(9, "VS-E0901").says(&[
         "3 uploaded, 1 already in the library, 1 failed, 1 other file skipped\n",
         "\n  known    in/copy.mp4: the library had the same bytes already, as \"City Lights \
          (1931)\"",
@@ -49,15 +49,15 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     assert_eq!(titles(tools, &["ls"]), ["Up (2009)", "Heat (1995)", "City Lights (1931)"]);
     let city = tools.show(release)["id"].as_str().expect("it has an id").to_owned();
     assert_eq!(tools.show(&format!("{release}.mp4"))["id"], city);
-    tools.vsctl(&["show", &city[..3]]).says(&[&city]);
+    tools.vsctl(&["show", &city[..3]]).ok().says(&[&city]);
 
     tools.vsctl(&["tag", &city, "genre=silent", "seen"]).ok();
     for search in [&["find", "LIGHTS", "city"][..], &["search", "silent"], &["ls", "bluray"]] {
         assert_eq!(titles(tools, search), ["City Lights (1931)"]);
     }
-    tools.vsctl(&["ls"]).says(&["genre=silent seen"]);
+    tools.vsctl(&["ls"]).ok().says(&["genre=silent seen"]);
     assert_eq!(
-        tools.vsctl(&["tags", "-q"]).out(),
+        tools.vsctl(&["tags", "-q"]).ok().out(),
         "folder=Heat (1995)\nfolder=Up (2009)\ngenre=silent\nseen\n"
     );
     tools.vsctl(&["play", "x"]).fails(2, "VS-E0201").says(&["vsplay ID"]);
@@ -93,6 +93,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     );
     let _ = tools
         .vsctl(&["download", &format!("{release}.mp4"), "movie.mkv", "--force"])
+        .fails(9, "VS-E0901")
         .says(&["more than one video"]);
     tools
         .vsctl(&["purge", release, "--yes"])
@@ -123,7 +124,10 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
         wait_for("progress to show", || tools.sessions(&[]).into_iter().find(is_partly_there));
 
         let interrupted = upload.interrupt();
-        assert!(!interrupted.says(&[progress]).err.contains("all bytes are sent"), "{interrupted}");
+        assert!(
+            !interrupted.exits(130).says(&[progress]).err.contains("all bytes are sent"),
+            "{interrupted}"
+        );
         tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
         assert!(tools.sessions(&[]).is_empty(), "it went on with the same session");
     }
@@ -156,6 +160,7 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     twin.ok().says(&["a duplicate shares", "vsctl redundancy set"]);
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"])
+        .ok()
         .says(&["same bytes as Twin: First"]);
     tools.vsctl(&["repair", "pause"]).ok();
     tools
@@ -177,7 +182,10 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
     tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["come back in about 10m"]);
     assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
-    tools.vsctl(&["status"]).says(&["of purged, moved or derived chunks come back in about 10m"]);
+    tools
+        .vsctl(&["status"])
+        .ok()
+        .says(&["of purged, moved or derived chunks come back in about 10m"]);
     tools.configure(&[("drop.delay", "1s")]);
     poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
 }
@@ -232,7 +240,7 @@ fn a_pipe_gets_every_item_of_a_list() {
     ] {
         assert_eq!(tools.vsctl(list).ok().out().lines().count(), 104, "{list:?}");
     }
-    assert_eq!(tools.vsctl(&["ls", "-q", "--limit", "7"]).out().lines().count(), 7);
+    assert_eq!(tools.vsctl(&["ls", "-q", "--limit", "7"]).ok().out().lines().count(), 7);
     assert_eq!(tools.ls(&[]).len(), 100, "a document has a token for the rest");
 }
 
@@ -262,6 +270,9 @@ fn an_ipv6_address_without_brackets_is_answered_with_them() {
         "vsd serve --join",
         "vsd serve --listen",
     ] {
-        node.tools().shell(&format!("{line} ::1:7400")).says(&["write `[::1]:7400`"]);
+        node.tools()
+            .shell(&format!("{line} ::1:7400"))
+            .fails(2, "VS-E0201")
+            .says(&["write `[::1]:7400`"]);
     }
 }

@@ -272,7 +272,7 @@ fn subscriptions_have_folders_and_no_line_is_an_option() {
         (output.code, column(&output.json_lines(), "status")),
         (9, vec!["failed".to_owned(), "imported".to_owned()])
     );
-    output.says(&["'--version' is not a valid URL"]);
+    output.exits(9).says(&["'--version' is not a valid URL"]);
     assert_eq!(column(&tools.ls(&[]), "folder"), ["Science/Physics"]);
     assert_eq!(fs::read_to_string(archive).expect("it is readable"), "generic old\n");
 }

@@ -131,7 +131,7 @@ impl Owner {
 
     #[track_caller]
     fn read(&self, id: &str, track: &str) -> Vec<u8> {
-        self.ask(&format!("download {id} - --track {track}")).ok().stdout
+        self.ask(&format!("download {id} - --track {track}")).ok().into_inner().stdout
     }
 
     /// Stops as many machines as the videos are said to survive, and reads the videos. No alarm is

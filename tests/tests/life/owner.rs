@@ -8,7 +8,7 @@ use std::{
 use serde_json::Value;
 use tempfile::TempDir;
 use vs_tests::{
-    Output, Tools,
+    Checked, Output, Tools,
     line::{must, vsctl},
     random::Rng,
     s3::S3,
@@ -103,7 +103,7 @@ impl Owner {
 
     /// The same for a command that has to succeed. A video may be busy with a worker or a move.
     #[track_caller]
-    pub(super) fn command(&self, line: &str) -> Output {
+    pub(super) fn command(&self, line: &str) -> Checked {
         let output = self.try_command(line);
         if output.code != CONFLICT {
             return output.ok();

@@ -83,9 +83,11 @@ fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
     const ISOLATED: &str = "PATH=$PATH:/usr/sbin unshare --net --map-root-user";
 
     let node = Node::start(&[]);
+    if node.tools().shell(&format!("{ISOLATED} true")).code != 0 {
+        return eprintln!("skipped: network namespaces are not allowed");
+    }
     if node.tools().shell(&format!("{ISOLATED} ip link")).code != 0 {
-        eprintln!("skipped: it needs the command `ip` and network namespaces");
-        return;
+        return eprintln!("skipped: iproute2 is not installed");
     }
 
     let send_with = |plain_rtmp: &str| {
@@ -94,9 +96,6 @@ fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
         program::run(command.env("SCRIPT", FROM_ANOTHER_MACHINE).env("CLIP", Clip::Short.path()))
     };
     let refused = send_with("false");
-    assert_ne!(
-        refused.says(&["Server error: other machines may not send RTMP without TLS"]).code,
-        0
-    );
+    refused.exits_nonzero().says(&["Server error: other machines may not send RTMP without TLS"]);
     send_with("true").ok();
 }

@@ -110,7 +110,7 @@ fn assert_restored(backup: &str, key: &str, link: &Issued) {
     // The key outlasts its owner.
     must(admin, "live end Maths");
     must(admin, "user rm ana --yes");
-    send(&format!("{server}/{key}"), AS_IT_IS).says(&["may no longer upload"]);
+    send(&format!("{server}/{key}"), AS_IT_IS).exits_nonzero().says(&["may no longer upload"]);
     must(admin, "live channel set Maths --owner admin");
     assert_ne!(teach(admin, &format!("{server}/{key}"), 12_000), third);
 }
@@ -143,7 +143,7 @@ fn channels_times_and_breaks_are_managed_over_http() {
     );
 
     let rotated = ask("POST /channels/Maths/rotate-key", json!({})).json();
-    send(text(&added["rtmp_url"]), AS_IT_IS).says(&["the stream key is wrong"]);
+    send(text(&added["rtmp_url"]), AS_IT_IS).exits_nonzero().says(&["the stream key is wrong"]);
     assert_eq!(teach(node.tools(), text(&rotated["rtmp_url"]), 12_000), stream["video_id"]);
     let on_break = ["break", "resume"].map(|act| {
         ask(&format!("POST /streams/Fractions/{act}"), json!({})).json()["on_break"].clone()

@@ -39,7 +39,9 @@ fn messages_stay_with_the_recording_in_search_and_in_a_backup() {
     must(restored, "download Wedding");
     assert_eq!(decoded(&restored.home().join("Wedding.mp4"), "video"), CLIP_FRAMES);
     assert_eq!(restored.items(&["chat", "ls", "Wedding"]), tools.items(&["chat", "ls", "Wedding"]));
-    vsctl(restored, "chat post Wedding Again --name Seller").says(&["has muted you"]);
+    vsctl(restored, "chat post Wedding Again --name Seller")
+        .fails(4, "VS-E0401")
+        .says(&["has muted you"]);
 }
 
 #[test]

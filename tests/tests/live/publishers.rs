@@ -18,6 +18,7 @@ fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
     let stream = Stream::create(node.tools(), "Wedding");
 
     send(&stream.rtmp_url.replace(&stream.key, "guess"), AS_IT_IS)
+        .exits_nonzero()
         .says(&["the stream key is wrong"]);
     let whip = |key: &str| {
         http::ask(node.addr(), "POST", &format!("/whip/{key}"), &[], b"no offer")
@@ -30,12 +31,12 @@ fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
 
     let mut first = keep_sending(&stream.rtmp_url);
     stream.await_recorded_ms(1);
-    send(&stream.rtmp_url, AS_IT_IS).says(&["already has a publisher"]);
+    send(&stream.rtmp_url, AS_IT_IS).exits_nonzero().says(&["already has a publisher"]);
     assert!(first.is_alive());
 
     let rotated = Stream::printed_by(node.tools(), "live rotate-key Wedding");
     assert_ne!(first.wait().code, 0);
-    send(&stream.rtmp_url, AS_IT_IS).says(&["the stream key is wrong"]);
+    send(&stream.rtmp_url, AS_IT_IS).exits_nonzero().says(&["the stream key is wrong"]);
     send(&rotated.rtmp_url, AS_IT_IS).ok();
     stream.until("the second take", |row| row["takes"] == 2);
 }
@@ -49,7 +50,7 @@ fn a_taken_port_is_reported_and_opened_once_it_is_free() {
     let other_program = TcpListener::bind((host, port)).expect("the port is free");
 
     vsctl(tools, "live create Wedding").ok().says(&["cannot listen", "live.rtmp_port"]);
-    vsctl(tools, "doctor").says(&["live.rtmp_port"]);
+    vsctl(tools, "doctor").ok().says(&["live.rtmp_port"]);
     must(tools, "ls");
 
     drop(other_program);

@@ -63,12 +63,14 @@ fn a_stream_whose_publisher_stays_away_ends_by_itself_and_outlives_its_removal()
     let node = Node::start(&[]);
     let tools = node.tools();
     tools.configure(&[("live.grace", "1s")]);
-    node.vsd(&["serve", "--set", "live.grace=1s"]).says(&["vsctl settings set live.grace"]);
+    node.vsd(&["serve", "--set", "live.grace=1s"])
+        .fails(3, "VS-E0301")
+        .says(&["vsctl settings set live.grace"]);
     let [stream, _] = ["Lecture", "Cancelled"].map(|title| Stream::create(tools, title));
 
     send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.until("the end", |row| row["state"] == "ended");
-    send(&stream.rtmp_url, AS_IT_IS).says(&["its stream has ended"]);
+    send(&stream.rtmp_url, AS_IT_IS).exits_nonzero().says(&["its stream has ended"]);
 
     must(tools, "live rm Lecture");
     must(tools, "live rm Cancelled");
@@ -84,13 +86,13 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
     let [stream, _] = ["Wedding", "Next-year"].map(|title| Stream::create(tools, title));
     send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
-    vsctl(tools, "download Wedding").says(&["no finished recording"]);
-    vsctl(tools, "video reprocess Wedding").says(&["it is a live stream"]);
+    vsctl(tools, "download Wedding").fails(6, "VS-E0601").says(&["no finished recording"]);
+    vsctl(tools, "video reprocess Wedding").fails(6, "VS-E0601").says(&["it is a live stream"]);
     stream.end();
 
     must(tools, "download Wedding");
-    vsctl(tools, "download Wedding").says(&["Wedding.mp4 exists"]);
-    vsctl(tools, "download Wedding mistyped/film.mp4").says(&["cannot write"]);
+    vsctl(tools, "download Wedding").fails(6, "VS-E0601").says(&["Wedding.mp4 exists"]);
+    vsctl(tools, "download Wedding mistyped/film.mp4").fails(1, "VS-E0103").says(&["cannot write"]);
     assert!(!tools.home().join("mistyped").exists());
 
     must(tools, "download --all --to all");

@@ -122,11 +122,12 @@ fn each_generated_file_gives_its_expected_result() {
     assert_indexes(tools);
     let cut_off = tools.vsctl(&[Path::new("upload"), &everyday::folder().join("cut-off.mp4")]).ok();
     cut_off.says(&["the file is cut off: ", " of 20s are missing"]);
-    tools.vsctl(&["show", "cut-off.mp4"]).says(&["the file is cut off"]);
+    tools.vsctl(&["show", "cut-off.mp4"]).ok().says(&["the file is cut off"]);
     tools
         .try_upload(&everyday::folder().join("bad-sound.mkv"), &[])
+        .ok()
         .says(&["audio stream 1 is kept in the original only"]);
-    tools.vsctl(&["show", "hdr.mov"]).says(&["HDR (HLG)"]);
+    tools.vsctl(&["show", "hdr.mov"]).ok().says(&["HDR (HLG)"]);
     assert!(tools.vsctl(&["show", "many-tracks.mkv"]).ok().out().lines().count() < 35);
     node.assert_alive();
     node.await_clean();

@@ -68,7 +68,7 @@ fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for()
     ffmpeg.release();
     removal.wait().ok();
     assert_eq!(append(node, &on_leaving_node, SENT_BYTES, &file[SENT_BYTES..]).status, 410);
-    vsctl(tools, "status").says(&["1 in flight"]);
+    vsctl(tools, "status").ok().says(&["1 in flight"]);
 
     // The other one goes on where it was, and its chunks go to the nodes that are left.
     assert_eq!(append(node, &on_staying_node, SENT_BYTES, &file[SENT_BYTES..]).status, 204);

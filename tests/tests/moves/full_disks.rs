@@ -15,6 +15,7 @@ use tempfile::TempDir;
 use vs_core::id::Epoch;
 use vs_tests::{
     Cluster, Mount, Node, Tools,
+    line::text,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered, repeated_numbered},
     storage::{
@@ -428,16 +429,21 @@ fn a_full_cluster_refuses_uploads_until_videos_are_purged() {
         let output = tools.try_upload(&path(number), &[]);
         if output.code != 0 {
             output.fails(11, "VS-E1101");
+            return None;
         }
-        output.code == 0
+        let id = text(&output.json_lines()[0]["video_id"]).to_owned();
+        Some(Video::load(&tools, id, &path(number)))
     };
+
+    // Large videos fill most of the disks, and small ones find the limit.
+    library.fill(&cluster, 65);
     let mut number = 1;
-    while try_store(number) {
-        library.videos.push(Video::store(&tools, &path(number), &[]));
+    while let Some(video) = try_store(number) {
+        library.videos.push(video);
         number += 1;
     }
     assert!(disks.fill(3) > WARN_PERCENT, "refused at {} %", disks.fill(3));
-    assert!(!try_store(number), "it is refused again");
+    assert!(try_store(number).is_none(), "it is refused again");
     disks.await_reported(&cluster);
     assert_refused_at_once(&cluster, &tools);
     assert_eq!(tools.ls(&["--filter", "status=ready"]).len(), library.videos.len());
@@ -447,8 +453,7 @@ fn a_full_cluster_refuses_uploads_until_videos_are_purged() {
         let video = library.videos.pop().expect("there is a video");
         tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
     }
-    poll_slowly("space for another video", || try_store(number).then_some(()));
-    library.videos.push(Video::store(&tools, &path(number), &[]));
+    library.videos.push(poll_slowly("space for another video", || try_store(number)));
     await_collected(&cluster, &tools);
     library.assert_all_read();
     cluster.assert_raft_safety();

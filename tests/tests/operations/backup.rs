@@ -471,6 +471,7 @@ fn a_damaged_video_is_repaired_in_place() {
         (tools.show(&video.id)["status"] == "damaged").then_some(())
     });
     vsctl(tools, "doctor")
+        .exits(1)
         .says(&["1 video with chunks that cannot be rebuilt", "vsctl backup restore"]);
 
     // the good copy stays

@@ -73,7 +73,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     let admin = library.admin();
     let [gateway, worker, storage] =
         ["gateway", "worker", "storage"].map(|role| Pod::new(&library, role));
-    storage.launch().wait().says(&["node.ephemeral", "keep data"]);
+    storage.launch().wait().exits(3).says(&["node.ephemeral", "keep data"]);
 
     let serving = gateway.start();
     let working = worker.start();
@@ -102,7 +102,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
         "exec vsd serve --join $PEERS --token-file $JOIN_TOKEN \
          --data-dir $VSD_NODE_DATA_DIR-ephemeral/data",
     );
-    with_old_files.wait().says(&["with an empty node.data_dir"]);
+    with_old_files.wait().exits(6).says(&["with an empty node.data_dir"]);
 
     // One that crashes comes back as another node.
     admin.configure(&[("repair.grace", "1s")]);
@@ -114,7 +114,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     signal(serving.pid(), Signal::SIGSTOP);
     await_members(&library, &["n1"]);
     signal(serving.pid(), Signal::SIGCONT);
-    serving.wait().says(&["this ephemeral node was removed"]);
+    serving.wait().exits(6).says(&["this ephemeral node was removed"]);
 
     // The leader has by now watched for long enough to take a silent node for dead.
     let _serving = gateway.start();

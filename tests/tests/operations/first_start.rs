@@ -57,6 +57,7 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     let addr = node.addr().to_owned();
     tools
         .vsctl(&["ls"])
+        .fails(7, "VS-E0702")
         .says(&[&format!("`vsd serve --data-dir {} --listen {addr}`", node.data_dir().display())]);
     let disk = node.work_dir().join("disk");
     fs::rename(node.data_dir(), &disk)

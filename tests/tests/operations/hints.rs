@@ -76,8 +76,8 @@ fn replace_a_disk(cluster: &mut Cluster) {
 fn lose_the_key(cluster: &mut Cluster) {
     cluster.kill(UNLUCKY);
     fs::remove_file(path_of(cluster, "key")).expect("the key is removed");
-    let refused = cluster.node(UNLUCKY).vsd(&["serve"]);
-    let way_out = commands(&refused.fails(3, "VS-E0301").err, "vsd lost-key")[0];
+    let refused = cluster.node(UNLUCKY).vsd(&["serve"]).fails(3, "VS-E0301");
+    let way_out = commands(&refused.err, "vsd lost-key")[0];
 
     // The other hint is for a node that has encrypted nothing. Whoever follows it gets the same way
     // out.
@@ -102,8 +102,8 @@ fn wipe_the_node(cluster: &mut Cluster) {
     cluster.node_mut(UNLUCKY).wipe();
     follow(cluster, &format!("cd {} && rm -r a b && mkdir a b", path_of(cluster, "").display()));
     cluster.node_mut(UNLUCKY).set_first_start(FirstStart::Refuse);
-    let refused = cluster.node(UNLUCKY).vsd(&["serve"]);
-    let hint = refused.fails(3, "VS-E0302").err.split_once("hint: ").expect("it has a hint").1;
+    let refused = cluster.node(UNLUCKY).vsd(&["serve"]).fails(3, "VS-E0302");
+    let hint = refused.err.split_once("hint: ").expect("it has a hint").1;
     let [token, join, remove] = commands(hint, "vs")[..] else { panic!("not three steps: {hint}") };
 
     follow(cluster, token);

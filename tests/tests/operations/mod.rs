@@ -10,6 +10,7 @@ mod hints;
 mod monitoring;
 mod nginx;
 mod prometheus;
+mod readme;
 mod serve;
 mod soak;
 mod traces;

@@ -185,7 +185,11 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     ["repair pause", "rebalance pause", "scrub pause"].iter().for_each(|line| must(&tools, line));
     node.await_metric("vsd_cluster_paused{work=\"rebalance\"}", |paused| paused == 1.0);
     vsctl(&tools, "status").ok().says(&["repair is paused", "rebalance is paused"]);
-    vsctl(&tools, "doctor").says(&["repair is paused", "→ vsctl repair resume", "→ chmod o= "]);
+    vsctl(&tools, "doctor").exits(1).says(&[
+        "repair is paused",
+        "→ vsctl repair resume",
+        "→ chmod o= ",
+    ]);
     for flags in [&["--fix", "--dry-run"][..], &[]] {
         let checks = doctor(&tools, flags);
         assert_checks(&checks, "failed", &[&fixable[..], &others].concat());
@@ -388,6 +392,17 @@ fn healthcheck_fails_while_the_node_is_frozen_or_dead() {
     node.vsd(&["healthcheck"]).fails(1, "VS-E0104");
     node.kill();
     node.vsd(&["healthcheck"]).fails(1, "VS-E0104").says(&[node.addr()]);
+}
+
+#[test]
+fn healthcheck_waits_for_a_node_that_starts_later() {
+    let mut node = Node::start(&[]);
+    node.kill();
+
+    let waiting = program::start(&mut node.vsd_command(&["healthcheck", "--wait", "5min"]), None);
+    node.vsd(&["healthcheck", "--wait", "1s"]).fails(1, "VS-E0104");
+    node.restart();
+    waiting.wait().ok().says(&["ready"]);
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn an_earlier_run_resets_only_the_named_video_and_asks_before_more_people_see_it
     };
     vsctl(admin, &format!("backup restore b Mistake --at {first}")).fails(2, "VS-E0502");
     let restore = format!("backup restore b {named} --at {first}");
-    vsctl(admin, &restore).says(&["let every account see"]);
+    vsctl(admin, &restore).fails(12, "VS-E1201").says(&["let every account see"]);
     assert_eq!(state(&named), json!(["Mistake", []]));
 
     vsctl(admin, &format!("{restore} --yes")).ok().says(&["1 reset"]);

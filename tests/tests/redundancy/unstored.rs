@@ -77,7 +77,7 @@ fn an_upload_without_its_original_is_stored_only_with_its_tracks_and_its_loss_is
     assert!(
         upload_problem(cluster.node(0)).is_some_and(|detail| detail.contains("was lost with n3"))
     );
-    vsctl(&tools, "doctor").says(&["cluster uploads", "was lost with n3"]);
+    vsctl(&tools, "doctor").exits(1).says(&["cluster uploads", "was lost with n3"]);
     vsctl(&tools, "status").ok().says(&["was lost with n3"]);
     let resume = format!("session resume {id} {}", file.display());
     vsctl(&tools, &resume)

@@ -3,7 +3,11 @@
 mod backed_up;
 mod citations;
 mod deployment_files;
+mod fresh_builds;
 mod imports;
+mod lints;
 mod mutants;
+mod packages;
 mod rocksdb_build;
+mod scratch;
 mod tidy;

@@ -1,9 +1,11 @@
 //! The scripts that provide RocksDB, on sources so small that they compile in a moment.
 
-use std::{fs, os::unix::fs::PermissionsExt, path::Path};
+use std::{fs, path::Path};
 
 use tempfile::TempDir;
-use vs_tests::{Output, program, repo};
+use vs_tests::{Checked, program, repo};
+
+use super::scratch::write_script;
 
 const UNITS: usize = 16;
 /// Two files for each unit.
@@ -14,11 +16,6 @@ const COMPILER: &str = r#"#!/bin/sh
 case "$*" in *unit09.cc*) [ ! -e "$0.dies" ] || kill -9 $$ ;; esac
 g++ "$@" && echo "$*" | grep -o 'unit[0-9a-z-]*\.cc' >> "$0.log"
 "#;
-
-fn write_script(path: &Path, text: &str) {
-    fs::write(path, text).expect("the script is written");
-    fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("the mode is set");
-}
 
 /// Sources as librocksdb-sys lays them out. The two files of the first unit define the same private
 /// name.
@@ -56,9 +53,7 @@ fn a_build_that_was_interrupted_goes_on_with_the_missing_units() {
     };
 
     fs::write(compiler.with_extension("dies"), "").expect("it is written");
-    let interrupted = build();
-    assert_eq!(interrupted.code, 1, "{interrupted}");
-    interrupted.says(&["Finished units are kept"]);
+    build().exits(1).says(&["Finished units are kept"]);
     assert!(!path("out/librocksdb.a").exists());
 
     fs::remove_file(compiler.with_extension("dies")).expect("it is removed");
@@ -81,8 +76,21 @@ fn a_build_that_was_interrupted_goes_on_with_the_missing_units() {
     }
 }
 
+#[test]
+fn the_library_needs_no_extension_of_x86_64() {
+    let folder = tempfile::tempdir().expect("a temporary folder is created");
+    let sources = folder.path().join("sources");
+    write_sources(&sources);
+    let guard =
+        "#if __SSE3__ || __PCLMUL__ || __POPCNT__ || __BMI__\n#error not portable\n#endif\n";
+    fs::write(sources.join("build_version.cc"), guard).expect("it is written");
+
+    let mut command = program::bare(repo::root().join(".dev/rocksdb-compile.sh"));
+    program::run(command.arg(sources).arg(folder.path().join("out"))).ok();
+}
+
 /// The folder that `.dev/env.sh` chooses and whether it is linked statically, as a line of output.
-fn choice(cache: &Path, variables: &[(&str, &str)]) -> Output {
+fn choice(cache: &Path, variables: &[(&str, &str)]) -> Checked {
     let mut command = program::bare("sh");
     command
         .args(["-c", r#". .dev/env.sh && echo "$ROCKSDB_LIB_DIR static=${ROCKSDB_STATIC:-no}""#]);
@@ -97,6 +105,7 @@ fn programs_that_are_installed_never_get_the_shared_library() {
         crate=$(grep -A 1 '^name = "librocksdb-sys"' Cargo.lock | cut -s -d '"' -f 2 | tail -n 1)
         fetched="$0/v-stack/rocksdb-${crate#*+}-$(uname -m)-conda"
         compiled="$0/v-stack/rocksdb-$crate-$(uname -m)-gcc$(g++ -dumpfullversion)"
+        compiled="$compiled-$(.dev/rocksdb-compile.sh --flags-id)"
         mkdir -p "$fetched/lib" "$compiled"
         touch "$fetched/complete" "$fetched/lib/librocksdb.so" "$compiled/librocksdb.a""#;
     program::run(

@@ -104,8 +104,10 @@ fn a_long_outage_damages_nothing_and_holds_up_only_the_tier() {
     let seconds =
         std::env::var("VS_S3_OUTAGE_S").map_or(20, |text| text.parse().expect("it is a number"));
     std::thread::sleep(std::time::Duration::from_secs(seconds));
-    vsctl(tools, "doctor").says(&["waiting for tier cold"]);
-    vsctl(tools, &format!("download {} copy", there.id)).says(&["cannot read from tier cold"]);
+    vsctl(tools, "doctor").exits(1).says(&["waiting for tier cold"]);
+    vsctl(tools, &format!("download {} copy", there.id))
+        .exits_nonzero()
+        .says(&["cannot read from tier cold"]);
     moving.assert_reads(tools);
 
     proxy.set(Mode::Faithful);

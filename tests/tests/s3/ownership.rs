@@ -32,12 +32,18 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
         |place: &str, flags: &str| vsctl(tools, &format!("tier add new {place} {flags} --encrypt"));
     let url = format!("--url http://127.0.0.1:{}", s3.port());
 
-    add("s3://films/a", &url).says(&["AWS_ACCESS_KEY_ID is not set", "--credentials-file"]);
-    add("s3://films/a", &s3.flags().replace(&url, &format!("{url}/films"))).says(&["--url"]);
+    add("s3://films/a", &url)
+        .fails(3, "VS-E0301")
+        .says(&["AWS_ACCESS_KEY_ID is not set", "--credentials-file"]);
+    add("s3://films/a", &s3.flags().replace(&url, &format!("{url}/films")))
+        .fails(2, "VS-E0201")
+        .says(&["--url"]);
     fs::write(tools.home().join("wrong"), s3.variables().join("\n") + "0").expect("it is written");
-    add("s3://films/a", &format!("{url} --credentials-file wrong")).says(&["keys", "credentials"]);
+    add("s3://films/a", &format!("{url} --credentials-file wrong"))
+        .fails(3, "VS-E0301")
+        .says(&["keys", "credentials"]);
     proxy.set(Mode::WrongClock);
-    add("s3://films/a", &s3.flags_through(proxy.port)).says(&["clock"]);
+    add("s3://films/a", &s3.flags_through(proxy.port)).fails(3, "VS-E0301").says(&["clock"]);
     proxy.set(Mode::Away);
     add("s3://films/a", &s3.flags_through(proxy.port)).fails(7, "VS-E0706").says(&["--url"]);
     assert!(s3.keys("").is_empty() && !tools.home().join("new.key").exists());
@@ -99,9 +105,22 @@ fn a_recovered_library_deletes_nothing_until_it_claims_the_tier_and_then_the_old
     assert_deletes_nothing(&node, &s3, 3);
 }
 
-/// Nothing tells that something will not happen, so this waits for several times `drop.delay`.
+/// Returns how many requests of any kind the node has sent to its tiers.
+fn tier_requests(node: &Node) -> f64 {
+    let mut metrics = node.metrics();
+    metrics.retain(|name, _| name.starts_with("vsd_tier_requests_total"));
+    metrics.values().sum()
+}
+
+/// Nothing tells that something will not happen. So this waits for several times `drop.delay`, and
+/// until the node has looked at the tier several times, which takes longer on a slow machine.
 fn assert_deletes_nothing(node: &Node, s3: &S3, objects: usize) {
+    let requests_before = tier_requests(node);
     std::thread::sleep(std::time::Duration::from_secs(4));
+    poll_slowly("further looks at the tier", || {
+        (tier_requests(node) >= requests_before + 3.0).then_some(())
+    });
+
     assert_eq!(s3.keys("tier/objects/").len(), objects, "{}", node.log());
 }
 

@@ -80,7 +80,7 @@ fn a_missing_or_changed_object_damages_its_video_and_a_purge_deletes_the_rest() 
     s3.flip_bit(key);
     must(tools, "tier check cold");
     must(tools, "scrub pause");
-    vsctl(tools, "scrub status").says(&["tier cold is paused"]);
+    vsctl(tools, "scrub status").ok().says(&["tier cold is paused"]);
     vsctl(tools, "scrub start --wait").fails(8, "VS-E0801").says(&["1 video", "tier cold"]);
     await_damaged(tools, &videos[0], true);
     s3.flip_bit(key);
@@ -92,7 +92,7 @@ fn a_missing_or_changed_object_damages_its_video_and_a_purge_deletes_the_rest() 
     await_status(tools, "missing from tier cold");
     await_damaged(tools, &videos[1], false);
 
-    vsctl(tools, &format!("show {}", videos[0].id)).says(&[key.trim_start_matches("tier/")]);
+    vsctl(tools, &format!("show {}", videos[0].id)).ok().says(&[key.trim_start_matches("tier/")]);
     vsctl(tools, &format!("purge {} --yes", videos[0].id)).ok().says(&["in tier cold"]);
     await_object_count(&s3, 3);
     must(tools, "tier check cold --deep");

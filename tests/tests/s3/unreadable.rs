@@ -27,7 +27,7 @@ fn library(s3: &S3, proxy: &S3Proxy) -> (Node, [Video; 2]) {
 
 fn assert_scrub_marks_only_the_first(tools: &Tools, videos: &[Video; 2], why: &str) {
     vsctl(tools, "tier check cold --deep").fails(8, "VS-E0801").says(&["1 video"]);
-    vsctl(tools, &format!("show {}", videos[0].id)).says(&[
+    vsctl(tools, &format!("show {}", videos[0].id)).ok().says(&[
         "damaged",
         FIRST_ASSET.trim_start_matches('/'),
         why,

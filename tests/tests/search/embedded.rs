@@ -78,7 +78,7 @@ fn with_encryption_doctor_warns_until_subtitles_are_left_out() {
         node.stop(Signal::SIGTERM);
         node.add_setting(setting);
         node.restart();
-        assert_eq!(vsctl(node.tools(), "doctor -o json").out().contains(advice), is_warned);
+        assert_eq!(vsctl(node.tools(), "doctor -o json").ok().out().contains(advice), is_warned);
     }
 }
 

@@ -32,7 +32,7 @@ fn a_worker_makes_searchable_subtitles_when_asked_and_for_new_videos() {
     let tools = &node.tools().clone();
     upload(tools, &["Old.mp4"]);
     let refused = vsctl(tools, "track add Old transcript");
-    assert_ne!(refused.says(&["whisper.cpp", "speech.model"]).code, 0);
+    refused.fails(6, "VS-E0601").says(&["whisper.cpp", "speech.model"]);
 
     let stand_in = node.work_dir().join("whisper");
     fs::write(&stand_in, STAND_IN).expect("the file is written");
@@ -56,7 +56,7 @@ fn a_worker_makes_searchable_subtitles_when_asked_and_for_new_videos() {
     assert_eq!(track_of(tools, "Has subtitles", "transcript"), None);
 
     assert_eq!(vsctl(tools, "track add Old transcript --language fr --wait").code, 1);
-    vsctl(tools, "job logs j3").says(&["the model is broken"]);
+    vsctl(tools, "job logs j3").ok().says(&["the model is broken"]);
 }
 
 #[test]

@@ -1033,9 +1033,12 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
             .for_each(|key| node.add_setting(key))
     });
     let mut outputs = vec![
-        typing(&admin, &["user", "add", "eva", "--password-stdin", "-vvv"], PASSWORD).ok(),
+        typing(&admin, &["user", "add", "eva", "--password-stdin", "-vvv"], PASSWORD)
+            .ok()
+            .into_inner(),
         typing(&eva, &["login", "--user", "eva", "--password-stdin", "--yes", "-vvv"], PASSWORD)
-            .ok(),
+            .ok()
+            .into_inner(),
         log_in_as(&eva, "eva", "mistyped-password"),
         log_in_as(&eva, PASSWORD, "eva"),
         log_in(&eva, &api.secret[..110]),
@@ -1079,7 +1082,10 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
         "config view",
     ] {
         outputs.push(
-            admin.vsctl(&line.split(' ').chain(["-o", "json", "-vvv"]).collect::<Vec<_>>()).ok(),
+            admin
+                .vsctl(&line.split(' ').chain(["-o", "json", "-vvv"]).collect::<Vec<_>>())
+                .ok()
+                .into_inner(),
         );
     }
 

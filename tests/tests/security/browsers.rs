@@ -39,7 +39,7 @@ fn the_certificate_has_the_name_of_the_url_and_outlasts_a_restart() {
 
     library.restart_with(&[]);
     assert_eq!(certificate(&library), first);
-    library.admin().vsctl(&["doctor", "-o", "wide"]).says(&["SHA-256 fingerprint"]);
+    library.admin().vsctl(&["doctor", "-o", "wide"]).ok().says(&["SHA-256 fingerprint"]);
 }
 
 #[test]

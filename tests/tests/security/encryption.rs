@@ -228,7 +228,7 @@ fn a_wrong_or_missing_key_is_refused_and_destroys_nothing() {
     }
     for file in [Some(&*wrong), None] {
         let checked = fsck(&node, file, &["--fix"]);
-        assert_eq!(checked.says(&[id]).code, 1, "{checked}");
+        checked.exits(1).says(&[id]);
         assert_eq!(contents(), before, "after {checked}");
     }
 
@@ -345,11 +345,14 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     fsck(cluster.node(2), Some(&key), &[]).ok();
     flip_bit(cluster.node(2), largest).expect("the bit is flipped");
     let found = fsck(cluster.node(2), Some(&key), &[]);
-    assert_eq!(found.says(&["damaged"]).code, 1, "{found}");
+    found.exits(1).says(&["damaged"]);
 
     cluster.restart(2);
     tools.await_available();
-    tools.vsctl(&["scrub", "start", "--wait", "--node", "n3"]).says(&["damaged"]);
+    tools
+        .vsctl(&["scrub", "start", "--wait", "--node", "n3"])
+        .fails(8, "VS-E0801")
+        .says(&["damaged"]);
     poll_slowly("the chunk to be found damaged and repaired", || {
         let metrics = cluster.node(2).metrics();
         (metrics["vsd_scrub_damaged_total"] >= 1.0 && metrics["vsd_damaged_chunks"] == 0.0)

@@ -129,7 +129,9 @@ fn a_removed_node_makes_no_links_and_its_removal_warns_of_those_that_it_made() {
     });
 
     for command in ["node ping n3", "logs n3", "scrub status --node n3"] {
-        vsctl(cluster.tools(0), command).says(&["n3 was removed from the cluster"]);
+        vsctl(cluster.tools(0), command)
+            .fails(7, "VS-E0702")
+            .says(&["n3 was removed from the cluster"]);
     }
     must(cluster.tools(0), "scrub status");
 
@@ -206,7 +208,9 @@ fn only_the_player_of_a_link_may_be_framed_and_oembed_tells_only_of_what_a_link_
         admin,
         &["share", &video, "--site", "school.example", "--site", "http://lms:8080"],
     );
-    vsctl(admin, &format!("share {video} --site school.example/page")).says(&["is not a site"]);
+    vsctl(admin, &format!("share {video} --site school.example/page"))
+        .fails(2, "VS-E0201")
+        .says(&["is not a site"]);
 
     let ancestors = |answer: http::Answer| {
         let policy = answer.header("content-security-policy").expect("every answer has one");

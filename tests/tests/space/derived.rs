@@ -103,7 +103,9 @@ fn an_original_stays_stored_where_deriving_gains_little_or_is_off() {
 
     tools.configure(&[("originals.derive", "off")]);
     assert_stored(&numbered(Clip::Short, 2, &node.work_dir()));
-    vsctl(tools, "settings set originals.derive maybe").says(&["neither `on` nor `off`"]);
+    vsctl(tools, "settings set originals.derive maybe")
+        .fails(2, "VS-E0201")
+        .says(&["neither `on` nor `off`"]);
 }
 
 #[test]
@@ -145,7 +147,7 @@ fn a_file_that_is_damaged_in_the_spool_is_neither_derived_nor_stored() {
     fs::write(&spooled, bytes).expect("the spool is written");
 
     ffmpeg.release();
-    upload.wait().says(&["the spool file differs from what was received"]);
+    upload.wait().fails(8, "VS-E0801").says(&["the spool file differs from what was received"]);
     assert_eq!(tools.ls(&[]), [] as [Value; 0]);
 }
 
@@ -259,7 +261,7 @@ fn a_chunk_that_is_damaged_on_its_way_reaches_neither_a_file_nor_a_pipe() {
     // Its node has the only replica, so the download to the pipe has to end there.
     proxy.damage_next_chunk();
     let line = format!("vsctl -e {} download {id} - > {}", tools.endpoint(), copy.display());
-    tools.shell(&line).says(&["corrupt copy"]);
+    tools.shell(&line).fails(8, "VS-E0801").says(&["corrupt copy"]);
     assert!(read(&file).starts_with(&read(&copy)));
 }
 

@@ -45,7 +45,7 @@ fn a_library_shrinks_in_a_job_that_can_be_paused_and_survives_kills() {
 
     let before = df(&tools);
     vsctl(&tools, "df").ok().says(&["come back with", "originals.derive on"]);
-    assert!(!vsctl(&tools, "doctor").out().contains("name chunks that are gone"));
+    assert!(!vsctl(&tools, "doctor").ok().out().contains("name chunks that are gone"));
 
     // At this rate the job takes minutes.
     tools.configure(&[("repair.rate", "64KiB/s"), ("originals.derive", "on")]);
@@ -53,7 +53,9 @@ fn a_library_shrinks_in_a_job_that_can_be_paused_and_survives_kills() {
     let job = text(&job["id"]);
     must(&tools, &format!("job pause {job}"));
     vsctl(&tools, "df").ok().says(&["paused shrink job"]);
-    vsctl(&tools, &format!("job cancel {job} --yes")).says(&["originals.derive off"]);
+    vsctl(&tools, &format!("job cancel {job} --yes"))
+        .fails(6, "VS-E0601")
+        .says(&["originals.derive off"]);
 
     cluster.kill_all(&[0, 1, 2]);
     cluster.restart_all(&[0, 1, 2]);
@@ -79,10 +81,10 @@ fn a_library_shrinks_in_a_job_that_can_be_paused_and_survives_kills() {
     assert!(freed.abs_diff(promised) < promised / 20, "{freed} of {promised} bytes came back");
     assert_eq!(after["shrinkable_bytes"], 0);
 
-    vsctl(&tools, "doctor").says(&["name chunks that are gone", "cluster snapshot --save"]);
+    vsctl(&tools, "doctor").ok().says(&["name chunks that are gone", "cluster snapshot --save"]);
     must(&tools, &format!("cluster snapshot --save {}/new", cluster.work_dir().display()));
     poll_slowly("the snapshot to be known", || {
-        (!vsctl(&tools, "doctor").out().contains("name chunks that are gone")).then_some(())
+        (!vsctl(&tools, "doctor").ok().out().contains("name chunks that are gone")).then_some(())
     });
 }
 

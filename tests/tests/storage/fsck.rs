@@ -212,7 +212,7 @@ fn traces_of_a_crash_are_normal_and_damage_is_fixed_where_possible() {
             (1, vec!["footer_damaged".to_owned()]),
             "{output}"
         );
-        assert!(fsck(&node, &[]).err.contains("vsd fsck --fix"));
+        assert!(fsck(&node, &[]).exits(1).err.contains("vsd fsck --fix"));
         let fixed = fsck(&node, &["--fix", "--json"]).ok();
         assert_eq!(kinds(&fixed, "mended"), ["footer_damaged"], "{fixed}");
         assert_eq!(

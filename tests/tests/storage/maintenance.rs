@@ -152,7 +152,7 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
     let _ = node.tools().upload(&Clip::Heavy.path(), &[]);
     let vsctl = |node: &Node, verb: &str| {
         let output = node.tools().vsctl(&["scrub", verb]).ok();
-        output.err
+        output.into_inner().err
     };
     let plan = node.tools().vsctl(&["scrub", "start", "--dry-run"]).ok();
     assert!(plan.out().starts_with("plan: check ") && scrub(&node)["state"] == "idle", "{plan}");

@@ -7,7 +7,7 @@ use std::{
 
 use serde_json::Value;
 use vs_tests::{
-    Node, Output, Tools, http,
+    Checked, Node, Tools, http,
     line::text,
     program::{bare, run},
     wait::wait_for,
@@ -63,7 +63,7 @@ impl Library {
 
     /// Runs `vsctl upload` with these arguments, which has to succeed.
     #[track_caller]
-    pub(super) fn upload(&self, args: &[&str]) -> Output {
+    pub(super) fn upload(&self, args: &[&str]) -> Checked {
         self.tools().vsctl(&[&["upload"], args].concat()).ok()
     }
 

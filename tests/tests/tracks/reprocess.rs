@@ -30,7 +30,7 @@ fn await_done(tools: &Tools, kind: &str, count: usize) {
 }
 
 fn assert_original_is_whole(tools: &Tools, video: &str) {
-    let bytes = tools.vsctl(&["download", video, "-"]).ok().stdout;
+    let bytes = tools.vsctl(&["download", video, "-"]).ok().into_inner().stdout;
     assert_eq!(sha256_of(&bytes), text(&tools.show(video)["sha256"]), "{video}");
 }
 
