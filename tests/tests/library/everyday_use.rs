@@ -121,7 +121,10 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
                 && session["durable_bytes"] != 0
                 && session["durable_bytes"] != session["size_bytes"]
         };
-        wait_for("progress to show", || tools.sessions(&[]).into_iter().find(is_partly_there));
+        // The file before it may still be processed, and then has a session too.
+        wait_for("progress to show", || {
+            matches!(&tools.sessions(&[])[..], [only] if is_partly_there(only)).then_some(())
+        });
 
         let interrupted = upload.interrupt();
         assert!(
