@@ -223,6 +223,18 @@ tests:
               runbook: "Have its consumer read the library again, and raise events.keep or events.max."
   - interval: 1m
     input_series:
+      - {series: 'vsd_journal_failing{job="vsd", instance="a"}', values: '0x9 1x60'}
+    alert_rule_test:
+      - {alertname: VsdJournalFailing, eval_time: 9m}
+      - alertname: VsdJournalFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, instance: a, severity: page}
+            exp_annotations:
+              summary: "The metadata journal cannot be written, so no upload is reported as stored."
+              runbook: "`vsctl doctor` says what is wrong with the disks."
+  - interval: 1m
+    input_series:
       - {series: 'vsd_tier_up{job="vsd", instance="a", tier="cold"}', values: '1x9 0x60'}
     alert_rule_test:
       - {alertname: VsdTierDown, eval_time: 9m}

@@ -149,6 +149,13 @@ groups:
         annotations:
           summary: "Videos survive fewer losses of nodes than their scheme promises."
           runbook: "`vsctl status` names the command."
+      - alert: VsdJournalFailing
+        expr: vsd_journal_failing > 0
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "The metadata journal cannot be written, so no upload is reported as stored."
+          runbook: "`vsctl doctor` says what is wrong with the disks."
       - alert: VsdTierDown
         expr: max by (job, tier) (vsd_tier_up) == 0
         for: 10m

@@ -92,12 +92,15 @@ enum Command {
     #[command(after_help = "It gets a new id and keeps its chunks.\n\nExamples:\n  vsd rejoin \
                             --config /etc/vsd.toml\n  vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
     Rejoin(init::RejoinArgs),
-    /// Recover from one node after most voters were lost for good.
-    #[command(after_help = "Changes that only the lost nodes had are lost. Start nodes that come \
-                            back with\n`vsd serve --join ADDR`: they keep their \
-                            chunks.\n\nExamples:\n  vsd recover --force-new-cluster --dry-run \
-                            --data-dir /srv/v\n  vsd recover --force-new-cluster --data-dir \
-                            /srv/v")]
+    /// Bring a library back from its disks, or from one node of a lost cluster.
+    #[command(
+        after_help = "--from-disks is for the only voter, when its metadata is lost, damaged or old.\n\
+                            --force-new-cluster is for when most voters are lost for good. Restart other\n\
+                            nodes with `vsd serve --join ADDR` afterwards: they keep their chunks.\n\n\
+                            Examples:\n  vsd recover --from-disks /mnt/a/chunks /mnt/b/chunks --data-dir /srv/v\n  \
+                            vsd recover --from-disks --dry-run --config /etc/vsd.toml\n  \
+                            vsd recover --force-new-cluster --data-dir /srv/v"
+    )]
     Recover(recover::RecoverArgs),
 }
 

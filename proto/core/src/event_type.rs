@@ -72,6 +72,8 @@ event_types! {
     DiskFreed = "disk.freed", "all its disks have room again";
     DiskFailed = "disk.failed", "alarm: a chunk directory of a node is missing or takes no writes";
     DiskRecovered = "disk.recovered", "all its chunk directories work again";
+    MetadataDiverged = "metadata.diverged", "alarm: the metadata of a node differs from the leader's";
+    MetadataConverged = "metadata.converged", "it no longer differs";
     ChunksDegraded = "chunks.degraded", "alarm: some chunks have fewer replicas than they should";
     ChunksRepaired = "chunks.repaired", "all chunks have their replicas again";
     ChunksMissing = "chunks.missing", "alarm: some chunks cannot be read";

@@ -97,6 +97,10 @@ mutants! {
         ObjectNotReadBack,
         /// The objects of a pending version count as garbage.
         PendingObjectDeleted,
+        /// An upload is reported as stored before the metadata journal has it.
+        StoredBeforeJournal,
+        /// Garbage collection does not wait for the metadata journal.
+        DeletedBeforeJournal,
         /// A slice of a stream is committed although its chunks were not written.
         SliceNotWritten,
         /// A slice that the log has refused counts as recorded.

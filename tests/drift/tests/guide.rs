@@ -76,6 +76,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd rejoin", STOPPED, End::Refused(3)),
     ("vsd lost-key --config", STOPPED, End::Succeeds),
     ("vsd lost-key", STOPPED, End::Refused(3)),
+    ("vsd recover --from-disks", STOPPED, End::Succeeds),
     ("vsd recover", STOPPED, End::Refused(2)),
     ("vsd admin-token", LIVE, End::Succeeds),
     ("vsd healthcheck", LIVE, End::Succeeds),
@@ -169,6 +170,7 @@ const CASES: &[(&str, &str, End)] = &[
 /// What the examples call things, and what they are here; in this order.
 const NAMES: &[(&str, &str)] = &[
     ("docker compose exec -T n1 ", ""),
+    ("/mnt/a/chunks /mnt/b/chunks", "stopped/chunks"),
     ("kubectl exec vsd-0 -- ", ""),
     ("/run/v-stack/", ""),
     ("schedule /media/", "schedule $HOME/"),

@@ -66,8 +66,9 @@ fn other_folders_and_newer_data_directories_are_left_unchanged() {
     let _ = node.stop(Signal::SIGTERM);
     let identity = node.data_dir().join("node.toml");
     let text = fs::read_to_string(&identity).expect("the file is readable");
-    let newer = text.replace("format = 2\n", "format = 3\n");
-    assert_ne!(newer, text, "{text}");
+    let (body, _checksum) = text.split_once('#').expect("the file ends with a checksum");
+    let newer = body.replace("format = 2\n", "format = 3\n");
+    assert_ne!(newer, body, "{text}");
     fs::write(&identity, &newer).expect("the file is written");
     let output = run(&mut node.command());
     output.fails(3, "VS-E0302");

@@ -8,7 +8,7 @@ const GUIDE: &str = "man/guide/";
 /// Where each promise and each invariant has its text.
 const PROMISES: &str = "man/guide/guarantees.md";
 /// Families of ids that comments cite: `DUR-1`.
-const FAMILIES: &[&str] = &["DUR", "INT", "CON", "AVL", "DSK", "SEC"];
+const FAMILIES: &[&str] = &["DUR", "INT", "CON", "AVL", "DSK", "JRN", "SEC"];
 
 /// A page's headings as a browser names them, and its text.
 fn pages() -> BTreeMap<String, BTreeSet<String>> {

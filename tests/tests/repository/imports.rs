@@ -18,7 +18,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     (
         "vsd/core/cluster/src",
-        &["catalog", "search", "repair", "tier", "derive", "gc", "layout", "cluster"],
+        &["catalog", "search", "repair", "tier", "derive", "gc", "journal", "layout", "cluster"],
     ),
     ("vsd/core/media/src", &["clip", "encode", "live", "rtmp", "playlists", "upload", "frames"]),
     (
@@ -32,6 +32,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "log_filter",
             "metrics",
             "config",
+            "checked_toml",
             "files",
             "system",
             "poll",
@@ -42,7 +43,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsd/store/src", &["bench", "faults", "maintenance", "storage"]),
     ("vsd/meta/src", &["bench", "testing", "meta", "raft", "sealing", "tls"]),
-    ("vsd/cluster/src", &["testing", "tier", "join", "repair", "gc", "cluster"]),
+    ("vsd/cluster/src", &["testing", "tier", "join", "journal", "repair", "gc", "cluster"]),
     (
         "vsd/library/src",
         &[

@@ -75,12 +75,12 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
     node.kill();
     tools.shell("cd ../library/meta/raft && echo x > CURRENT").ok();
     for _ in 0..5 {
-        node.vsd(&["serve"]).fails(3, "VS-E0302").says(&["vsd rejoin"]);
+        node.vsd(&["serve"]).fails(3, "VS-E0302").says(&["--from-disks"]);
     }
     tools.shell("rm -r ../library/meta").ok();
     node.vsd(&["serve", "--bootstrap"])
         .fails(3, "VS-E0302")
-        .says(&["its chunks are untouched", "vsd snapshot load"]);
+        .says(&["its chunks are untouched", "--from-disks"]);
 }
 
 #[test]

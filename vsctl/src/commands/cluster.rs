@@ -13,6 +13,7 @@ use vs_client::{connect::follow::watch_cluster, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
+    text::sanitize,
     unit::{format_hms, human_duration},
 };
 use vs_json::{
@@ -60,7 +61,16 @@ Examples:
 const TRANSFER_AFTER_HELP: &str = "\
 Examples:
   vsctl cluster transfer n2
-  vsctl cluster transfer --dry-run";
+  vsctl cluster transfer --dry-run
+
+With two machines only one votes. Naming the other moves the vote there.";
+const ACCEPT_SIZE_AFTER_HELP: &str = "\
+Examples:
+  vsctl cluster accept-size --dry-run
+  vsctl cluster accept-size --yes
+
+It ends the alarm that stays after `vsctl node rm --lost`. No copy is deleted,
+and videos get more copies again when you add a node.";
 const SNAPSHOT_AFTER_HELP: &str = "\
 Examples:
   vsctl cluster snapshot
@@ -74,6 +84,10 @@ Examples:
   vsctl cluster verify -o wide
 
 Exits 8 when a node differs from the leader, 9 when some did not answer.";
+
+/// Either side may be the one with the newer videos, so the hint retires neither.
+const DIVERGED_HINT: &str = "remove no node yet; to keep the videos of both sides, follow \"Two \
+                             histories\" in the guide's failures.md";
 
 /// Older states are shown with their age. Nodes hear from the leader once a second.
 const STALE_AFTER_MS: u64 = 2_500;
@@ -90,6 +104,7 @@ pub(crate) enum ClusterCommand {
     Transfer(TransferArgs),
     Snapshot(SnapshotArgs),
     Verify(VerifyArgs),
+    AcceptSize(AcceptSizeArgs),
     Explain(explain::ExplainArgs),
     Secure(secure::SecureArgs),
     #[command(subcommand)]
@@ -111,7 +126,12 @@ pub(crate) struct WatchArgs {}
 #[command(after_help = MEMBERS_AFTER_HELP)]
 pub(crate) struct MembersArgs {}
 
-/// Transfer leadership to another voter
+/// Go on with fewer nodes after a loss; asks first
+#[derive(Args, Debug)]
+#[command(after_help = ACCEPT_SIZE_AFTER_HELP)]
+pub(crate) struct AcceptSizeArgs {}
+
+/// Transfer leadership, or the only vote, to another node
 #[derive(Args, Debug)]
 #[command(after_help = TRANSFER_AFTER_HELP)]
 pub(crate) struct TransferArgs {
@@ -150,6 +170,7 @@ pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Ex
         }
         ClusterCommand::Snapshot(args) => snapshot(args, app).await,
         ClusterCommand::Verify(VerifyArgs {}) => verify(app).await,
+        ClusterCommand::AcceptSize(AcceptSizeArgs {}) => accept_size(app).await,
         ClusterCommand::Secure(args) => secure::run(args, app).await,
         ClusterCommand::Upgrade(command) => upgrade::run(command, app).await,
     }
@@ -296,6 +317,23 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
+async fn accept_size(app: &App) -> anyhow::Result<Exit> {
+    let call = rpc!(operations.accept_cluster_size);
+    let plan = app.query(v1::AcceptClusterSizeRequest { dry_run: true }, call).await?;
+    if !plan.changed {
+        app.print_message("nothing to accept: the alarms miss no node that was removed");
+        return Ok(Exit::Ok);
+    }
+
+    let outlook = sanitize(&plan.outlook);
+    if !app.dry_run {
+        app.confirm(&format!("{outlook}; accept that?")).await?;
+        app.query(v1::AcceptClusterSizeRequest { dry_run: false }, call).await?;
+    }
+    app.print_change(&format!("accept that {outlook}"), &format!("accepted: {outlook}"));
+    Ok(Exit::Ok)
+}
+
 async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
     SNAPSHOTS.check(&app.style)?;
 
@@ -351,7 +389,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
         );
         return Err(failure
             .because(format!("compared at index {index}"))
-            .hint(replace_node_hint(app))
+            .hint(DIVERGED_HINT)
             .into());
     }
     if !unknown.is_empty() {
@@ -364,20 +402,6 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
 
     app.print_message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
     Ok(Exit::Ok)
-}
-
-/// How to replace a node whose metadata differs from the leader's.
-fn replace_node_hint(app: &App) -> String {
-    let join = if app.connector().uses_tls() {
-        "as an admin run `vsctl node token > join.token`, then there `vsd serve --join HOST:PORT \
-         --token-file join.token`"
-    } else {
-        "`vsd serve --join HOST:PORT`"
-    };
-    format!(
-        "keep its data directory, and start the node with an empty one: {join}; remove its old id \
-         with `vsctl node rm NODE --lost`"
-    )
 }
 
 #[cfg(test)]

@@ -211,6 +211,9 @@ async fn add(
         dry_run: app.dry_run,
     };
     let added = app.mutate(request, rpc!(meta.add_track)).await?;
+    for warning in &added.warnings {
+        app.print_message(&format!("! {}", sanitize(warning)));
+    }
 
     let names = added.tracks.join(", ");
     let job = added.job.map(JobId);

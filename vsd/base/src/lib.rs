@@ -3,6 +3,7 @@
 
 pub mod at_once;
 pub mod call;
+pub mod checked_toml;
 pub mod config;
 pub mod files;
 pub mod http;

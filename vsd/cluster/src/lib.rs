@@ -5,6 +5,7 @@
 pub mod cluster;
 pub mod gc;
 pub mod join;
+pub mod journal;
 pub mod repair;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

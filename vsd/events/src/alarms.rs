@@ -3,7 +3,7 @@
 //! Invariant: an alarm ends only if the opposite is observed. A new leader, which knows nothing yet,
 //! leaves all as they are.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
 use vs_wire::v1;
@@ -42,6 +42,9 @@ async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
         .flat_map(|node| observe_node(meta, node))
         .collect();
     observed.extend(observe_chunks(&repairer.status()));
+    if meta.local().view().upgrade()?.has_divergence_alarm() {
+        observed.extend(observe_replicas(meta, &raised));
+    }
 
     for (alarm, cause) in observed {
         if raised.contains(&alarm) != cause.is_some() {
@@ -70,10 +73,33 @@ fn observe_node(meta: &Meta, node: &v1::NodeInfo) -> Vec<Observation> {
         (NodeState::Down, _) => vec![(Alarm::NodeDown(id), Some(format!("{id} does not answer")))],
         (NodeState::Up, Some(report)) if meta.has_heard(id) => all_three(
             report.filling_percent.map(|percent| format!("a disk of {id} is {percent} % full")),
-            (!report.storage_faults.is_empty()).then(|| report.storage_faults.join("; ")),
+            disk_fault(report),
         ),
         _ => Vec::new(),
     }
+}
+
+fn observe_replicas(meta: &Meta, raised: &BTreeSet<Alarm>) -> Vec<Observation> {
+    let mut verdicts = meta.replica_verdicts();
+    verdicts.retain(|node, _| !meta.is_removed(*node));
+    let removed =
+        raised.iter().filter_map(|alarm| alarm.node()).filter(|node| meta.is_removed(*node));
+    verdicts.extend(removed.map(|node| (node, true)));
+
+    let observe = |(node, is_same): (NodeId, bool)| {
+        let cause = (!is_same).then(|| format!("the metadata of {node} differs from the leader's"));
+        (Alarm::MetadataDiverged(node), cause)
+    };
+    verdicts.into_iter().map(observe).collect()
+}
+
+/// What keeps a node's directories from taking chunks or the metadata journal.
+fn disk_fault(report: &v1::NodeReport) -> Option<String> {
+    let mut faults = report.storage_faults.clone();
+    if report.journal.as_ref().is_some_and(|journal| journal.dirs.is_empty()) {
+        faults.push("the metadata journal cannot be written".to_owned());
+    }
+    (!faults.is_empty()).then(|| faults.join("; "))
 }
 
 fn observe_chunks(status: &RepairStatus) -> Vec<Observation> {

@@ -29,6 +29,7 @@ use vsd_library::{
     library::find::{find_own_channel, find_own_video, find_video},
     upload::begin::access_of,
 };
+use vsd_meta::meta::StateRead;
 use vsd_meta::meta::cluster_view::addrs_with_role;
 
 use crate::{
@@ -93,12 +94,22 @@ impl LiveService {
 
         // Its addresses must work at once, also if this node has only just heard of it.
         self.update_ports();
-        self.describe(&state.view(), call, &video, &stream)
+        let mut described = self.describe(&state.view(), call, &video, &stream)?;
+        described.warnings.extend(self.journal_warning(&state).await);
+        Ok(described)
+    }
+
+    /// Waits until the metadata journal has the recorded lengths in this state (JRN-1). Returns a
+    /// warning if it does not get them.
+    async fn journal_warning(&self, state: &StateRead) -> Option<String> {
+        let failure = self.hub.meta.confirm_journaled(state).await.err()?;
+        Some(format!("the end of the recording is not safe yet: {}", failure.what))
     }
 
     #[boxed]
     pub async fn list(&self, call: &Call) -> Result<Vec<v1::Stream>, Failure> {
         let state = self.hub.meta.freshest().await;
+        let warning = self.journal_warning(&state).await;
         let view = state.view();
         let visibility = Visibility::new(&view, &call.caller)?;
 
@@ -120,7 +131,13 @@ impl LiveService {
         found.truncate(PAGE_ITEMS_MAX as usize);
 
         self.update_ports();
-        found.iter().map(|(video, stream)| self.describe(&view, call, video, stream)).collect()
+        let mut streams = Vec::new();
+        for (video, stream) in &found {
+            let mut described = self.describe(&view, call, video, stream)?;
+            described.warnings.extend(warning.clone());
+            streams.push(described);
+        }
+        Ok(streams)
     }
 
     #[boxed]
@@ -153,7 +170,11 @@ impl LiveService {
 
         self.update_ports();
         match state.view().stream(id)? {
-            Some(stream) => self.describe(&state.view(), call, &video, &stream),
+            Some(stream) => {
+                let mut described = self.describe(&state.view(), call, &video, &stream)?;
+                described.warnings.extend(self.journal_warning(&state).await);
+                Ok(described)
+            }
             None => Ok(v1::Stream {
                 state: v1::StreamState::Ended.into(),
                 reconnecting: false,

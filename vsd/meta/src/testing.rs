@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, ops::Deref, path::Path, sync::Arc, time::Durati
 use tempfile::TempDir;
 use uuid::Uuid;
 use vs_core::id::{ClusterId, NodeId, UploadId, VideoId};
-use vsd_base::boxed;
+use vsd_base::{boxed, config::JournalMode};
 use vsd_core_state::{
     meta::{
         Command, UploadBegin,
@@ -126,6 +126,8 @@ pub(crate) fn options(dir: &Path) -> MetaOptions {
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
         heartbeat_interval: RAFT_HEARTBEAT_INTERVAL,
+        journal: JournalMode::Off,
+        disks: Default::default(),
     }
 }
 

@@ -19,9 +19,15 @@ use vsd_base::config::{Config, ConfigSources, NodeConfig, environment};
 /// Commands that take all of [`ConfigFlags`].
 const NODE_COMMANDS: [&str; 5] =
     ["vsd admin-token", "vsd serve", "vsd init", "vsd rejoin", "vsd lost-key"];
-/// Commands that take `--config` and `--data-dir`.
-const STOPPED_NODE_COMMANDS: [&str; 5] =
-    ["vsd fsck", "vsd recover", "vsd snapshot save", "vsd inspect chunk", "vsd inspect superblock"];
+/// Commands that take `--config`, `--data-dir` and `--set`.
+const STOPPED_NODE_COMMANDS: [&str; 6] = [
+    "vsd fsck",
+    "vsd recover",
+    "vsd snapshot save",
+    "vsd snapshot load",
+    "vsd inspect chunk",
+    "vsd inspect superblock",
+];
 
 #[derive(Debug, Args)]
 pub(crate) struct ConfigFlags {
@@ -95,11 +101,15 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
 
     let mut target = HintTarget::default();
     for (flag, value) in sources.file.iter().map(|file| ("--config", absolute(file))).chain(given) {
-        let stopped =
-            STOPPED_NODE_COMMANDS.into_iter().filter(|_| matches!(flag, "--config" | "--data-dir"));
-        target.flags.extend(
-            NODE_COMMANDS.into_iter().chain(stopped).map(|command| (command, flag, value.clone())),
-        );
+        target.flags.extend(NODE_COMMANDS.map(|command| (command, flag, value.clone())));
+
+        // These have no use for the address, but pass it on to the `vsd serve` in their own hints.
+        let (flag, value) = if flag == "--listen" {
+            ("--set", format!("node.listen={value}"))
+        } else {
+            (flag, value)
+        };
+        target.flags.extend(STOPPED_NODE_COMMANDS.map(|command| (command, flag, value.clone())));
     }
 
     if config.node.listen != NodeConfig::default().listen {
@@ -119,7 +129,7 @@ fn socket_addr(text: &str) -> Result<SocketAddr, String> {
     text.parse().map_err(|_| if is_host_port(text) { why.to_owned() } else { not_host_port(text) })
 }
 
-fn key_value(text: &str) -> Result<(String, String), String> {
+pub(super) fn key_value(text: &str) -> Result<(String, String), String> {
     let (key, value) = text.split_once('=').ok_or("write it as KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
 }

@@ -16,6 +16,8 @@ use vsd_base::config::Config;
 pub(super) struct FileOwner {
     uid: u32,
     gid: u32,
+    /// Whether files of other users than root are given away too.
+    takes_all_files: bool,
     data_dir: PathBuf,
     chunk_dirs: Vec<PathBuf>,
     marker_dir: PathBuf,
@@ -44,10 +46,29 @@ impl FileOwner {
         Ok(Self::new(config, user.uid.as_raw(), user.gid.as_raw()))
     }
 
+    /// The named user, or else the owner of the data directory, or else that of the chunks.
+    pub(super) fn of_recovered_node(
+        config: &Config,
+        name: Option<&str>,
+    ) -> Result<Option<Self>, Failure> {
+        if let Some(name) = name {
+            // On a new system, the user of vsd may have another number than the files on the disks.
+            let mut owner = Self::named(config, name)?;
+            owner.iter_mut().for_each(|owner| owner.takes_all_files = true);
+            return Ok(owner);
+        }
+
+        let of_chunks =
+            config.chunk_dirs().into_iter().find_map(|dir| fs::metadata(dir.join("dir.toml")).ok());
+        Ok(Self::of_data_dir(config)
+            .or_else(|| Self::new(config, of_chunks.as_ref()?.uid(), of_chunks.as_ref()?.gid())))
+    }
+
     fn new(config: &Config, uid: u32, gid: u32) -> Option<Self> {
         (geteuid().is_root() && uid != 0).then(|| Self {
             uid,
             gid,
+            takes_all_files: false,
             data_dir: config.node.data_dir.clone(),
             chunk_dirs: config.chunk_dirs(),
             marker_dir: config.node.marker_dir.clone(),
@@ -57,7 +78,7 @@ impl FileOwner {
     /// Gives away a directory and what root owns in it. Links in it are not followed.
     fn give(&self, path: &Path) -> io::Result<()> {
         let file = fs::symlink_metadata(path)?;
-        if file.uid() == 0 {
+        if file.uid() == 0 || self.takes_all_files {
             lchown(path, Some(self.uid), Some(self.gid))?;
         }
         if file.is_dir() { entries(path).try_for_each(|entry| self.give(&entry)) } else { Ok(()) }

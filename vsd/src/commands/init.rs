@@ -11,7 +11,7 @@ use vsd_cluster::join::{
     data_dir::{self, DataDir, InitMode},
     first_start::{StartMode, open_data_dir, owner_of_chunks},
     marker::MarkerFile,
-    request::{Seeds, join_cluster, rejoin_cluster},
+    request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster},
 };
 
 use super::{
@@ -97,6 +97,7 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
     let owner = FileOwner::of_data_dir(&config);
     let root = &config.node.data_dir;
+    let members = members_for_rejoin(&config, &args.members, MarkerFile::of(&config).as_ref())?;
 
     // If the data directory was lost, the chunk directories say which node this is.
     let mut data = match owner_of_chunks(&config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
@@ -108,14 +109,16 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
         }
     };
 
-    let members = [
-        args.members.clone(),
-        MarkerFile::of(&config).map(|marker| marker.members()).unwrap_or_default(),
-    ]
-    .concat();
     let previous = data.identity.node;
     admitted_in_time(&members, rejoin_cluster(&mut data, &config, &members)).await?;
-    report(&format!("✓ {previous} is {} now, with its chunks", data.identity.node), owner.is_some())
+
+    let node = data.identity.node;
+    let done = if node == previous {
+        format!("✓ {node} has joined the recovered cluster, with its chunks")
+    } else {
+        format!("✓ {previous} is {node} now, with its chunks")
+    };
+    report(&done, owner.is_some())
 }
 
 async fn admitted_in_time(

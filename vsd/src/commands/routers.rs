@@ -15,7 +15,9 @@ use vsd_admin::{
     operations::OperationsService,
 };
 use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddress};
-use vsd_cluster::{cluster::chunks::ChunkSender, gc::collector::GarbageCollector};
+use vsd_cluster::{
+    cluster::chunks::ChunkSender, gc::collector::GarbageCollector, journal::keeper::journal_metrics,
+};
 use vsd_core_state::{access::caller::Caller, meta::table::Role};
 use vsd_gateway::{routes, state::Gateway};
 use vsd_jellyfin::server::JellyfinServer;
@@ -123,6 +125,7 @@ impl Scrape {
             node.search.metrics(&index, to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
+            journal_metrics(&node.meta, to);
             counters.repair_sender.metrics("repair", to);
 
             if let Some(gate) = counters.gate.upgrade() {

@@ -33,10 +33,18 @@ use vsd_cluster::{
         ephemeral,
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
-        request::{Seeds, join_cluster, rejoin_cluster, source_ip},
+        request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster, source_ip},
+        way_back::WayBack,
+    },
+    journal::{
+        keeper::JournalKeeper,
+        key_files::{self, KeyFiles},
+        recovery_mark,
+        survey::DiskSurvey,
     },
     repair::executor::spawn_repairer,
 };
+use vsd_core_cluster::journal::{format::JournalOwner, reader::ScanDepth};
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::{
@@ -147,6 +155,12 @@ async fn run_node(
     let logins = Arc::new(Logins::new(config)?);
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
 
+    let owner = JournalOwner { cluster: data.identity.cluster, node: data.identity.node };
+    let disks = DiskSurvey::read(&config.chunk_dirs(), &keys, ScanDepth::SkipRows).owned_by(owner);
+    recovery_mark::check_and_clear(&data.meta(), &disks)?;
+    let keys = NodeKeys { storage: keys, journaled: disks.current_key_files() };
+    key_files::repair(&keys.journaled, &config.node.data_dir)?;
+
     let listeners = bind_ports(config).await?;
 
     let seeds = tokio::select! {
@@ -155,7 +169,7 @@ async fn run_node(
     };
 
     let reserve = Arc::new(MetaReserve::open(&data.meta()));
-    let meta = Meta::open(meta_options(config, &data, seeds, timing)?).await?;
+    let meta = open_meta(config, meta_options(config, &data, seeds, timing, &disks)?).await?;
     data.set_incarnation(meta.incarnation())?;
 
     // The ports are served before the node is ready, since it needs other nodes to get ready.
@@ -233,8 +247,26 @@ async fn find_cluster(
         return join_cluster(data, config, members).await;
     }
     tracing::warn!(path = %data.meta().display(), "the metadata of this node is lost");
-    let remembered = marker.map(MarkerFile::members).unwrap_or_default();
-    rejoin_cluster(data, config, &[members, &remembered].concat()).await
+    rejoin_cluster(data, config, &members_for_rejoin(config, members, marker)?).await
+}
+
+/// Opens the metadata. If it is damaged, the error names the way back for this very node.
+async fn open_meta(config: &Config, options: MetaOptions) -> Result<Meta, Failure> {
+    Meta::open(options).await.map_err(|error| {
+        if error.needs_recovery() {
+            Failure::from(error).hint(WayBack::of(config).hint())
+        } else {
+            error.into()
+        }
+    })
+}
+
+/// The keys that a node has read before it starts.
+struct NodeKeys {
+    /// The keys for encryption at rest.
+    storage: KeyRing,
+    /// The key files that the metadata journal has saved.
+    journaled: KeyFiles,
 }
 
 /// Resolves once the daemon is closing.
@@ -247,6 +279,7 @@ struct RunningNode {
     store: Arc<ChunkStore>,
     maintenance: MaintenanceService,
     gc: Arc<GarbageCollector>,
+    journal: JournalKeeper,
     repairer_task: JoinHandle<()>,
     repairer_stop: CancellationToken,
     uploader: Uploader,
@@ -266,7 +299,7 @@ impl RunningNode {
         data: &mut DataDir,
         gate: &Arc<Gate>,
         reserve: &Arc<MetaReserve>,
-        keys: KeyRing,
+        keys: NodeKeys,
         closed: watch::Receiver<bool>,
         faults: Option<&Arc<FaultInjector>>,
     ) -> Result<(Self, Routers), Failure> {
@@ -274,6 +307,7 @@ impl RunningNode {
         become_member(config, data, meta).await?;
 
         let id = data.identity.node;
+        let NodeKeys { storage: keys, journaled } = keys;
         let open_disk = |path: &Path, lock| match faults {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
             None => RealDisk::new(path, Some(lock)),
@@ -282,6 +316,8 @@ impl RunningNode {
             open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
+        let journal =
+            JournalKeeper::start(config, meta.clone(), store.clone(), keys.clone(), journaled);
         let presence = Arc::new(Presence::default());
         meta.set_node_info_source(local_node_info(&store, reserve, presence.clone(), config));
 
@@ -348,6 +384,7 @@ impl RunningNode {
             store,
             maintenance,
             gc,
+            journal,
             repairer_task,
             repairer_stop,
             uploader,
@@ -385,6 +422,7 @@ impl RunningNode {
             tracing::error!(%error, "the server task failed");
         }
 
+        self.journal.stop().await;
         let maintenance = self.maintenance;
         let store = self.store;
         let shutdown =
@@ -416,6 +454,7 @@ fn spawn_background(
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(node.admin.clone().keep_comparing_replicas()),
         tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
         tokio::spawn(node.search.clone().run()),
         tokio::spawn(node.live.clone().run()),
@@ -503,6 +542,7 @@ fn local_node_info(
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
             file_systems: file_systems.clone(),
+            ..v1::NodeReport::default()
         };
         v1::NodeInfo {
             report: Some(report),
@@ -589,6 +629,7 @@ fn meta_options(
     data: &DataDir,
     seeds: Seeds,
     timing: Timing,
+    disks: &DiskSurvey,
 ) -> Result<MetaOptions, Failure> {
     let identity = &data.identity;
     let first =
@@ -612,6 +653,8 @@ fn meta_options(
         timing,
         election_timeout: config.metadata.election_timeout.0,
         heartbeat_interval: heartbeat_interval(timing, config.metadata.election_timeout.0),
+        journal: config.metadata.journal,
+        disks: disks.evidence(),
     })
 }
 
@@ -663,7 +706,9 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
                     .because(why)
                     .hint("acknowledged changes are safe: fix the cause and start vsd again");
             }
-            if let Err(failure) = ephemeral::check_not_removed(meta) {
+            if let Err(failure) =
+                ephemeral::check_not_removed(meta).and(meta.check_not_rolled_back())
+            {
                 return failure;
             }
             meta.poller().next_poll(FATAL_POLL_INTERVAL).await;

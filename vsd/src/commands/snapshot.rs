@@ -28,15 +28,27 @@ use vsd_base::{
     config::{Config, NodeConfig, node_spec},
     system::{print, rfc3339, wall_ms},
 };
-use vsd_cluster::{join::data_dir, tier::snapshot_objects::Head};
+use vsd_cluster::{
+    join::{data_dir, replacement::Replacement},
+    journal::survey::DiskSurvey,
+    tier::snapshot_objects::Head,
+};
+use vsd_core_cluster::journal::{format::JournalOwner, reader::ScanDepth};
 use vsd_core_state::meta::table::Role;
 use vsd_meta::{
-    raft::{offline, rebuild::rebuild_state_if_damaged, snapshot_file::SnapshotInfo},
+    raft::{
+        offline::{self, OfflineMeta, OwnDisks},
+        rebuild::rebuild_state_if_damaged,
+        rollback::Rollback,
+        snapshot_file::SnapshotInfo,
+    },
     sealing::SealingKeys,
 };
+use vsd_store::storage::key_file::load_keys;
 
 use super::{
     file_owner::FileOwner,
+    recover::source::check_readable,
     stopped_node::{NodeArgs, to_json},
     tier_snapshot::TierArgs,
 };
@@ -49,10 +61,13 @@ pub(crate) enum SnapshotCommand {
                             /etc/vsd.toml --json")]
     Save(SaveArgs),
     /// Create a single-node cluster from a snapshot, in an empty data directory.
-    #[command(after_help = "The old nodes come back, with their chunks, with `vsd serve --join \
+    #[command(
+        after_help = "The node keeps the chunk directories in its configuration. Other old nodes come\n\
+                            back, with their chunks, with `vsd serve --join \
                             ADDR`.\n\nExamples:\n  vsd snapshot load /backup/v.snapshot \
                             --data-dir /srv/new\n  vsd snapshot load s3://films/tier \
-                            --key-file cold.key --data-dir /srv/new")]
+                            --key-file cold.key --data-dir /srv/new"
+    )]
     Load(LoadArgs),
     /// Read a whole file, check it, and say what is in it.
     #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  vsd snapshot \
@@ -79,6 +94,9 @@ pub(crate) struct LoadArgs {
     tier: TierArgs,
     #[command(flatten)]
     place: NodeArgs,
+    /// Load it although the chunk directories have a newer journal
+    #[arg(long)]
+    accept_loss: bool,
     /// Say what would be done, and change nothing
     #[arg(long)]
     dry_run: bool,
@@ -274,7 +292,7 @@ fn json_of(
 
 fn load(args: &LoadArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
-    let _owner = FileOwner::of_data_dir(&config);
+    let _owner = FileOwner::of_recovered_node(&config, None)?;
     if !config.node.roles.contains(&Role::Metadata) {
         return Err(Failure::new(
             ErrorCode::Config,
@@ -284,25 +302,50 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
 
     let root = &config.node.data_dir;
     let Checked { file, index, saved, head, .. } = open_checked(&args.file, &args.tier)?;
+
+    // A new node may get its key later. `vsd serve` reports one that is missing.
+    let keys = load_keys(&config.storage).unwrap_or_default();
+    let survey = DiskSurvey::read(&config.chunk_dirs(), &keys, ScanDepth::SkipRows);
+    let disks = survey.own_disks();
+    check_data_dir(root, disks.as_ref())?;
+    if !args.accept_loss {
+        check_no_newer_journal(&survey, index, saved.as_ref())?;
+    }
+
     if args.dry_run {
         let of = saved.map(|saved| format!(" of cluster {}", saved.cluster)).unwrap_or_default();
-        data_dir::ensure_empty(root)?;
+        let node = disks.map_or("a new node".to_owned(), |disks| disks.owner.node.to_string());
         return print(&format!(
-            "plan: a new node in {} becomes a cluster of one, with the metadata{of} up to entry \
-             {index}\n",
+            "plan: {node} in {} becomes a cluster of one, with the metadata{of} up to entry {index}\n",
             root.display()
         ));
     }
 
     let who = format!("vsd snapshot, process {}", std::process::id());
-    let loaded = data_dir::create_from_snapshot(root, &who, |folder| {
-        Ok(offline::load_snapshot(&file, folder, &node_spec(&config), wall_ms())?)
-    })?;
+    let load = |folder: &Path| {
+        Ok(offline::load_snapshot(&file, folder, &node_spec(&config), disks.as_ref(), wall_ms())?)
+    };
+    let loaded = match &disks {
+        None => data_dir::create_from_snapshot(root, &who, load)?,
+        Some(disks) => {
+            let replacement = Replacement::begin(root, &who)?;
+            let loaded = load(&replacement.staging_dir())?;
+            let is_adopted =
+                disks.owner == JournalOwner { cluster: loaded.cluster, node: loaded.node };
+            if !is_adopted {
+                return Err(not_in_snapshot(disks));
+            }
+            replacement.finish(loaded, &survey.current_key_files())?;
+            loaded
+        }
+    };
     if let Some(head) = &head {
         SealingKeys::new(root).add(&head.sealing_keys)?;
     }
 
-    print_next_steps(&config, head.as_ref());
+    let has_other_nodes =
+        offline::summarize_offline(&root.join("meta"), loaded.node)?.addrs.len() > 1;
+    print_next_steps(&config, head.as_ref(), has_other_nodes);
     print(&format!(
         "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry \
          {index}\n",
@@ -310,16 +353,60 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     ))
 }
 
+/// Refuses a data directory that is not empty, unless it is that of the disks' node and its metadata
+/// cannot be used.
+fn check_data_dir(root: &Path, disks: Option<&OwnDisks>) -> Result<(), Failure> {
+    let meta = root.join("meta");
+    let is_usable = OfflineMeta::open(&meta).is_ok() && Rollback::read_note(&meta).is_none();
+    match disks {
+        Some(disks) if !is_usable => Replacement::check(root, disks),
+        _ => data_dir::ensure_empty(root),
+    }
+}
+
+fn not_in_snapshot(disks: &OwnDisks) -> Failure {
+    let JournalOwner { cluster, node } = disks.owner;
+    let what = format!("the chunk directories belong to {node} of cluster {}", cluster.short());
+    Failure::new(ErrorCode::Conflict, what)
+        .because(
+            "the snapshot does not know that node, so it could not use them; nothing was changed",
+        )
+        .hint("load a snapshot of that node, or name other directories in storage.dirs")
+}
+
+/// Refuses a snapshot that may be older than the journal, which the node would then replace.
+fn check_no_newer_journal(
+    survey: &DiskSurvey,
+    index: u64,
+    saved: Option<&SnapshotInfo>,
+) -> Result<(), Failure> {
+    check_readable(survey)?;
+    let Some(last) = survey.newest_file().and_then(|file| file.last) else { return Ok(()) };
+    let incarnation = saved.map_or(last.incarnation, |saved| saved.incarnation);
+    if (last.incarnation, last.index) <= (incarnation, index) {
+        return Ok(());
+    }
+
+    Err(Failure::new(
+        ErrorCode::NotConfirmed,
+        "the journal on the disks is newer than the snapshot",
+    )
+    .because(format!("it reaches {}; nothing was changed", rfc3339(last.wall_ms)))
+    .hint("take it with `vsd recover --from-disks`, or give it up with `--accept-loss`"))
+}
+
 #[allow(clippy::print_stderr, reason = "what to do next")]
-fn print_next_steps(config: &Config, head: Option<&Head>) {
+fn print_next_steps(config: &Config, head: Option<&Head>, has_other_nodes: bool) {
     let addr = configured_addr(&config.node);
     let listen = if addr.is_some() { "" } else { ", and `--listen` if it needs another address" };
     eprintln!("hint: start it with `{}`{listen}", complete_hint("vsd serve"));
-    eprintln!(
-        "hint: start the old nodes, which keep their chunks, as before but with `--join {}`; with \
+    if has_other_nodes {
+        eprintln!(
+            "hint: start the old nodes, which keep their chunks, as before but with `--join {}`; with \
          TLS they also need `--token-file`, with a token of `vsctl node token`",
-        addr.as_deref().unwrap_or("HOST:PORT")
-    );
+            addr.as_deref().unwrap_or("HOST:PORT")
+        );
+    }
 
     if let Some(Head { tier, .. }) = head {
         eprintln!(

@@ -22,7 +22,7 @@ use vsd_cluster::join::data_dir;
 use vsd_core_engine::storage::InspectError;
 use vsd_store::storage::identity::{ClaimError, DirIdentity, FsckMarker, flock_dir};
 
-use super::config_flags::load_config;
+use super::config_flags::{key_value, load_config};
 
 /// A directory of superblocks that is this node's.
 #[derive(Clone, Debug)]
@@ -72,14 +72,18 @@ fn identify(owner: &data_dir::NodeIdentity, path: &Path) -> Result<Option<(DirId
 }
 
 /// Locks a directory without changing anything in it.
-pub(crate) fn lock_dir(dir: &ChunkDir) -> Result<Flock<File>, Failure> {
-    flock_dir(&dir.path).map_err(|why| {
+pub(crate) fn lock_path(dir: &Path) -> Result<Flock<File>, Failure> {
+    flock_dir(dir).map_err(|why| {
         let code =
             if matches!(why, ClaimError::InUse) { ErrorCode::Conflict } else { ErrorCode::DataDir };
-        Failure::new(code, format!("cannot use {}", dir.path.display()))
+        Failure::new(code, format!("cannot use {}", dir.display()))
             .because(why)
-            .hint(format!("`fuser -v {}` shows who uses it", dir.path.display()))
+            .hint(format!("`fuser -v {}` shows who uses it", dir.display()))
     })
+}
+
+pub(crate) fn lock_dir(dir: &ChunkDir) -> Result<Flock<File>, Failure> {
+    lock_path(&dir.path)
 }
 
 /// Marks a directory as checked and sealed.
@@ -152,13 +156,17 @@ pub(crate) struct NodeArgs {
     /// Data directory of the node
     #[arg(long, value_name = "DIR")]
     pub(crate) data_dir: Option<PathBuf>,
+    /// Set any other key of the configuration
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = key_value)]
+    pub(crate) set: Vec<(String, String)>,
 }
 
 impl NodeArgs {
     /// Loads the configuration, with these flags over the file and the environment.
     pub(crate) fn config(&self) -> Result<Config, Failure> {
         let dir = self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned());
-        let overrides = dir.map(|dir| ("node.data_dir".to_owned(), dir)).into_iter().collect();
+        let mut overrides = self.set.clone();
+        overrides.extend(dir.map(|dir| ("node.data_dir".to_owned(), dir)));
         load_config(&ConfigSources {
             file: self.config.clone(),
             environment: environment(),

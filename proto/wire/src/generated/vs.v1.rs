@@ -408,6 +408,9 @@ pub struct Session {
     /// Of a duplicate: the video is one of another account, and nothing of the upload was applied to it.
     #[prost(bool, tag = "34")]
     pub is_of_another: bool,
+    /// The asset of a stored upload, for FindLostUploads.
+    #[prost(uint64, tag = "35")]
+    pub asset: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {
@@ -1336,6 +1339,9 @@ pub struct AddTrackResponse {
     /// The job that makes them.
     #[prost(uint64, optional, tag = "2")]
     pub job: ::core::option::Option<u64>,
+    /// What the caller should know, such as that the track has only one copy.
+    #[prost(string, repeated, tag = "3")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RemoveTrackRequest {
@@ -2199,6 +2205,36 @@ pub struct NodeReport {
     /// Opaque names of the file systems that hold its data, so that a backup can tell if it lies on one.
     #[prost(string, repeated, tag = "10")]
     pub file_systems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Its metadata journal, if it keeps one.
+    #[prost(message, optional, tag = "11")]
+    pub journal: ::core::option::Option<JournalReport>,
+    /// Of the leader: the nodes whose metadata differed from its own when they were last compared.
+    #[prost(uint64, repeated, tag = "12")]
+    pub diverged_nodes: ::prost::alloc::vec::Vec<u64>,
+}
+/// The copy of the metadata that a node keeps in its chunk directories.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JournalReport {
+    /// The directories that took the last write. Without any, no upload is reported as stored.
+    #[prost(string, repeated, tag = "1")]
+    pub dirs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why other directories did not, as sentences.
+    #[prost(string, repeated, tag = "2")]
+    pub faults: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The length of its files in all directories.
+    #[prost(uint64, tag = "3")]
+    pub bytes: u64,
+}
+/// The state of the metadata after one entry of the log.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LogPosition {
+    #[prost(uint64, tag = "1")]
+    pub incarnation: u64,
+    #[prost(uint64, tag = "2")]
+    pub index: u64,
+    /// The wall time of the last command up to that entry.
+    #[prost(uint64, tag = "3")]
+    pub wall_ms: u64,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -11007,6 +11043,32 @@ pub struct FoundFile {
     #[prost(string, tag = "3")]
     pub folder: ::prost::alloc::string::String,
 }
+/// The video and the asset that a session has named.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredUpload {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub asset: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindLostUploadsRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub uploads: ::prost::alloc::vec::Vec<StoredUpload>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindLostUploadsResponse {
+    /// How often the metadata was recovered. No upload is lost while this stays the same.
+    #[prost(uint64, tag = "1")]
+    pub incarnation: u64,
+    /// The videos of lost uploads that the library does not have.
+    #[prost(string, repeated, tag = "2")]
+    pub lost: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The lost uploads whose videos a restore has brought back, with the assets that they have now.
+    #[prost(message, repeated, tag = "3")]
+    pub restored: ::prost::alloc::vec::Vec<StoredUpload>,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Shelf {
@@ -11418,6 +11480,31 @@ pub mod library_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "FindFiles"));
             self.inner.unary(req, path, codec).await
         }
+        /// Finds the uploads whose log entries were lost in a recovery of the metadata.
+        pub async fn find_lost_uploads(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindLostUploadsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindLostUploadsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/FindLostUploads",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "FindLostUploads"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
         pub async fn set_position(
             &mut self,
@@ -11612,6 +11699,14 @@ pub mod library_server {
             request: tonic::Request<super::FindFilesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::FindFilesResponse>,
+            tonic::Status,
+        >;
+        /// Finds the uploads whose log entries were lost in a recovery of the metadata.
+        async fn find_lost_uploads(
+            &self,
+            request: tonic::Request<super::FindLostUploadsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindLostUploadsResponse>,
             tonic::Status,
         >;
         /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
@@ -12020,6 +12115,51 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindFilesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/FindLostUploads" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindLostUploadsSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::FindLostUploadsRequest>
+                    for FindLostUploadsSvc<T> {
+                        type Response = super::FindLostUploadsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindLostUploadsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::find_lost_uploads(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindLostUploadsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -12686,6 +12826,18 @@ pub struct SavedPosition {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreWatchingResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckBackupPositionRequest {
+    /// As in KnownBackup.
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    /// Absent if the backup has recorded none.
+    #[prost(message, optional, tag = "2")]
+    pub recorded: ::core::option::Option<LogPosition>,
+    /// The call fails as it would, but no node stops.
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListBackupsRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13091,6 +13243,29 @@ pub mod backup_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "NoteBackup"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the position of the log, for a backup to record. It fails if the position that the backup has recorded shows
+        /// that the library was rolled back. A sole voter then stops until it is recovered.
+        pub async fn check_backup_position(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckBackupPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::LogPosition>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/CheckBackupPosition",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "CheckBackupPosition"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -13190,6 +13365,12 @@ pub mod backup_server {
             tonic::Response<super::NoteBackupResponse>,
             tonic::Status,
         >;
+        /// Returns the position of the log, for a backup to record. It fails if the position that the backup has recorded shows
+        /// that the library was rolled back. A sole voter then stops until it is recovered.
+        async fn check_backup_position(
+            &self,
+            request: tonic::Request<super::CheckBackupPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::LogPosition>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct BackupServer<T> {
@@ -13786,6 +13967,51 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = NoteBackupSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/CheckBackupPosition" => {
+                    #[allow(non_camel_case_types)]
+                    struct CheckBackupPositionSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::CheckBackupPositionRequest>
+                    for CheckBackupPositionSvc<T> {
+                        type Response = super::LogPosition;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CheckBackupPositionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::check_backup_position(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CheckBackupPositionSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -18344,6 +18570,20 @@ pub struct HideNodeRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Done {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcceptClusterSizeRequest {
+    #[prost(bool, tag = "1")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcceptClusterSizeResponse {
+    /// The alarms expected more nodes until now.
+    #[prost(bool, tag = "1")]
+    pub changed: bool,
+    /// What a cluster of this size survives, as a sentence.
+    #[prost(string, tag = "2")]
+    pub outlook: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod operations_client {
     #![allow(
@@ -18589,6 +18829,31 @@ pub mod operations_client {
                 .insert(GrpcMethod::new("vs.v1.Operations", "SaveSnapshot"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// From now on the alarms expect no more storage nodes than the cluster has. Needs cluster version 24.
+        pub async fn accept_cluster_size(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AcceptClusterSizeRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AcceptClusterSizeResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Operations/AcceptClusterSize",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Operations", "AcceptClusterSize"));
+            self.inner.unary(req, path, codec).await
+        }
         /// A backup of all videos has just been completed.
         pub async fn record_backup(
             &mut self,
@@ -18686,6 +18951,14 @@ pub mod operations_server {
             request: tonic::Request<super::SaveSnapshotRequest>,
         ) -> std::result::Result<
             tonic::Response<Self::SaveSnapshotStream>,
+            tonic::Status,
+        >;
+        /// From now on the alarms expect no more storage nodes than the cluster has. Needs cluster version 24.
+        async fn accept_cluster_size(
+            &self,
+            request: tonic::Request<super::AcceptClusterSizeRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AcceptClusterSizeResponse>,
             tonic::Status,
         >;
         /// A backup of all videos has just been completed.
@@ -19082,6 +19355,52 @@ pub mod operations_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Operations/AcceptClusterSize" => {
+                    #[allow(non_camel_case_types)]
+                    struct AcceptClusterSizeSvc<T: Operations>(pub Arc<T>);
+                    impl<
+                        T: Operations,
+                    > tonic::server::UnaryService<super::AcceptClusterSizeRequest>
+                    for AcceptClusterSizeSvc<T> {
+                        type Response = super::AcceptClusterSizeResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AcceptClusterSizeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Operations>::accept_cluster_size(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AcceptClusterSizeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Operations/RecordBackup" => {
                     #[allow(non_camel_case_types)]
                     struct RecordBackupSvc<T: Operations>(pub Arc<T>);
@@ -19245,6 +19564,9 @@ pub struct PollResponse {
     /// The asking node was removed from the cluster.
     #[prost(bool, tag = "4")]
     pub caller_removed: bool,
+    /// The last entry that the node has applied. Earlier releases leave it out.
+    #[prost(message, optional, tag = "5")]
+    pub applied: ::core::option::Option<LogPosition>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ElectRequest {}
@@ -19273,7 +19595,14 @@ pub struct ProposeResponse {
     pub kept: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ReadIndexRequest {}
+pub struct ReadIndexRequest {
+    /// The leader answers once its metadata journal has the urgent entries up to this index.
+    #[prost(uint64, tag = "1")]
+    pub journaled_urgent: u64,
+    /// The leader answers once its metadata journal has all entries up to this index.
+    #[prost(uint64, tag = "2")]
+    pub journaled_all: u64,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadIndexResponse {
     #[prost(uint64, tag = "1")]

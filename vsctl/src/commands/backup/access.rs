@@ -153,9 +153,10 @@ impl SavedAccess {
 pub(super) fn shortfall(backup: &Backup, saved: Option<&SavedAccess>, app: &App) -> Option<String> {
     match (backup.access_outcome(), saved) {
         (Some(AccessOutcome::Saved), _) | (Some(AccessOutcome::NotNeeded) | None, None) => None,
-        (Some(AccessOutcome::LeftOut), None) => {
-            Some("the backup has no accounts and links: only an admin saves them".to_owned())
-        }
+        (Some(AccessOutcome::LeftOut), None) => Some(
+            "the backup has no accounts and links: only an admin saves them, with a quorum"
+                .to_owned(),
+        ),
         (_, Some(saved)) => Some(format!(
             "the last run saved no accounts and links: the accounts were saved {}, and links are \
              not restored",

@@ -82,7 +82,7 @@ async fn claim(medium: Medium, library: &Knowledge, app: &App) -> Result<Option<
     let has_ended = backup.header.last_run.as_ref().is_some_and(|run| run.has_ended);
     if !has_ended {
         let at_ms = history.runs.next_time_ms(app.style.now_ms);
-        history.runs.add(Run { at_ms, is_complete: false, claimed_at_ms: None });
+        history.runs.add(Run::new(at_ms, app.style.now_ms, false));
     }
     if let Some(last) = history.runs.items.last_mut() {
         last.claimed_at_ms = Some(app.style.now_ms);
@@ -90,6 +90,7 @@ async fn claim(medium: Medium, library: &Knowledge, app: &App) -> Result<Option<
 
     history.save_runs(&backup).await?;
     backup.header.owner = library.incarnation;
+    backup.header.position = None;
     backup.save_header().await?;
-    Ok(history.runs.items.last().map(|run| run.at_ms))
+    Ok(history.runs.items.last().map(Run::date_ms))
 }

@@ -71,6 +71,32 @@ pub(super) struct Header {
     /// The incarnation of `cluster` that may write here. None if an earlier `vsctl` wrote last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) owner: Option<Incarnation>,
+    /// How far the log of that incarnation was at the last run, so that a rollback is noticed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) position: Option<LogPosition>,
+}
+
+/// A [`v1::LogPosition`] with a checksum, because a damaged one would stop a healthy library.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct LogPosition {
+    incarnation: u64,
+    index: u64,
+    wall_ms: u64,
+    sha256: Hash,
+}
+
+impl LogPosition {
+    pub(super) fn new(v1::LogPosition { incarnation, index, wall_ms }: v1::LogPosition) -> Self {
+        let sha256 = Hash::of(format!("{incarnation} {index} {wall_ms}").as_bytes());
+        Self { incarnation, index, wall_ms, sha256 }
+    }
+
+    /// Returns the position, unless it is damaged.
+    pub(super) fn verified(self) -> Option<v1::LogPosition> {
+        let Self { incarnation, index, wall_ms, .. } = self;
+        let position = v1::LogPosition { incarnation, index, wall_ms };
+        (Self::new(position) == self).then_some(position)
+    }
 }
 
 /// One life of a cluster's metadata. A recovery or a loaded snapshot begins another.

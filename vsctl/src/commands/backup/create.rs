@@ -131,6 +131,7 @@ async fn update(
     guards::check_restore_finished(&backup, &cluster, &videos, app).await?;
     guards::check_same_naming(&backup, args.as_files)?;
 
+    backup.header.position = guards::check_not_rolled_back(&backup, &cluster, app).await?;
     backup.header.cluster = cluster;
     backup.header.owner = library.incarnation;
     backup.header.settings = settings
@@ -143,7 +144,8 @@ async fn update(
     backup.header.tiers =
         tiers.map(|tier| (tier.name, tier.bucket.unwrap_or_default().place)).collect();
 
-    let mut update = Update::begin(backup, library, args, app)?;
+    let has_quorum = has_quorum(app).await;
+    let mut update = Update::begin(backup, library, has_quorum, args, app)?;
     update.copy_library(&videos, &mut report).await.map_err(|failure| match failure.code {
         ErrorCode::NoSpace => failure.hint("free some space, then run the same command"),
         _ => failure,
@@ -160,7 +162,9 @@ async fn update(
     }
 
     if !app.dry_run && !report.has_failures() {
-        record_backup(began, app).await;
+        if has_quorum {
+            record_backup(began, app).await;
+        }
         if let Err(failure) = backup.medium.drop_unfinished().await {
             app.print_message(&format!(
                 "! unfinished uploads may be left in the bucket: {failure}"
@@ -175,6 +179,12 @@ async fn update(
         return supervised::outcome(report.print("copied", true)?);
     }
     report.finish("copied", Vec::new())
+}
+
+/// Without `--stale`, the run has got this far only because there is a quorum.
+async fn has_quorum(app: &App) -> bool {
+    let linearizable = v1::ListSettingsRequest::default();
+    !app.connection.stale.value || app.query(linearizable, rpc!(admin.list_settings)).await.is_ok()
 }
 
 /// Tells the library that it has a complete backup. If that fails, the backup is still good.
@@ -195,6 +205,8 @@ struct Update<'a> {
     reading: Reading,
     /// What the library knows of the backup, and is to be told.
     known: v1::KnownBackup,
+    /// Without a quorum the library can be told nothing, and hands out no accounts.
+    has_quorum: bool,
 }
 
 impl<'a> Update<'a> {
@@ -202,6 +214,7 @@ impl<'a> Update<'a> {
     fn begin(
         backup: Backup,
         library: Knowledge,
+        has_quorum: bool,
         args: &CreateArgs,
         app: &'a App,
     ) -> Result<Self, Failure> {
@@ -237,6 +250,7 @@ impl<'a> Update<'a> {
             copier: Copier::new(backup, history, to_read, args.verify, app),
             reading,
             known,
+            has_quorum,
         })
     }
 
@@ -265,17 +279,21 @@ impl<'a> Update<'a> {
         self.note_run(&run).await?;
         if !app.dry_run {
             self.copier.history.save_runs(&self.copier.backup).await?;
-            known::note(self.known.clone(), app).await;
+            self.note_in_library(self.known.clone()).await;
         }
 
-        run.access = access::save(&self.copier.backup, app).await?;
+        if self.has_quorum {
+            run.access = access::save(&self.copier.backup, app).await?;
+        }
         if run.access != AccessOutcome::LeftOut && !app.dry_run {
             channels::save(&self.copier.backup, app).await?;
             playlists::save(&self.copier.backup, app).await?;
             sources::save(&self.copier.backup, app).await?;
         }
         self.note_run(&run).await?;
-        if run.access == AccessOutcome::LeftOut {
+        if !self.has_quorum {
+            app.print_message("! without a quorum, only videos, details and settings are saved");
+        } else if run.access == AccessOutcome::LeftOut {
             app.print_message(
                 "! accounts and links are not saved: that needs the role admin, and nodes of this \
                  release",
@@ -295,7 +313,7 @@ impl<'a> Update<'a> {
         }
         self.reading.save(backup).await?;
         let is_complete = failed.is_empty();
-        let ended = Run { at_ms: self.copier.run_ms, is_complete, claimed_at_ms: None };
+        let ended = Run::new(self.copier.run_ms, app.style.now_ms, is_complete);
         self.copier.history.end_run(backup, ended).await?;
 
         let has_saved_access = run.access == AccessOutcome::Saved;
@@ -339,9 +357,15 @@ impl<'a> Update<'a> {
             all_read_at_ms: self.reading.all_read_at_ms.max(self.known.all_read_at_ms),
             damaged_videos: (damaged.count() + unreadable.len()) as u64,
             keeps_versions,
-            ..self.known
+            ..self.known.clone()
         };
-        known::note(known, self.app).await;
+        self.note_in_library(known).await;
+    }
+
+    async fn note_in_library(&self, known: v1::KnownBackup) {
+        if self.has_quorum {
+            known::note(known, self.app).await;
+        }
     }
 }
 

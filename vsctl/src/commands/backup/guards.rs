@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use vs_client::cli::file_system::file_system_of;
+use vs_client::{cli::file_system::file_system_of, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, VideoId},
@@ -10,7 +10,12 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{access, contents::Backup, known::Knowledge, medium::files::Medium};
+use super::{
+    access,
+    contents::{Backup, LogPosition},
+    known::Knowledge,
+    medium::files::Medium,
+};
 use crate::app::App;
 
 /// An empty folder where the library had a backup is most likely a disk that is not mounted.
@@ -60,6 +65,29 @@ pub(super) fn check_claimed(
     };
     let what = "the library was recovered, and has not claimed this backup";
     Err(Failure::new(ErrorCode::Conflict, what).because("nothing was changed").hint(hint))
+}
+
+/// A library whose system image was restored would count its newer videos as removed. Returns the
+/// position of its log, unless the node is of an earlier release.
+pub(super) async fn check_not_rolled_back(
+    backup: &Backup,
+    cluster: &str,
+    app: &App,
+) -> Result<Option<LogPosition>, Failure> {
+    let recorded = backup.header.position.filter(|_| backup.header.cluster == cluster);
+    let request = v1::CheckBackupPositionRequest {
+        place: backup.medium.place.clone(),
+        recorded: recorded.and_then(LogPosition::verified),
+        dry_run: app.dry_run,
+    };
+
+    match app.query(request, rpc!(backup.check_backup_position)).await {
+        Ok(current) => Ok(Some(LogPosition::new(current))),
+        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
+            Ok(recorded)
+        }
+        Err(failure) => Err(failure.because("the backup was not changed")),
+    }
 }
 
 /// Another cluster may continue a backup only if it has the videos of that backup, as it does after

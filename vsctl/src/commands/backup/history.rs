@@ -81,7 +81,7 @@ impl History {
         let is_complete = last.is_some_and(|run| run.has_ended && run.missing.is_empty());
 
         let times: BTreeSet<_> = replaced.chain(last_ms).collect();
-        times.into_iter().map(|at_ms| Run { at_ms, is_complete, claimed_at_ms: None }).collect()
+        times.into_iter().map(|at_ms| Run::new(at_ms, at_ms, is_complete)).collect()
     }
 
     /// The record that a run had of the video whose record is `current` now.

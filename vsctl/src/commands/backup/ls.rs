@@ -36,7 +36,7 @@ pub(crate) struct LsArgs {
 row! {
     /// `records` are those of the videos that the library had then.
     struct RunRow(run: Run, records: &[&Record]) {
-        at: Option<Timestamp> = timestamp(run.at_ms),
+        at: Option<Timestamp> = timestamp(run.date_ms()),
         videos: usize = records.len(),
         bytes: u64 = records.iter().flat_map(|record| &record.files).map(|file| file.bytes).sum(),
         complete: bool = run.is_complete,

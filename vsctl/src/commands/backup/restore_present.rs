@@ -50,7 +50,7 @@ impl Restorer<'_> {
                 video.title,
                 self.backup.medium.arguments,
                 record.id.short(),
-                timestamp(last_run.at_ms).map(|at| at.to_string()).unwrap_or_default()
+                timestamp(last_run.date_ms()).map(|at| at.to_string()).unwrap_or_default()
             )));
         }
         let is_narrowed = reset.narrow_viewers().await?;

@@ -66,7 +66,7 @@ impl Selected<'_> {
         let Self { selection, backup, earlier } = self;
         let mut records = match earlier {
             Some(EarlierRun { run, history }) => {
-                let at = timestamp(run.at_ms).map(|at| at.to_string()).unwrap_or_default();
+                let at = timestamp(run.date_ms()).map(|at| at.to_string()).unwrap_or_default();
                 app.print_message(&format!("using the run of {at}"));
                 history.records_of(backup, *run)
             }

@@ -141,7 +141,7 @@ fn availability(health: &Health) -> [Check; 3] {
 }
 
 /// Whether the videos are intact, and whether there is room for more.
-fn data(health: &Health) -> [Check; 7] {
+fn data(health: &Health) -> [Check; 8] {
     let chunks = match health.moves {
         Some(_) => health.check(Subject::Redundancy, "every chunk has all its replicas"),
         None => Check::new("redundancy", "not known: no leader answers")
@@ -169,6 +169,7 @@ fn data(health: &Health) -> [Check; 7] {
         health.check(Subject::Videos, "no video is damaged"),
         health.check(Subject::Uploads, "none depends on a node that is down or removed"),
         health.check(Subject::Disks, "all chunk directories take writes"),
+        health.check(Subject::Metadata, "no replica is known to differ, and no journal fails"),
         health.check(Subject::Encryption, "it is the same on all nodes"),
         Check::new("disk-days", left)
             .fail_if(is_below(DISK_DAYS_FAIL), more_room)

@@ -6,6 +6,7 @@ pub(crate) mod check;
 pub mod cluster_checks;
 pub(crate) mod disk_checks;
 pub mod health;
+mod journal_checks;
 pub(crate) mod node_checks;
 pub mod probes;
 pub mod safety;

@@ -28,7 +28,7 @@ use vsd_store::storage::key_file::key_file;
 use super::{
     apps_check,
     check::{Check, list_or},
-    search_checks, sign_on_check,
+    journal_checks, search_checks, sign_on_check,
 };
 use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
 
@@ -47,6 +47,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// scrub and restricts access to secret files.
 pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
     let mut checks = Vec::from(storage(config, node));
+    checks.extend(journal_checks::run(config, node));
     checks.push(scrub(config, node, call, fix).await);
     checks.extend(machine(node));
     checks.extend(media(config).await);

@@ -88,6 +88,13 @@ impl Backup for BackupService {
         reply(known::list(&self.meta).await)
     }
 
+    async fn check_backup_position(
+        &self,
+        request: Request<v1::CheckBackupPositionRequest>,
+    ) -> Reply<v1::LogPosition> {
+        reply(self.meta.check_backup_position(request.into_inner()).await)
+    }
+
     async fn note_backup(
         &self,
         request: Request<v1::KnownBackup>,

@@ -72,6 +72,14 @@ impl Operations for OperationsService {
         reply(self.note_backup(&call, request.took_ms).await.map(|()| v1::Done {}))
     }
 
+    async fn accept_cluster_size(
+        &self,
+        request: Request<v1::AcceptClusterSizeRequest>,
+    ) -> Reply<v1::AcceptClusterSizeResponse> {
+        let (call, request) = split(request)?;
+        reply(self.node.admin.accept_size(&call, request.dry_run).await)
+    }
+
     async fn hide_node(&self, request: Request<v1::HideNodeRequest>) -> Reply<v1::Done> {
         let (call, request) = split(request)?;
         let hidden = self.hide_removed_node(&call, NodeId(request.node), request.dry_run).await;

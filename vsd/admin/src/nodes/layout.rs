@@ -209,6 +209,13 @@ impl AdminService {
             }
             seen.push(id);
 
+            // Removing a node that stores nothing leaves the layout as it is.
+            let stores_nothing =
+                records.iter().any(|it| it.id == id && !it.removed && !stores(&it));
+            if stores_nothing && change.wish() == v1::NodeWish::Out {
+                continue;
+            }
+
             if change.node == 0 {
                 next += 1;
                 newcomers.push(id);

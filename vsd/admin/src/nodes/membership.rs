@@ -1,4 +1,4 @@
-//! Changes, drains and removes nodes; leadership, snapshots and replicas of the metadata.
+//! Changes, drains and removes nodes; leadership and snapshots of the metadata.
 
 use std::time::Instant;
 
@@ -15,10 +15,10 @@ use vsd_base::{boxed, call::Call, rpc::previous_response, system::as_millis};
 use vsd_core_cluster::repair::drain;
 use vsd_core_state::meta::{
     Command, View,
-    table::{COMMAND_VERSION, JobKind, Response},
+    table::{JobKind, Response, Role},
 };
-use vsd_meta::meta::PeerError;
 
+use super::size::shrink_warning;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -164,7 +164,10 @@ impl AdminService {
             return Err(Failure::loss_not_accepted(node, lost_videos_total));
         }
 
-        let warnings = self.removal_warnings(&before).await?;
+        let mut warnings = self.removal_warnings(&before).await?;
+        if record.has_role(Role::Storage) {
+            warnings.extend(shrink_warning(&self.meta.local().view())?);
+        }
         let layout = self.meta.layout_without(node).await?;
         let remove = Command::NodeRemove { node, layout, lost: request.lost, job: None };
         let at_once = self.meta.dry_run(remove.clone()).await?.into_result();
@@ -189,6 +192,7 @@ impl AdminService {
             }
         };
 
+        self.move_sole_vote_from(node, request.dry_run).await?;
         if !request.dry_run {
             self.meta.propose_for(call, command).await?.into_result()?;
         }
@@ -203,6 +207,39 @@ impl AdminService {
             lost_videos_total,
             warnings,
         })
+    }
+
+    /// Gives the vote of a sole voter to another node. That precedes its removal, because its owner
+    /// may switch it off as soon as it is removed.
+    async fn move_sole_vote_from(&self, node: NodeId, dry_run: bool) -> Result<(), Failure> {
+        if self.meta.sole_voter() != Some(node) {
+            return Ok(());
+        }
+
+        let heir = self.possible_voters()?.into_iter().find(|other| *other != node);
+        let heir = heir.ok_or_else(|| {
+            Failure::new(ErrorCode::Conflict, format!("{node} is the only voter"))
+                .because("no other node with the role `metadata` is up to take its vote")
+                .hint("start one, and see that it is up in `vsctl node ls`")
+        })?;
+        if !dry_run {
+            self.meta.transfer_leadership(Some(heir)).await?;
+        }
+        Ok(())
+    }
+
+    /// The nodes with the role `metadata` that are up, and are not being removed.
+    fn possible_voters(&self) -> Result<Vec<NodeId>, Failure> {
+        let state = self.meta.local();
+        let infos = self.meta.node_infos(&state.view())?;
+
+        let mut records = state.view().all_nodes()?;
+        records.retain(|node| {
+            node.has_role(Role::Metadata) && node.desired_state != DesiredState::Out
+        });
+        records
+            .retain(|node| infos.iter().any(|info| info.id == node.id.0 && info.status().is_up()));
+        Ok(records.iter().map(|node| node.id).collect())
     }
 
     /// Whether the layouts in use place chunks on a node, and whether it processes an upload.
@@ -221,7 +258,8 @@ impl AdminService {
         Ok(open.map(|job| job.id.0))
     }
 
-    /// Hands leadership to the voter named, or to the one whose log is furthest.
+    /// Hands leadership to the voter named, or to the one whose log is furthest. A sole voter hands
+    /// its vote over too.
     #[boxed]
     pub(crate) async fn transfer(
         &self,
@@ -236,11 +274,13 @@ impl AdminService {
         if let Some(to) = request.to {
             let member =
                 now.members.iter().find(|member| member.id == to).ok_or_else(|| unknown(to))?;
-            if !member.voter {
+            let can_take_vote = now.voters == 1 && self.possible_voters()?.contains(&NodeId(to));
+            if !member.voter && !can_take_vote {
                 return Err(Failure::new(
                     ErrorCode::Conflict,
                     format!("{} does not vote", NodeId(to)),
                 )
+                .because("only a sole voter can pass on its vote, to a running node with the role `metadata`")
                 .hint("vsctl cluster members"));
             }
         }
@@ -303,55 +343,6 @@ impl AdminService {
             taken
         };
         Ok(v1::TakeSnapshotResponse { items: join_all(wanted.into_iter().map(take)).await })
-    }
-
-    /// Compares the digests of all members' metadata at one index of the log.
-    #[boxed]
-    pub(crate) async fn compare_replicas(&self) -> Result<v1::VerifyReplicasResponse, Failure> {
-        let index = self.meta.append_mark().await?;
-        let state = self.meta.read().await?;
-        let nodes = self.meta.node_infos(&state.view())?;
-
-        // A removed node stays a member of Raft until the leader has taken it out.
-        let mut members = Vec::new();
-        for member in self.meta.raft_members() {
-            if !state.view().is_node_removed(member)? {
-                members.push(member);
-            }
-        }
-
-        let ask = async |member: NodeId| {
-            if nodes
-                .iter()
-                .any(|node| node.id == member.0 && node.command_version != COMMAND_VERSION)
-            {
-                let why = Failure::new(
-                    ErrorCode::NotSupported,
-                    "it runs another vsd, whose digests differ",
-                );
-                return (member.0, Err(PeerError::Refused(why)));
-            }
-            (member.0, self.meta.digest_of(member, index).await)
-        };
-        let digests = join_all(members.into_iter().map(ask)).await;
-
-        // The reference is the leader's digest, or else that of the first member that has answered.
-        let leader = nodes.iter().find(|node| node.leader).map(|node| node.id);
-        let reference = digests
-            .iter()
-            .find(|(node, digest)| Some(*node) == leader && digest.is_ok())
-            .or(digests.iter().find(|(_, digest)| digest.is_ok()));
-        let reference = reference.and_then(|(_, digest)| digest.as_ref().ok().cloned());
-
-        let replica = |(node, digest): (u64, Result<v1::DigestResponse, PeerError>)| match digest {
-            Ok(digest) => {
-                let same = reference.as_ref() == Some(&digest);
-                let v1::DigestResponse { state, chain, records, .. } = digest;
-                v1::Replica { node, state, chain, records, same: Some(same), why: String::new() }
-            }
-            Err(why) => v1::Replica { node, why: why.to_string(), ..v1::Replica::default() },
-        };
-        Ok(v1::VerifyReplicasResponse { index, items: digests.into_iter().map(replica).collect() })
     }
 }
 

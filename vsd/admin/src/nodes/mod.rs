@@ -5,4 +5,6 @@ pub(crate) mod chunks;
 pub(crate) mod layout;
 pub(crate) mod loss;
 pub(crate) mod membership;
+mod replicas;
+mod size;
 pub mod upgrade;

@@ -27,6 +27,7 @@ pub enum Subject {
     Quorum,
     Nodes,
     Voters,
+    Metadata,
     Disks,
     Encryption,
     Copies,
@@ -47,6 +48,7 @@ impl Subject {
             Self::Quorum => "quorum",
             Self::Nodes => "nodes",
             Self::Voters => "voters",
+            Self::Metadata => "metadata",
             Self::Disks => "disks",
             Self::Encryption => "encryption-at-rest",
             Self::Copies => "copies",
@@ -128,7 +130,10 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
                 "it is ephemeral, so the leader will remove it",
             )),
             NodeState::Down => {
-                let remedy = format!("start it, or give it up with `vsctl node rm {id} --lost`");
+                let how =
+                    if node.heard_ms.is_none() { " (with --join after a recovery)" } else { "" };
+                let remedy =
+                    format!("start it{how}, or give it up with `vsctl node rm {id} --lost`");
                 problems.push(Problem::failure(Subject::Nodes, what, remedy));
             }
             NodeState::Suspect => problems.push(Problem::warning(
@@ -215,6 +220,37 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
             )
         };
         problems.extend(report.storage_warnings.iter().map(warning));
+    }
+    problems
+}
+
+/// A journal that cannot be written, and replicas that differ from the leader's.
+pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for node in members {
+        let id = NodeId(node.id);
+        let Some(report) = &node.report else { continue };
+
+        if let Some(journal) = report.journal.as_ref().filter(|it| !it.faults.is_empty()) {
+            let faults = journal.faults.join("; ");
+            let remedy = "free some space there, or replace the disk";
+            problems.push(if journal.dirs.is_empty() {
+                let what = format!(
+                    "uploads wait, because {id} cannot write its metadata journal ({faults})"
+                );
+                Problem::failure(Subject::Metadata, what, remedy)
+            } else {
+                let what = format!("{id} has only one copy of its metadata journal ({faults})");
+                Problem::warning(Subject::Metadata, what, remedy)
+            });
+        }
+
+        for other in members.iter().filter(|other| report.diverged_nodes.contains(&other.id)) {
+            let what = format!("the metadata of {} differs from that of {id}", NodeId(other.id));
+            let remedy =
+                "either may have videos that the other has not; see `vsctl cluster verify`";
+            problems.push(Problem::failure(Subject::Metadata, what, remedy));
+        }
     }
     problems
 }

@@ -122,6 +122,7 @@ impl AdminService {
         let mut problems = problems::of_nodes(cluster, &members);
         problems.extend(members.iter().flat_map(|node| problems::of_disks(node, &dirs)));
         problems.extend(problems::of_layout(placed_nodes, &members));
+        problems.extend(problems::of_metadata(&members));
         problems.extend(problems::of_encryption(&members));
         problems.extend(problems::of_versions(view.upgrade()?, &members));
         Ok(problems)

@@ -53,25 +53,20 @@ pub(crate) fn problem(
         ids.extend(shown.map(|video| video.id.short()));
     }
 
+    // No remedy asks for fewer copies, since that would still hold once there are more nodes.
     let copies = view.setting(SettingName::RedundancyCopies)?;
     let remedy = if !ids.is_empty() {
-        let replicas = copies.min(layout_width as u64);
         let ids = ids.join(" ");
+        format!("add nodes, or give them replicas: `vsctl redundancy set {ids} replicate:{copies}`")
+    } else if layout_width as u64 >= copies {
+        "see `vsctl repair status` and `vsctl job ls`".to_owned()
+    } else if view.has_unaccepted_loss()? {
         format!(
-            "add nodes, or give them replicas: `vsctl redundancy set {ids} replicate:{replicas}`"
-        )
-    } else if layout_width == 1 {
-        "bring nodes back or add some; for a video that needs only one copy, `vsctl redundancy set \
-         ID replicate:1`"
-            .to_owned()
-    } else if (layout_width as u64) < copies {
-        format!(
-            "bring nodes back or add some; to stay with {}, `vsctl settings set redundancy.copies \
-             {layout_width}`",
-            counted(layout_width, "node")
+            "bring nodes back or add some; to stay with {}, `vsctl cluster accept-size`",
+            counted(view.storage_node_count()?, "node")
         )
     } else {
-        "see `vsctl repair status` and `vsctl job ls`".to_owned()
+        "bring back the nodes that are down or drained; see `vsctl node ls`".to_owned()
     };
     Ok(Some(Problem::failure(Subject::Survival, what, remedy)))
 }

@@ -83,13 +83,24 @@ pub enum LogFormat {
     Json,
 }
 
-/// The section `[metadata]`: Raft's snapshots and elections, and upgrades.
+/// When a node keeps a journal of the metadata in its chunk directories.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JournalMode {
+    /// While it is the only voter.
+    Auto,
+    On,
+    Off,
+}
+
+/// The section `[metadata]`: Raft's snapshots and elections, the journal, and upgrades.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct MetadataConfig {
     pub snapshot_entries: u64,
     pub upgrade_delay: HumanDuration,
     pub election_timeout: HumanDuration,
+    pub journal: JournalMode,
 }
 
 /// The section `[storage]`: the chunk directories, their maintenance, and encryption at rest.
@@ -426,6 +437,7 @@ impl Default for MetadataConfig {
             upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)),
             // some heartbeats and a slow sync
             election_timeout: HumanDuration(Duration::from_millis(400)),
+            journal: JournalMode::Auto,
         }
     }
 }

@@ -12,9 +12,9 @@ mod load;
 mod units;
 
 pub use keys::{
-    Config, EncoderChoice, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig,
-    NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig, TracesConfig, UploadConfig,
-    WorkerConfig,
+    Config, EncoderChoice, JournalMode, LimitsConfig, LogConfig, LogFormat, MediaConfig,
+    MetadataConfig, NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig,
+    TracesConfig, UploadConfig, WorkerConfig,
 };
 pub use keys::{is_safe_url, node_spec, parse_network};
 pub use load::environment;

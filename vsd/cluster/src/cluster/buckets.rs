@@ -1,7 +1,7 @@
 //! This node's connections to the stores of tiers, and what it has asked of them.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     ops::Range,
     sync::{Arc, Mutex},
 };
@@ -35,6 +35,8 @@ pub struct Buckets {
     /// Each with the settings that it was opened with.
     open: Mutex<BTreeMap<TierId, (BucketAccess, OpenTier)>>,
     traffic: Arc<Mutex<Traffic>>,
+    /// The tiers that a sole voter had at its start, until they were checked for a rollback.
+    pub(super) unchecked_tiers: tokio::sync::Mutex<BTreeSet<TierId>>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,7 +52,11 @@ struct Traffic {
 
 impl Buckets {
     pub fn new(meta: Meta) -> Self {
-        Self { meta, open: Mutex::default(), traffic: Arc::default() }
+        // Tiers that cannot be read here cannot be written to either.
+        let tiers = meta.local().view().tiers().unwrap_or_default();
+        let unchecked = tiers.iter().map(|tier| tier.id).filter(|_| meta.is_only_voter());
+        let unchecked_tiers = tokio::sync::Mutex::new(unchecked.collect());
+        Self { meta, unchecked_tiers, open: Mutex::default(), traffic: Arc::default() }
     }
 
     pub(super) async fn open_tier(&self, tier: &TierRecord) -> Result<OpenTier, Failure> {

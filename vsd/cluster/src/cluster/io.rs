@@ -26,6 +26,7 @@ use vsd_core_cluster::{
         Unavailable, io::OpenTier,
     },
     repair::scheme_policy::scheme_label,
+    tier::inventory::find_future_object,
 };
 use vsd_core_state::{
     meta::{
@@ -34,7 +35,7 @@ use vsd_core_state::{
     },
     timing::Timing,
 };
-use vsd_meta::{Meta, meta::StateRead};
+use vsd_meta::{Meta, meta::StateRead, raft::rollback::Witness};
 use vsd_store::storage::store::ChunkStore;
 
 use super::{
@@ -188,6 +189,29 @@ impl NodeHost for DaemonHost {
 
     fn local_state(&self) -> StateRead {
         self.meta.stale().state
+    }
+
+    async fn wait_for_journal(&self, index: u64) -> Result<(), Failure> {
+        self.meta.flush_journal(index).await
+    }
+
+    async fn check_tier_history(&self, tier: &TierRecord) -> Result<(), Failure> {
+        self.meta.check_not_rolled_back()?;
+
+        // The metadata can go back only while the node is stopped, so one listing is enough.
+        let mut unchecked = self.buckets.unchecked_tiers.lock().await;
+        if !unchecked.contains(&tier.id) {
+            return Ok(());
+        }
+        if find_future_object(self, tier.clone()).await?.is_some() {
+            return Err(self.meta.halt_for_rollback(Witness::Tier {
+                name: tier.name.clone(),
+                place: tier.access.spec.place.to_string(),
+                has_snapshots: tier.snapshot_key().is_some(),
+            }));
+        }
+        unchecked.remove(&tier.id);
+        Ok(())
     }
 
     async fn propose(&self, command: Command) -> Result<Response, Unavailable> {

@@ -3,6 +3,7 @@
 //!
 //! Invariants:
 //! - DUR-2: decisions are made by linearizable reads only. Without a quorum nothing is deleted.
+//! - JRN-2: a delete waits until the metadata journal has the state that decided on it.
 //! - Deletes come in small groups, each followed by a pause as long as itself, so that a PUT waits
 //!   for little more than its own fsync.
 //! - It may be stopped at any moment: nothing of a pass is stored.
@@ -23,6 +24,7 @@ use vs_core::id::NodeId;
 use vsd_base::metrics::{Metrics, Value};
 use vsd_core_cluster::gc::{
     candidates::GcCandidates,
+    journal_gate::deletable,
     needed::NodeRetention,
     planner::{GcPlanner, GcStep},
 };
@@ -69,6 +71,7 @@ impl GarbageCollector {
             node,
             began: Instant::now(),
             counters: Arc::clone(&counters),
+            decided_by: 0,
             sum: GcStats::default(),
             stop: stop.clone(),
         };
@@ -130,6 +133,8 @@ struct GcTask {
     candidates: GcCandidates,
     watch: AssetWatch,
     counters: Arc<GcCounters>,
+    /// The last entry in the state by which the planner has last decided.
+    decided_by: u64,
     /// The results of the current pass so far.
     sum: GcStats,
     stop: CancellationToken,
@@ -205,6 +210,11 @@ impl GcTask {
             }
         };
 
+        let Ok(decided_by) = state.applied() else {
+            return self.planner.abort_pass(self.began.elapsed());
+        };
+        self.decided_by = decided_by;
+
         let node = self.node;
         let stop = self.stop.clone();
         let now = self.began.elapsed();
@@ -239,9 +249,13 @@ impl GcTask {
     }
 
     async fn delete_unneeded(&mut self, keys: &[ChunkKey], decided_at: u64) {
+        // What is held back here is found again by the next pass.
+        let journaled = self.meta.flush_journal(self.decided_by).await;
+        let keys = deletable(keys, &journaled, self.meta.local().view());
+
         let began = Instant::now();
         let GcStats { dropped, dropped_bytes, outdated, failed } =
-            self.store.delete_unneeded(keys, decided_at).await;
+            self.store.delete_unneeded(&keys, decided_at).await;
 
         self.sum.dropped += dropped;
         self.sum.dropped_bytes += dropped_bytes;

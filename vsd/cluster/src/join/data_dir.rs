@@ -10,6 +10,9 @@
 //! | `meta/` | Raft log and state |
 //! | `meta.incarnation-N/` | the metadata of an earlier incarnation; never read |
 //! | `meta.of-NODE/` | the metadata from before the node rejoined under a new id; never read |
+//! | `meta.before-recovery/` | the metadata that a recovery or a snapshot has replaced; never read |
+//! | `meta.recovering/` | the metadata that a recovery is building |
+//! | `recovered.toml` | the configuration that a recovery has found in the journal |
 //! | `meta.loading/` | a snapshot that is being loaded; complete once there is a `node.toml` |
 //! | `chunks/` | superblocks, unless the configuration names other directories |
 //! | `spool/` | uploads that are being received |
@@ -35,14 +38,18 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, DirId, NodeId},
 };
-use vsd_base::files::{create_dir_synced, write_atomically};
-use vsd_meta::raft::offline::LoadedSnapshot;
+use vsd_base::{
+    checked_toml::{Integrity, with_checksum},
+    files::{create_dir_synced, write_atomically},
+};
+use vsd_meta::raft::offline::{LoadedSnapshot, read_owner};
 use vsd_store::storage::identity;
 
 /// Format of the data directory. In format 1, `node.toml` had id and key of the only chunk
 /// directory.
 const FORMAT: u32 = 2;
 const LOADING: &str = "meta.loading";
+pub(super) const RECOVERING: &str = "meta.recovering";
 
 /// How far a node has come in becoming a member of its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,6 +82,23 @@ pub struct NodeIdentity {
     pub dir: Option<DirId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dir_key: Option<Uuid>,
+}
+
+impl NodeIdentity {
+    /// Returns the identity of the node whose metadata was loaded or recovered.
+    pub(super) fn of_member(loaded: LoadedSnapshot) -> Self {
+        let LoadedSnapshot { cluster, incarnation, node } = loaded;
+        Self {
+            format: FORMAT,
+            stage: NodeStage::Member,
+            cluster,
+            incarnation,
+            node,
+            join_key: None,
+            dir: None,
+            dir_key: None,
+        }
+    }
 }
 
 /// A data directory in use by this process.
@@ -139,7 +163,11 @@ impl DataDir {
                 format!("{} is not a data directory of vsd", root.display()),
             )
             .because("it is not empty and has no node.toml; nothing was changed")
-            .hint("name an empty or new directory with `--data-dir DIR`"));
+            .hint(if root.join("chunks").join(identity::IDENTITY).exists() {
+                "it has the chunks of a node; bring its library back with `vsd recover --from-disks`"
+            } else {
+                "name an empty or new directory with `--data-dir DIR`"
+            }));
         }
         if state == DirContents::Empty && new == InitMode::Refuse {
             return Err(Failure::new(
@@ -193,7 +221,21 @@ impl DataDir {
 
         let mut data = Self { root: root.to_owned(), identity, _lock: lock };
         data.upgrade()?;
+        data.repair_identity();
         Ok(data)
+    }
+
+    /// Writes `node.toml` again if it is damaged or has no checksum yet.
+    fn repair_identity(&self) {
+        let integrity = fs::read(self.root.join("node.toml")).map(|bytes| Integrity::of(&bytes));
+        match integrity {
+            Ok(Integrity::Intact) => return,
+            Ok(Integrity::Unchecked) => {}
+            _ => tracing::warn!("node.toml was damaged, and is written again from the metadata"),
+        }
+
+        // On a full disk this is done at a later start.
+        let _ = write_identity(&self.root, &self.identity);
     }
 
     /// Moves id and key of the chunk directory from `node.toml` to `dir.toml`.
@@ -313,7 +355,7 @@ impl DataDir {
 
 /// Renames the metadata folder to a free name and creates an empty one. None if it is empty
 /// already, as after an interruption.
-fn set_aside(root: &Path, name: &str) -> io::Result<Option<PathBuf>> {
+pub(super) fn set_aside(root: &Path, name: &str) -> io::Result<Option<PathBuf>> {
     let meta = root.join("meta");
     if fs::read_dir(&meta)?.next().is_none() {
         return Ok(None);
@@ -364,19 +406,7 @@ pub fn create_from_snapshot(
         .and_then(|dir| dir.sync_all())
         .map_err(|error| data_dir_error(root, &error))?;
 
-    let LoadedSnapshot { cluster, incarnation, node } = loaded;
-    let stage = NodeStage::Member;
-    let identity = NodeIdentity {
-        format: FORMAT,
-        stage,
-        cluster,
-        incarnation,
-        node,
-        join_key: None,
-        dir: None,
-        dir_key: None,
-    };
-    write_identity(root, &identity)?;
+    write_identity(root, &NodeIdentity::of_member(loaded))?;
     activate_loaded_snapshot(root).map_err(|error| data_dir_error(root, &error))?;
     Ok(loaded)
 }
@@ -442,7 +472,7 @@ fn classify_dir_ignoring(root: &Path, names: &[&str]) -> Result<DirContents, Fai
     };
 
     let foreign = |entry: Result<fs::DirEntry, _>| {
-        let ours = ["LOCK", "lost+found", "node.toml.new"];
+        let ours = ["LOCK", "lost+found", "node.toml.new", RECOVERING];
         entry.is_ok_and(|e| !ours.iter().chain(names).any(|name| *e.file_name() == **name))
     };
     Ok(if entries.into_iter().any(foreign) { DirContents::Foreign } else { DirContents::Empty })
@@ -509,11 +539,16 @@ fn read_identity(root: &Path) -> Result<NodeIdentity, Failure> {
     }
 
     let path = root.join("node.toml");
-    let text = fs::read_to_string(&path).map_err(|error| data_dir_error(root, &error))?;
-    let damaged = |error: toml::de::Error| {
-        Failure::new(ErrorCode::DataDir, format!("{} is damaged", path.display()))
-            .because(error.message())
-    };
+    let bytes = fs::read(&path).map_err(|error| data_dir_error(root, &error))?;
+    let failure = Failure::new(ErrorCode::DataDir, format!("{} is damaged", path.display()))
+        .hint("on the only voter, run `vsd recover --from-disks`");
+    if Integrity::of(&bytes) == Integrity::Damaged {
+        // The log and the state say whose they are.
+        return read_owner(&root.join("meta")).map(NodeIdentity::of_member).ok_or(failure);
+    }
+
+    let text = String::from_utf8_lossy(&bytes);
+    let damaged = |error: toml::de::Error| failure.clone().because(error.message());
 
     let Versioned { format } = toml::from_str(&text).map_err(damaged)?;
     if format > FORMAT {
@@ -529,13 +564,14 @@ fn read_identity(root: &Path) -> Result<NodeIdentity, Failure> {
     toml::from_str(&text).map_err(damaged)
 }
 
-fn write_identity(root: &Path, identity: &NodeIdentity) -> Result<(), Failure> {
+pub(super) fn write_identity(root: &Path, identity: &NodeIdentity) -> Result<(), Failure> {
     let text = toml::to_string(identity)
         .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
-    write_atomically(root, "node.toml", &text).map_err(|error| data_dir_error(root, &error))
+    write_atomically(root, "node.toml", &with_checksum(&text))
+        .map_err(|error| data_dir_error(root, &error))
 }
 
-fn data_dir_error(root: &Path, error: &io::Error) -> Failure {
+pub(super) fn data_dir_error(root: &Path, error: &io::Error) -> Failure {
     let code = if error.kind() == ErrorKind::StorageFull {
         ErrorCode::NoSpace
     } else {

@@ -12,6 +12,7 @@ use vsd_store::storage::identity::DirIdentity;
 use super::{
     data_dir::{self, DataDir, InitMode, NodeStage},
     marker::MarkerFile,
+    way_back::WayBack,
 };
 
 /// How a node with an empty data directory starts.
@@ -89,8 +90,8 @@ fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     .because(format!(
         "the data in storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"
     ))
-    .hint(
-        "mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin \
-         HOST:PORT`",
-    ))
+    .hint(format!(
+        "mount the disk of node.data_dir; if it is lost, {}",
+        WayBack::of(config).hint()
+    )))
 }

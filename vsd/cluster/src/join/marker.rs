@@ -84,6 +84,11 @@ impl MarkerFile {
         self.read().map(|marker| marker.members).unwrap_or_default()
     }
 
+    /// Whether the node had no others when it last ran, if the marker says so.
+    pub(super) fn was_alone(&self) -> Option<bool> {
+        self.read().map(|marker| marker.members.is_empty())
+    }
+
     /// Writes the marker. A node works without one, so a failure is only logged.
     pub fn write(&self, cluster: ClusterId, node: NodeId, members: Vec<String>) {
         let marker = NodeMarker {
@@ -203,7 +208,9 @@ fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failu
         Some(marker) => lost
             .because("`--new` begins an empty library")
             .hint(join_hint(&marker, &marker.members.join(","))),
-        None => lost.hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
+        None => lost
+            .because("if its chunks were on other disks, see `vsd help recover`")
+            .hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
     }
 }
 

@@ -28,7 +28,11 @@ use vsd_meta::{
     tls::node::NodeTls,
 };
 
-use super::data_dir::{DataDir, NodeStage};
+use super::{
+    data_dir::{DataDir, NodeStage},
+    marker::MarkerFile,
+    way_back::WayBack,
+};
 
 /// How long a member may take to answer, and the wait before the next round.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -102,10 +106,10 @@ pub async fn rejoin_cluster(
             format!("{previous} needs the metadata of another node, and knows none"),
         )
         .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
-        .because(
-            "the only node of a library needs a saved snapshot: see `vsd snapshot load --help`",
-        )
-        .hint("name a node of its cluster: `vsd rejoin HOST:PORT`"));
+        .hint(match WayBack::of(config) {
+            WayBack::Rejoin => "name a node of its cluster: `vsd rejoin HOST:PORT`",
+            way_back => way_back.hint(),
+        }));
     }
 
     let (answer, seeds) = ask_until_admitted(data, config, &members, true).await?;
@@ -123,6 +127,27 @@ pub async fn rejoin_cluster(
         .hint("upgrade them, then run `vsd rejoin`"));
     }
     Ok(seeds)
+}
+
+/// Returns the nodes to ask for [`rejoin_cluster`]: the named ones, and those in the marker.
+///
+/// # Errors
+/// When none is named and this node was the only voter. The others could never admit it.
+pub fn members_for_rejoin(
+    config: &Config,
+    named: &[String],
+    marker: Option<&MarkerFile>,
+) -> Result<Vec<String>, Failure> {
+    if other_nodes(config, named).is_empty() && WayBack::of(config) == WayBack::FromDisks {
+        let what = "this node was the only voter, so no other node can give it its metadata";
+        return Err(Failure::new(ErrorCode::DataDir, what)
+            .because(format!(
+                "that belongs in {}; the chunks are untouched",
+                config.node.data_dir.join("meta").display()
+            ))
+            .hint(WayBack::FromDisks.hint()));
+    }
+    Ok([named, &marker.map(MarkerFile::members).unwrap_or_default()].concat())
 }
 
 /// `members` without this node: all machines may have the same list, with their own address in it.

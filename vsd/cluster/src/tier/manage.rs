@@ -280,6 +280,10 @@ impl TierService {
     }
 
     async fn empty(self, tier: TierRecord) -> Result<(), Failure> {
+        // JRN-2: a recovered library must not look for its videos here.
+        let removed_at = self.meta.read().await?.applied()?;
+        self.meta.flush_journal(removed_at).await?;
+
         let client = TierClient::for_record(&*self.host, tier, SHORT_PATIENCE).await?;
         client.delete(&Vec::from_iter(client.list(OBJECTS_FOLDER).await?.into_keys())).await?;
 

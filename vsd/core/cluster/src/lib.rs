@@ -8,6 +8,7 @@ pub mod catalog;
 pub mod cluster;
 pub mod derive;
 pub mod gc;
+pub mod journal;
 pub mod layout;
 pub mod repair;
 pub mod search;

@@ -18,6 +18,8 @@ pub struct Timing {
     pub idle_after: Duration,
     /// The time between two ticks after that, unless a deadline comes first.
     pub idle_tick: Duration,
+    /// How long after a node has come up the leader compares the replicas of the metadata.
+    pub replica_check: Duration,
 
     /// The pause between two surveys of all assets, as a multiple of the duration of one.
     pub full_survey_factor: u32,
@@ -65,6 +67,7 @@ impl Timing {
         down_after: Duration::from_secs(10),
         idle_after: Duration::from_secs(30),
         idle_tick: Duration::from_secs(300),
+        replica_check: Duration::from_secs(60),
         full_survey_factor: 1_000,
         repair_idle: Duration::from_secs(10),
         repair_retry: Duration::from_secs(2),
@@ -91,6 +94,7 @@ impl Timing {
         down_after: Duration::from_secs(5),
         idle_after: Duration::from_secs(8),
         idle_tick: Duration::from_secs(10),
+        replica_check: Duration::from_secs(5),
         full_survey_factor: 20,
         repair_idle: Duration::from_secs(2),
         repair_retry: Duration::from_millis(500),

@@ -65,6 +65,14 @@ impl library_server::Library for Adapter {
         reply(found.map(|found| v1::FindFilesResponse { found }))
     }
 
+    async fn find_lost_uploads(
+        &self,
+        request: Request<v1::FindLostUploadsRequest>,
+    ) -> Reply<v1::FindLostUploadsResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.find_lost_uploads(&call.caller, request.uploads).await)
+    }
+
     async fn move_videos(
         &self,
         request: Request<v1::MoveVideosRequest>,

@@ -20,6 +20,7 @@ mod folders;
 mod known_files;
 pub mod list;
 pub mod lookup;
+mod lost_uploads;
 pub(crate) mod manifest;
 pub mod media;
 mod piece_waits;

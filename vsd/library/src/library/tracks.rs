@@ -19,6 +19,7 @@ use vsd_core_media::{
     },
     playlists::presentation::Presentation,
     upload::sidecar::Sidecar,
+    upload::warnings::single_copy_warning,
 };
 use vsd_core_state::{
     access::caller::Caller,
@@ -53,7 +54,13 @@ impl Library {
             }
             let tracks =
                 self.add_sidecar(call, &asset, sidecar, &request.video, request.dry_run).await?;
-            return Ok(v1::AddTrackResponse { tracks, job: None });
+
+            let state = self.meta.local();
+            let mut warnings = Vec::new();
+            if !tracks.is_empty() && !request.dry_run {
+                warnings.extend(single_copy_warning(&state.view(), &asset)?);
+            }
+            return Ok(v1::AddTrackResponse { tracks, job: None, warnings });
         }
 
         let presentation = Presentation::load(&state.view(), &asset)?.ok_or_else(not_indexed)?;
@@ -71,7 +78,7 @@ impl Library {
             missing_renditions(&presentation, wanted)
         };
         if tracks.is_empty() || request.dry_run {
-            return Ok(v1::AddTrackResponse { tracks, job: None });
+            return Ok(v1::AddTrackResponse { tracks, ..Default::default() });
         }
 
         self.check_worker()?;
@@ -82,7 +89,7 @@ impl Library {
             is_automatic: false,
         };
         let opened = self.meta.propose_for(call, command).await?.into_result()?;
-        Ok(v1::AddTrackResponse { tracks, job: job_id(&opened) })
+        Ok(v1::AddTrackResponse { tracks, job: job_id(&opened), ..Default::default() })
     }
 
     /// Returns the name of the new track, unless the video has this file already.

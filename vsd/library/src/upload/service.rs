@@ -17,7 +17,7 @@ use vsd_base::{
     call::Call,
     rpc::{check_limit, page_start},
 };
-use vsd_core_media::upload::stored_track::verify_asset;
+use vsd_core_media::upload::{state::UploadState, stored_track::verify_asset};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
@@ -149,6 +149,7 @@ impl Uploader {
         };
 
         let state = self.meta().read().await?;
+        let journal_failure = self.meta().confirm_journaled(&state).await.err();
         let view = state.view();
         let mut answer = v1::ListSessionsResponse::default();
         loop {
@@ -161,7 +162,11 @@ impl Uploader {
                     answer.next_page_token = last.upload.clone();
                     return Ok(answer);
                 }
-                answer.items.push(self.describe_session(&view, record)?);
+                answer.items.push(self.describe_session(
+                    &view,
+                    record,
+                    journal_failure.as_ref(),
+                )?);
             }
         }
     }
@@ -241,7 +246,12 @@ impl Uploader {
     pub(super) async fn session(&self, upload: UploadId) -> Result<v1::Session, Failure> {
         let state = self.meta().read().await?;
         let record = find_record(&state.view(), upload)?;
-        self.describe_session(&state.view(), &record)
+
+        let mut journal_failure = None;
+        if UploadState::of(&state.view(), &record, None)?.is_stored() {
+            journal_failure = self.meta().confirm_journaled(&state).await.err();
+        }
+        self.describe_session(&state.view(), &record, journal_failure.as_ref())
     }
 
     /// The record of an upload, if its bytes can still be appended to here.

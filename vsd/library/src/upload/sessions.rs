@@ -34,9 +34,13 @@ use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::{
     playlists::presentation::Presentation,
     upload::{
-        head_start::HeadStart, host::ProcessingStage, lease::DeclinedUploads,
-        process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX, state::UploadState,
-        warnings::source_warnings,
+        head_start::HeadStart,
+        host::ProcessingStage,
+        lease::DeclinedUploads,
+        process::NO_SPACE_PREFIX,
+        segment::SEGMENT_BYTES_MAX,
+        state::UploadState,
+        warnings::{single_copy_warning, source_warnings},
     },
 };
 use vsd_core_state::meta::{
@@ -236,24 +240,28 @@ impl Uploader {
         self.live(upload).progress.subscribe()
     }
 
-    /// What a client sees of a session.
+    /// What a client sees of a session. `journal_failure` says why the metadata journal does not
+    /// have this state yet.
     pub(crate) fn describe_session(
         &self,
         view: &View<'_>,
         record: &UploadRecord,
+        journal_failure: Option<&Failure>,
     ) -> Result<v1::Session, Failure> {
         let live = lock(&self.inner.live).get(&record.id).cloned();
         // The progress of a head start is shown once all bytes have arrived.
         let processed = live.as_ref().filter(|_| record.phase != UploadPhase::Receiving);
         let progress = processed.map(|live| live.progress.borrow().clone()).unwrap_or_default();
         let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
-        let state = UploadState::of(view, record, progress.stage)?;
+        let committed = UploadState::of(view, record, progress.stage)?;
+        let state = committed.as_reported(journal_failure.is_none());
 
         let mut session = v1::Session {
             upload: record.id.to_string(),
             state: state_to_wire(state).into(),
             stored: state.is_stored(),
             video: if state.is_stored() { record.video.to_string() } else { String::new() },
+            asset: if state.is_stored() { record.asset.0 } else { 0 },
             node: record.node.0,
             node_addr: addr,
             file_name: record.file_name.clone(),
@@ -273,6 +281,11 @@ impl Uploader {
             ..v1::Session::default()
         };
 
+        if state != committed {
+            session.durable_offset = session.size;
+            session.failure = journal_failure.map(vs_wire::failure_to_wire);
+            return Ok(session);
+        }
         if record.is_only_spooled() {
             let expiry_ms = view.setting(SettingName::UploadExpiry)?;
             session.expires_at_ms = to_wall_ms(view, record.last_active.plus_ms(expiry_ms))?;
@@ -440,6 +453,8 @@ fn fill_outcome(
         let mut failure = Failure::new(code, what).because(reason);
         if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
             failure = failure.hint("if it is a video that plays elsewhere, export it again as MP4");
+        } else if code == ErrorCode::NoSpace {
+            failure = failure.hint("free some space, and upload it again; see `vsctl df`");
         }
         vs_wire::failure_to_wire(&failure)
     });
@@ -469,6 +484,9 @@ fn fill_outcome(
             session.warnings = source_warnings(&asset);
             let presentation = Presentation::load(view, &asset)?;
             session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
+        }
+        if !session.deduplicated {
+            session.warnings.extend(single_copy_warning(view, &asset)?);
         }
         fill_repair(session, record, &asset, view)?;
 

@@ -5,9 +5,9 @@
 //! over all changes ([`crate::raft::generation`]) also shows replicas that once differed and agree
 //! now.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
-use vs_core::{hash::Hasher, id::NodeId};
+use vs_core::{hash::Hasher, id::NodeId, sync::lock};
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_core_state::meta::{Command, table::Response, without_wording};
@@ -62,6 +62,16 @@ impl Meta {
                 to.digest(request).await
             });
         asked.await
+    }
+
+    /// Whether each node had the leader's metadata when they were last compared. Only the leader
+    /// knows.
+    pub fn replica_verdicts(&self) -> BTreeMap<NodeId, bool> {
+        lock(&self.inner.replica_verdicts).clone()
+    }
+
+    pub fn set_replica_verdicts(&self, verdicts: BTreeMap<NodeId, bool>) {
+        *lock(&self.inner.replica_verdicts) = verdicts;
     }
 
     /// Has a node take a snapshot of its state.

@@ -343,9 +343,21 @@ impl Meta {
         cluster_view::to_cluster_view(&self.inner.monitor.watch().borrow())
     }
 
-    /// From now on this node reports its disks to the leader.
+    /// From now on this node reports its disks to the leader, and the health of its metadata.
     pub fn set_node_info_source(&self, own: NodeInfoSource) {
-        self.inner.monitor.set_node_info_source(own);
+        let node = Arc::downgrade(&self.inner);
+        self.inner.monitor.set_node_info_source(Box::new(move || {
+            let mut info = own();
+            if let Some((report, node)) = info.report.as_mut().zip(node.upgrade()) {
+                report.journal.clone_from(&node.journal.progress.borrow().report);
+                info.metadata_bytes += report.journal.as_ref().map_or(0, |journal| journal.bytes);
+
+                let verdicts = lock(&node.replica_verdicts);
+                let diverged = verdicts.iter().filter(|(_, is_same)| !**is_same);
+                report.diverged_nodes = diverged.map(|(other, _)| other.0).collect();
+            }
+            info
+        }));
     }
 
     /// Transfers leadership to the voter named, or to the one whose log is furthest. Returns the

@@ -6,11 +6,15 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    sync::Arc,
     time::Duration,
 };
 
 use openraft::{BasicNode, ChangeMembers};
-use tokio::{sync::watch, time::Instant};
+use tokio::{
+    sync::{Mutex, watch},
+    time::Instant,
+};
 use vs_core::{
     id::{Epoch, NodeId},
     layout::{Layout, LayoutNode},
@@ -61,6 +65,7 @@ pub(crate) struct LeaderTasks {
     pub(crate) layouts: LayoutCache,
     pub(crate) full_nodes: watch::Receiver<FullNodeReport>,
     pub(crate) timing: Timing,
+    pub(crate) changing_voters: Arc<Mutex<()>>,
 }
 
 impl LeaderTasks {
@@ -136,6 +141,7 @@ impl LeaderTasks {
 
     /// Makes the next change of the Raft membership, if one is needed.
     async fn reconcile_voters(&self) -> Result<(), MetaError> {
+        let Ok(_changing) = self.changing_voters.try_lock() else { return Ok(()) };
         let grace_ms = self.state.read().view().setting(SettingName::RepairGrace)?;
         let members = self.members()?;
         let change = self
@@ -180,7 +186,7 @@ impl LeaderTasks {
 
     /// Voters, nodes that may become voters, and members to remove. Nodes without the metadata role
     /// stay learners: they serve reads from their own state.
-    fn members(&self) -> Result<Vec<ClusterMember>, TableError> {
+    pub(super) fn members(&self) -> Result<Vec<ClusterMember>, TableError> {
         let metrics = self.leadership.metrics();
         let membership = metrics.membership_config.membership();
         let voters: BTreeSet<_> = membership.voter_ids().map(NodeId).collect();

@@ -14,6 +14,11 @@ impl Meta {
         self.inner.leadership.metrics().membership_config.voter_ids().eq([self.node().0])
     }
 
+    /// The voter in this node's log, if there is exactly one.
+    pub fn sole_voter(&self) -> Option<NodeId> {
+        self.inner.sole_voter()
+    }
+
     /// Whether a node was removed from the cluster, as far as this one knows.
     pub fn is_removed(&self, node: NodeId) -> bool {
         self.inner.is_removed(node)

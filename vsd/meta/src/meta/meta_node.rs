@@ -1,11 +1,11 @@
 //! Opens log and state of a node, starts Raft on them, and makes sure that there is a cluster.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     net::IpAddr,
     path::{Path, PathBuf},
     pin::Pin,
-    sync::Arc,
+    sync::{Arc, Mutex},
     time::Duration,
 };
 
@@ -17,7 +17,7 @@ use vs_core::{
     id::{ClusterId, NodeId},
 };
 use vs_wire::v1;
-use vsd_base::{boxed, call::CommandOrigin, system::as_millis};
+use vsd_base::{boxed, call::CommandOrigin, config::JournalMode, system::as_millis};
 use vsd_core_cluster::cluster::FullNodeReport;
 use vsd_core_state::{
     meta::{Command, LayoutCache, table::COMMAND_VERSION},
@@ -26,7 +26,7 @@ use vsd_core_state::{
 
 use super::{
     audit::AuditLog, cluster_view::ClusterMonitor, housekeeping::Housekeeping,
-    leader_tasks::LeaderTasks,
+    journal_barrier::JournalBarrier, leader_tasks::LeaderTasks,
 };
 use crate::{
     raft::{
@@ -35,11 +35,13 @@ use crate::{
         elections::Elections,
         leadership::{self, CurrentLeader, Leadership},
         log::RaftLog,
+        network::NetworkFactory,
         peers::{PeerError, PeerIdentity, Peers},
         propose::{self, Proposals},
         quorum,
         read_index::{ReadBarrier, ReadIndexWorker},
         rebuild::rebuild_state_if_damaged,
+        rollback::{DiskEvidence, RollbackGuard},
         state::StateStore,
         types::{MetaError, Raft},
     },
@@ -84,6 +86,8 @@ pub struct MetaOptions {
     /// The shortest one, on a quiet machine.
     pub election_timeout: Duration,
     pub heartbeat_interval: Duration,
+    pub journal: JournalMode,
+    pub disks: DiskEvidence,
 }
 
 /// What is expected in the folder.
@@ -119,10 +123,16 @@ pub(crate) struct MetaNode {
     pub(crate) tls: Arc<NodeTls>,
     pub(crate) sealing_keys: Arc<SealingKeys>,
     pub(crate) timing: Timing,
+    pub(crate) guard: RollbackGuard,
+    pub(crate) journal: JournalBarrier,
+    /// Held during a change of the voters, which takes two entries.
+    changing_voters: Arc<tokio::sync::Mutex<()>>,
+    /// Whether each node had the same metadata as this one, when this one last led and compared.
+    pub(crate) replica_verdicts: Mutex<BTreeMap<NodeId, bool>>,
 }
 
-/// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
-pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
+/// Opens both stores, and checks them against each other.
+fn open_stores(options: &MetaOptions) -> Result<(RaftLog, StateStore), OpenError> {
     rebuild_state_if_damaged(&options.dir)?;
     let state = StateStore::open(&options.dir.join("state"))?;
 
@@ -136,6 +146,12 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
     check_consistency(&options.dir, &log, &state)?;
     log.claim(options.node)?;
+    Ok((log, state))
+}
+
+/// Starts Raft, on Raft's own threads.
+pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
+    let (log, state) = open_stores(&options)?;
 
     let node = options.node;
     let existing =
@@ -150,8 +166,13 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     }
     peers.set_addr(node, &options.addr);
 
+    let guard = RollbackGuard::new(&options.dir, log.clone(), state.clone(), peers.clone());
+    let checked = guard.check_at_start(&options.disks).await;
+    checked.map_err(|failure| OpenError::Guard(Box::new(failure)))?;
+
+    let network = NetworkFactory { peers: peers.clone(), guard: guard.clone() };
     let config = Arc::new(raft_config(options.snapshot_entries, options.election_timeout));
-    let raft = Raft::new(node.0, config, peers.clone(), log.clone(), state.clone());
+    let raft = Raft::new(node.0, config, network, log.clone(), state.clone());
     let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
 
     let stop = CancellationToken::new();
@@ -207,6 +228,10 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         sealing_keys: options.sealing_keys.clone(),
         timing: options.timing,
         audit: Arc::default(),
+        guard,
+        journal: JournalBarrier::new(options.journal),
+        changing_voters: Arc::default(),
+        replica_verdicts: Mutex::default(),
     });
     inner.load_peer_addrs();
 
@@ -245,6 +270,7 @@ impl MetaNode {
             layouts: self.layouts.clone(),
             full_nodes: self.full_nodes.subscribe(),
             timing: self.timing,
+            changing_voters: self.changing_voters.clone(),
         }
     }
 
@@ -313,6 +339,35 @@ impl MetaNode {
         *self.state.watch_applied().borrow()
     }
 
+    /// Transfers this node's leadership. A sole voter gives its vote to the named node first.
+    pub(crate) async fn hand_over(&self, to: Option<NodeId>) -> Result<NodeId, MetaError> {
+        let is_sole_voter = self.sole_voter() == Some(self.node);
+        let Some(to) = to.filter(|to| is_sole_voter && *to != self.node) else {
+            return self.elections.transfer_leadership(to, &self.proposals).await;
+        };
+
+        // A task of its own finishes the change even if the caller's future is dropped.
+        let tasks = self.leader_tasks();
+        let elections = self.elections.clone();
+        let moving = tokio::spawn(async move {
+            let _changing = tasks.changing_voters.lock().await;
+            if !tasks.members()?.iter().any(|member| member.node == to && member.is_ready()) {
+                return Err(MetaError::NoTransferTarget { wanted: Some(to) });
+            }
+
+            // The new voter needs nobody's vote, and may lead before this node hears of it. So only
+            // the outcome counts.
+            let _ = tasks.raft.change_membership(BTreeSet::from([to.0]), true).await;
+            let _ = elections.transfer_leadership(Some(to), &tasks.proposals).await;
+            let wait = tasks.raft.wait(Some(propose::PROPOSE_TIMEOUT));
+            let led = wait.current_leader(to.0, "the new voter leads").await;
+            led.map(|_| to).map_err(|_| MetaError::OutcomeUnknown(propose::PROPOSE_TIMEOUT))
+        });
+        let moved = tokio::time::timeout(propose::PROPOSE_TIMEOUT, moving).await;
+        let moved = moved.map_err(|_| MetaError::OutcomeUnknown(propose::PROPOSE_TIMEOUT))?;
+        moved.map_err(MetaError::stopped)?
+    }
+
     /// Transfers leadership, or asks the leader to. Returns the old leader and the new one.
     #[boxed]
     pub(crate) async fn transfer_leadership(
@@ -320,11 +375,7 @@ impl MetaNode {
         to: Option<NodeId>,
     ) -> Result<(NodeId, NodeId), MetaError> {
         match self.leadership.wait_for_leader(self.leadership.leaderless_max()).await {
-            CurrentLeader::ThisNode => self
-                .elections
-                .transfer_leadership(to, &self.proposals)
-                .await
-                .map(|to| (self.node, to)),
+            CurrentLeader::ThisNode => self.hand_over(to).await.map(|to| (self.node, to)),
             CurrentLeader::Unknown => {
                 Err(quorum::no_quorum_error(&self.leadership, &self.peers).await)
             }

@@ -18,6 +18,8 @@ pub(crate) mod digests;
 mod for_cores;
 pub(crate) mod handle;
 mod housekeeping;
+pub mod journal;
+pub mod journal_barrier;
 pub(crate) mod leader_tasks;
 mod members;
 pub mod memo;

@@ -22,9 +22,10 @@ use vs_wire::{
 };
 use vsd_core_state::meta::table::LeaderTerm;
 
-use super::{admission::token_needed, meta_node::MetaNode};
+use super::{admission::token_needed, journal_barrier::JournalMark, meta_node::MetaNode};
 use crate::{
     raft::{
+        history::{position_of, position_to_wire},
         leadership::CurrentLeader,
         network::SnapshotPiece,
         peers::TLS_PREFACE,
@@ -192,6 +193,7 @@ impl peer_server::Peer for PeerService {
         let append: AppendEntriesRequest<TypeConfig> = decode_message(&message.kept)?;
         // The contact is recorded before the entries are durable, which may take long.
         if append.vote.committed && append.vote >= self.0.leadership.metrics().vote {
+            self.0.guard.forget_peers();
             let committed = append.leader_commit.filter(|_| message.settled);
             self.0.leadership.record_leader_contact(message.quorum_ms, committed, self.0.applied());
         }
@@ -243,6 +245,7 @@ impl peer_server::Peer for PeerService {
             state,
             term: metrics.current_term,
             caller_removed,
+            applied: position_of(self.0.state.read().tables()).ok().map(position_to_wire),
         }))
     }
 
@@ -262,12 +265,7 @@ impl peer_server::Peer for PeerService {
         request: Request<v1::HandOverRequest>,
     ) -> Result<Response<v1::HandOverResponse>, Status> {
         let (order, _) = self.verify_caller(request)?;
-        let to = self
-            .0
-            .elections
-            .transfer_leadership(order.to.map(NodeId), &self.0.proposals)
-            .await
-            .map_err(status)?;
+        let to = self.0.hand_over(order.to.map(NodeId)).await.map_err(status)?;
         Ok(Response::new(v1::HandOverResponse { to: to.0 }))
     }
 
@@ -291,12 +289,18 @@ impl peer_server::Peer for PeerService {
         &self,
         request: Request<v1::ReadIndexRequest>,
     ) -> Result<Response<v1::ReadIndexResponse>, Status> {
-        self.verify_caller(request)?;
+        let (asked, _) = self.verify_caller(request)?;
         // never forwarded: two nodes that take each other for the leader would ask in circles
         if self.0.leadership.current_leader() != CurrentLeader::ThisNode {
             return Err(status(MetaError::NotLeader { leader: None }));
         }
         let index = self.0.read_barrier.wait().await.map_err(status)?;
+
+        let mark = JournalMark { urgent: asked.journaled_urgent, all: asked.journaled_all };
+        if mark != JournalMark::default() {
+            let journaled = self.0.wait_for_own_journal(mark).await;
+            journaled.map_err(|failure| status_from_failure(&failure))?;
+        }
         Ok(Response::new(v1::ReadIndexResponse { index }))
     }
 

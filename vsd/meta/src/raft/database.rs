@@ -36,6 +36,9 @@ pub enum OpenError {
     /// Acknowledged entries are missing: the node may only come back as a new one.
     #[error("the metadata in {path} has lost what it acknowledged: {why}")]
     Lost { path: PathBuf, why: String },
+    /// The node was rolled back, or could not find out whether it was.
+    #[error("{0}")]
+    Guard(Box<Failure>),
     #[error("this vsd has command version {has}, and the cluster needs {needed}")]
     BuildTooOld { has: u32, needed: u32 },
     #[error("there is no cluster in {path} yet")]
@@ -51,6 +54,11 @@ impl OpenError {
         Self::Damaged { path: path.to_owned(), why: why.to_string() }
     }
 
+    /// Whether the metadata has to be replaced, by a recovery or by that of other voters.
+    pub fn needs_recovery(&self) -> bool {
+        matches!(self, Self::NotBootstrapped { .. } | Self::Lost { .. } | Self::Damaged { .. })
+    }
+
     /// Returns a function for `map_err` that adds `path` to an I/O error.
     pub fn io(path: &Path) -> impl FnOnce(io::Error) -> Self {
         |source| Self::Io { path: path.to_owned(), source }
@@ -60,6 +68,7 @@ impl OpenError {
 impl From<OpenError> for Failure {
     fn from(error: OpenError) -> Self {
         let code = match &error {
+            OpenError::Guard(failure) => return (**failure).clone(),
             OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull => {
                 ErrorCode::NoSpace
             }
@@ -69,11 +78,11 @@ impl From<OpenError> for Failure {
         let failure = Self::new(code, error.to_string());
 
         match error {
-            OpenError::NotBootstrapped { .. }
-            | OpenError::Lost { .. }
-            | OpenError::Damaged { .. } => failure.hint(
-                "if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this \
-                 node's chunks",
+            _ if error.needs_recovery() => failure.hint(
+                "on the only voter, run `vsd recover --from-disks`; on any other node, `vsd rejoin`",
+            ),
+            _ if code == ErrorCode::NoSpace => failure.hint(
+                "free a few megabytes on that disk, but delete no file of vsd; nothing is lost",
             ),
             OpenError::BuildTooOld { .. } => failure.hint("install the newer release again"),
             _ => failure,
@@ -139,15 +148,30 @@ pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, OpenError> {
 
 /// Opens a database for reading; no byte on the disk changes.
 pub(crate) fn open_read_only(path: &Path, mut options: Options) -> Result<DB, OpenError> {
+    // The bindings would create the folder.
+    if path.try_exists().is_ok_and(|exists| !exists) {
+        return Err(OpenError::damaged(path, "it does not exist"));
+    }
+
     options.create_if_missing(false);
     DB::open_for_read_only(&options, path, false).map_err(|error| not_opened(path, error))
 }
 
 fn not_opened(path: &Path, error: rocksdb::Error) -> OpenError {
     match error.kind() {
-        rocksdb::ErrorKind::IOError => OpenError::io(path)(io::Error::other(error)),
+        // RocksDB reports the cause only as text.
+        rocksdb::ErrorKind::IOError if error.as_ref().contains("No space left") => {
+            OpenError::io(path)(io::Error::new(ErrorKind::StorageFull, error))
+        }
+        rocksdb::ErrorKind::IOError if !is_missing_or_unreadable(error.as_ref()) => {
+            OpenError::io(path)(io::Error::other(error))
+        }
         _ => OpenError::damaged(path, error),
     }
+}
+
+fn is_missing_or_unreadable(message: &str) -> bool {
+    ["No such file", "Input/output error"].iter().any(|cause| message.contains(cause))
 }
 
 /// Makes the names in a folder durable.

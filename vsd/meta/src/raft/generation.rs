@@ -42,8 +42,8 @@ use super::{
     types::{LogEntry, LogId, Membership, SnapshotMeta},
 };
 
-const APPLIED: &[u8] = &[0x00, 0x01];
-const MEMBERSHIP: &[u8] = &[0x00, 0x02];
+pub(super) const APPLIED: &[u8] = &[0x00, 0x01];
+pub(super) const MEMBERSHIP: &[u8] = &[0x00, 0x02];
 const CHAIN: &[u8] = &[0x00, 0x03];
 pub(super) const LAST_WALL_MS: &[u8] = &[0x00, 0x04];
 const POINTER: &str = "CURRENT";
@@ -115,7 +115,7 @@ pub(crate) enum StateError {
 }
 
 /// The proposer's clock.
-fn wall_ms(entry: &LogEntry) -> Option<u64> {
+pub(crate) fn wall_ms(entry: &LogEntry) -> Option<u64> {
     match &entry.payload {
         EntryPayload::Normal(command) => Some(command.wall_ms),
         EntryPayload::Membership(_) | EntryPayload::Blank => None,
@@ -358,6 +358,24 @@ impl OfflineState {
         let applied = read_key(&db, APPLIED).map_err(damaged)?;
         let members = read_key(&db, MEMBERSHIP).map_err(damaged)?.unwrap_or_default();
         Ok(Some(Self { db, applied, members, installed: pointer.snapshot }))
+    }
+
+    /// Opens the current generation, and reads every block of it. RocksDB verifies a block only
+    /// when it is read, so damage would otherwise stop the node at some later moment.
+    pub(crate) fn open_verified(root: &Path) -> Result<Option<Self>, OpenError> {
+        let Some(state) = Self::open(root)? else { return Ok(None) };
+
+        let mut options = ReadOptions::default();
+        options.fill_cache(false);
+        let mut rows = state.db.raw_iterator_opt(options);
+        rows.seek_to_first();
+        while rows.valid() {
+            rows.next();
+        }
+        rows.status().map_err(|error| OpenError::damaged(root, error))?;
+
+        drop(rows);
+        Ok(Some(state))
     }
 
     pub(crate) fn tables(&self) -> impl KvStore + '_ {

@@ -12,9 +12,11 @@
 //! | `01` | vote |
 //! | `02` | id of the last entry purged |
 //! | `03` | id of the node whose log it is |
+//! | `04` | the peers that are not verified yet ([`super::rollback`]) |
 //! | `10`, index u64 big-endian | entry |
 
 use std::{
+    collections::BTreeMap,
     fmt::Debug,
     io,
     ops::{Bound, RangeBounds},
@@ -47,6 +49,7 @@ use super::{
 const VOTE: &[u8] = &[0x01];
 const PURGED: &[u8] = &[0x02];
 const OWNER: &[u8] = &[0x03];
+const UNVERIFIED_PEERS: &[u8] = &[0x04];
 const ENTRY: u8 = 0x10;
 const AFTER_ENTRIES: &[u8] = &[ENTRY + 1];
 
@@ -117,6 +120,25 @@ impl RaftLog {
                 db.put(OWNER, codec::encode(&node)).map_err(|error| OpenError::damaged(path, error))
             }
         }
+    }
+
+    pub(crate) fn reader(&self) -> LogReader<'_> {
+        LogReader(&self.0.db)
+    }
+
+    /// Returns the highest index that each unverified peer can have got from this log.
+    pub(crate) fn unverified_peers(&self) -> Result<BTreeMap<NodeId, u64>, LogError> {
+        Ok(get(&self.0.db, UNVERIFIED_PEERS)?.unwrap_or_default())
+    }
+
+    /// Stores the unverified peers. They are durable with the next vote or entry.
+    pub(crate) fn set_unverified_peers(
+        &self,
+        peers: &BTreeMap<NodeId, u64>,
+    ) -> Result<(), LogError> {
+        let mut batch = WriteBatch::default();
+        batch.put(UNVERIFIED_PEERS, codec::encode(peers));
+        self.write(batch)
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -210,20 +232,49 @@ impl OfflineLog {
         &self,
         id: Option<LogId>,
     ) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
-        self.iterate(id.map_or(0, |id| id.index.saturating_add(1)), Direction::Forward)
+        self.reader().forwards_from(id.map_or(0, |id| id.index.saturating_add(1)))
     }
 
     /// The entries, the last one first.
     pub(crate) fn backwards(&self) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
-        self.iterate(u64::MAX, Direction::Reverse)
+        self.reader().backwards_from(u64::MAX)
+    }
+
+    pub(crate) fn reader(&self) -> LogReader<'_> {
+        LogReader(&self.db)
+    }
+
+    /// Returns the node whose log this is, if that is recorded.
+    pub(crate) fn owner(&self) -> Option<NodeId> {
+        get(&self.db, OWNER).ok().flatten()
+    }
+}
+
+/// Reads the entries of a running or a stopped node.
+#[derive(Clone, Copy)]
+pub(crate) struct LogReader<'a>(&'a DB);
+
+impl<'a> LogReader<'a> {
+    pub(crate) fn forwards_from(
+        self,
+        index: u64,
+    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + 'a {
+        self.iterate(index, Direction::Forward)
+    }
+
+    pub(crate) fn backwards_from(
+        self,
+        index: u64,
+    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + 'a {
+        self.iterate(index, Direction::Reverse)
     }
 
     fn iterate(
-        &self,
+        self,
         from: u64,
         direction: Direction,
-    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + '_ {
-        let items = self.db.iterator_opt(IteratorMode::From(&key(from), direction), entries_only());
+    ) -> impl Iterator<Item = Result<LogEntry, LogError>> + 'a {
+        let items = self.0.iterator_opt(IteratorMode::From(&key(from), direction), entries_only());
         items.map(|item| {
             let (key, bytes) = item?;
             decode_entry(&key, &bytes)

@@ -20,6 +20,7 @@ use vsd_base::steps;
 
 use super::{
     peers::{PeerError, Peers},
+    rollback::RollbackGuard,
     types::{RaftId, SnapshotMeta, TypeConfig, Vote},
 };
 
@@ -37,26 +38,32 @@ pub(crate) struct SnapshotPiece {
     pub(crate) done: bool,
 }
 
+/// Makes the connections to other nodes.
+pub(crate) struct NetworkFactory {
+    pub(crate) peers: Peers,
+    pub(crate) guard: RollbackGuard,
+}
+
 /// The connection to one other node.
-#[derive(Debug)]
 pub(crate) struct Network {
     peers: Peers,
+    guard: RollbackGuard,
     target: NodeId,
 }
 
 type RpcFailure<E = RaftError<RaftId>> = RPCError<RaftId, BasicNode, E>;
 type InstallFailure = RpcFailure<RaftError<RaftId, InstallSnapshotError>>;
 
-impl RaftNetworkFactory<TypeConfig> for Peers {
+impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
     type Network = Network;
 
     async fn new_client(&mut self, target: RaftId, node: &BasicNode) -> Network {
         let target = NodeId(target);
         // the address in the state is newer
-        if self.addr(target).is_none() {
-            self.set_addr(target, &node.addr);
+        if self.peers.addr(target).is_none() {
+            self.peers.set_addr(target, &node.addr);
         }
-        Network { peers: self.clone(), target }
+        Network { peers: self.peers.clone(), guard: self.guard.clone(), target }
     }
 }
 
@@ -97,6 +104,8 @@ impl RaftNetwork<TypeConfig> for Network {
         request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<RaftId>, RpcFailure> {
+        self.guard.verify_peer(self.target).await.map_err(|error| self.failed(error, &option))?;
+
         let (quorum_ms, settled) = self.peers.leader_status();
         let step = || v1::Step {
             peer: Some(self.target.0),
@@ -130,6 +139,8 @@ impl RaftNetwork<TypeConfig> for Network {
         request: InstallSnapshotRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<InstallSnapshotResponse<RaftId>, InstallFailure> {
+        self.guard.verify_peer(self.target).await.map_err(|error| self.failed(error, &option))?;
+
         let InstallSnapshotRequest { vote, meta, offset, data, done } = request;
         let (quorum_ms, settled) = self.peers.leader_status();
         let piece = v1::Kept {

@@ -46,11 +46,12 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     manifest::ChunkRef,
 };
+use vsd_core_cluster::journal::format::JournalOwner;
 use vsd_core_state::meta::{
-    Command, CommandEntry, MetadataIssue, TableError, Txn, View,
+    Command, CommandEntry, MetadataIssue, TableError, Txn, View, adopt_dir,
     apply::apply,
     begin_incarnation, check_metadata,
-    table::{AssetState, ClusterRecord, NodeSpec, Response},
+    table::{AssetState, ClusterRecord, DirRecord, NodeSpec, Response},
 };
 
 use super::{
@@ -161,6 +162,18 @@ pub fn read_incarnation(dir: &Path) -> Option<u64> {
     Some(cluster.incarnation.into())
 }
 
+/// Reads whose metadata a folder holds, for a node whose `node.toml` is damaged.
+pub fn read_owner(dir: &Path) -> Option<LoadedSnapshot> {
+    let offline = OfflineMeta::open(dir).ok()?;
+    let cluster = offline.with_view(|view| view.cluster()).ok()??;
+
+    // A recovered node records its id in the log only when it starts, but has voted for itself.
+    let node = offline.log.owner().unwrap_or(NodeId(offline.log.vote.leader_id().node_id));
+    let is_certain = offline.log.owner().is_some() || offline.log.last.is_none();
+    let incarnation = cluster.incarnation.into();
+    is_certain.then_some(LoadedSnapshot { cluster: cluster.id, incarnation, node })
+}
+
 /// Copies the state to a folder on the same file system, with all entries of the log behind it.
 fn copy_with_log(dir: &Path, copy: &Path) -> Result<Generation, OpenError> {
     let root = dir.join("state");
@@ -240,14 +253,14 @@ pub fn save_snapshot(
     Ok(saved)
 }
 
-struct Counts {
-    videos: u64,
+pub(super) struct Counts {
+    pub(super) videos: u64,
     assets: u64,
     nodes: u64,
 }
 
 /// Counts videos, including those in the trash, live assets, and nodes that were not removed.
-fn counts(view: &View<'_>) -> Result<Counts, TableError> {
+pub(super) fn counts(view: &View<'_>) -> Result<Counts, TableError> {
     let mut counts = Counts { videos: 0, assets: 0, nodes: 0 };
 
     let mut after = None;
@@ -281,10 +294,22 @@ pub fn verify_snapshot(from: &File) -> std::io::Result<(u64, Option<SnapshotInfo
     Ok((header.meta.last_log_id.map_or(0, |id| id.index), header.saved))
 }
 
+/// What the chunk directories of this machine say about the node that they belong to.
+#[derive(Clone, Debug)]
+pub struct OwnDisks {
+    pub owner: JournalOwner,
+    /// The highest incarnation that they have seen. The next one must be higher, or it would hand
+    /// out the ids of their chunks again.
+    pub incarnation: u64,
+    pub dirs: Vec<DirRecord>,
+}
+
 /// The only member of a new incarnation.
-enum FirstMember<'a> {
+pub(super) enum FirstMember<'a> {
     /// A node that the state knows.
     Known(NodeId),
+    /// A node that the state knows, with disks that may be newer than the state.
+    OwnerOf(&'a OwnDisks),
     /// A new one.
     New(&'a NodeSpec),
 }
@@ -298,16 +323,22 @@ fn create_incarnation(
 ) -> Result<(LogId, u64, NodeId), StateError> {
     let index = generation.applied()?.map_or(0, |id| id.index) + 1;
     generation.change(|txn| {
-        let incarnation = begin_incarnation(txn, wall_ms)?;
-        let (node, addr) = match first_member {
-            FirstMember::Known(node) => {
-                let known = View::new(txn).node(*node)?.filter(|known| !known.removed);
-                let known = known
-                    .ok_or_else(|| TableError::Read(format!("{node} is none of its nodes")))?;
-                (*node, known.spec.addr)
+        let mut incarnation = begin_incarnation(txn, wall_ms)?;
+        let node = match first_member {
+            FirstMember::Known(node) => *node,
+            FirstMember::OwnerOf(disks) => {
+                while incarnation <= disks.incarnation {
+                    incarnation = begin_incarnation(txn, wall_ms)?;
+                }
+                disks.dirs.iter().try_for_each(|dir| adopt_dir(txn, dir))?;
+                disks.owner.node
             }
-            FirstMember::New(spec) => (register(txn, index, spec, wall_ms)?, spec.addr.clone()),
+            FirstMember::New(spec) => register(txn, index, spec, wall_ms)?,
         };
+        let known = View::new(txn).node(node)?.filter(|known| !known.removed);
+        let known =
+            known.ok_or_else(|| TableError::Read(format!("{node} is none of its nodes")))?;
+        let addr = known.spec.addr;
 
         let at = LogId::new(CommittedLeaderId::new(term, node.0), index);
         let nodes = BTreeMap::from([(node.0, BasicNode::new(addr))]);
@@ -398,8 +429,9 @@ pub struct LoadedSnapshot {
     pub node: NodeId,
 }
 
-/// Creates a metadata folder from a snapshot, with a new node as the only member of a new
-/// incarnation. If this fails, the folder is incomplete.
+/// Creates a metadata folder from a snapshot, with one node as the only member of a new
+/// incarnation. That is the owner of `disks` if the snapshot knows it, and otherwise a new node. If
+/// this fails, the folder is incomplete.
 ///
 /// # Errors
 /// When the snapshot is damaged, or the folder cannot be written.
@@ -407,6 +439,7 @@ pub fn load_snapshot(
     from: &File,
     dir: &Path,
     spec: &NodeSpec,
+    disks: Option<&OwnDisks>,
     wall_ms: u64,
 ) -> Result<LoadedSnapshot, OpenError> {
     let root = dir.join("state");
@@ -422,9 +455,34 @@ pub fn load_snapshot(
         return Err(wrong(StateError::OtherSnapshot { held: last, named }));
     }
 
-    let term = last.map_or(0, |id| id.leader_id.term) + 1;
+    let first_member = match disks {
+        Some(disks) if is_member(&generation, disks.owner).map_err(wrong)? => {
+            FirstMember::OwnerOf(disks)
+        }
+        _ => FirstMember::New(spec),
+    };
+    complete_folder(dir, generation, &first_member, wall_ms)
+}
+
+fn is_member(generation: &Generation, owner: JournalOwner) -> Result<bool, StateError> {
+    let tables = generation.tables();
+    let view = View::new(&tables);
+    let is_same_cluster = view.cluster()?.is_some_and(|cluster| cluster.id == owner.cluster);
+    Ok(is_same_cluster && view.node(owner.node)?.is_some_and(|node| !node.removed))
+}
+
+/// Begins a new incarnation in the first generation of a new metadata folder, and adds the log.
+pub(super) fn complete_folder(
+    dir: &Path,
+    generation: Generation,
+    first_member: &FirstMember<'_>,
+    wall_ms: u64,
+) -> Result<LoadedSnapshot, OpenError> {
+    let root = dir.join("state");
+    let wrong = |error: StateError| failed(&root, error);
+    let term = generation.applied().map_err(wrong)?.map_or(0, |id| id.leader_id.term) + 1;
     let (at, incarnation, node) =
-        create_incarnation(&generation, term, &FirstMember::New(spec), wall_ms).map_err(wrong)?;
+        create_incarnation(&generation, term, first_member, wall_ms).map_err(wrong)?;
     let cluster = View::new(&generation.tables()).cluster().map_err(|error| wrong(error.into()))?;
     let cluster = cluster.ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?.id;
     drop(generation);

@@ -8,8 +8,10 @@ use tokio::runtime::Handle;
 use vs_client::connect::Connector;
 use vs_core::id::NodeId;
 use vs_wire::v1;
+use vsd_core_cluster::journal::position::LogPosition;
 
 use super::{
+    history::position_from_wire,
     leadership::Leadership,
     peers::{NewerIncarnation, PeerIdentity, Peers},
     types::{MetaError, QuorumReport},
@@ -32,7 +34,14 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers) -> M
     let call = |voter: NodeId| async move {
         if voter == leadership.node() {
             let line = format!("{voter} {}  ok (this node)", peers.addr(voter).unwrap_or_default());
-            return NodeProbe { node: voter, answered: true, says_removed: false, line };
+            return NodeProbe {
+                node: voter,
+                answered: true,
+                is_leader: false,
+                applied: None,
+                says_removed: false,
+                line,
+            };
         }
         probe_node(peers, voter, PROBE_TIMEOUT).await
     };
@@ -67,6 +76,9 @@ pub(crate) async fn find_removal(leadership: Leadership, peers: Peers) {
 pub struct NodeProbe {
     pub node: NodeId,
     pub answered: bool,
+    pub is_leader: bool,
+    /// How far its state is, if it says so.
+    pub applied: Option<LogPosition>,
     /// It says that the asking node was removed from the cluster.
     says_removed: bool,
     pub line: String,
@@ -99,11 +111,21 @@ pub async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodePr
     match asked.await {
         Ok(answer) => {
             let line = format!("{node} {addr}  ok ({}, term {})", answer.state, answer.term);
-            NodeProbe { node, answered: true, says_removed: answer.caller_removed, line }
+            let is_leader = answer.state == raft_state_name(ServerState::Leader);
+            NodeProbe {
+                node,
+                answered: true,
+                is_leader,
+                applied: answer.applied.map(position_from_wire),
+                says_removed: answer.caller_removed,
+                line,
+            }
         }
         Err(why) => NodeProbe {
             node,
             answered: false,
+            is_leader: false,
+            applied: None,
             says_removed: false,
             line: format!("{node} {addr}  {why}"),
         },

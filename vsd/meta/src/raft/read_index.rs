@@ -109,7 +109,7 @@ impl ReadIndexWorker {
 
     async fn read_index(&self, leads: CurrentLeader, within: Duration) -> Result<u64, MetaError> {
         let CurrentLeader::Other(leader) = leads else { return self.local_read_index().await };
-        let request = v1::ReadIndexRequest {};
+        let request = v1::ReadIndexRequest::default();
         let asked = self.peers.call(leader, within, request, |mut to, request| async move {
             to.read_index(request).await
         });

@@ -23,7 +23,7 @@ use super::{
 /// Where the damaged database is kept until the next one is damaged.
 const DAMAGED: &str = "damaged";
 
-/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or a new
+/// Replaces a state that is damaged, or that ends before the log begins, by a snapshot or a new
 /// one. Raft then applies the log again. A damaged log is not handled here: opening it reports the
 /// damage.
 pub fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
@@ -33,7 +33,7 @@ pub fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
         return Ok(());
     };
 
-    let why = match OfflineState::open(&root) {
+    let why = match OfflineState::open_verified(&root) {
         Ok(Some(state)) if state.applied >= log.purged => return Ok(()),
         Ok(Some(_)) => "the state ends before the log begins".to_owned(),
         Ok(None) => "the state is missing".to_owned(),

@@ -35,6 +35,7 @@ use vs_core::{
 };
 use vsd_base::{
     boxed,
+    checked_toml::with_checksum,
     config::Config,
     files::{write_atomically, write_secret},
     system::wall_ms,
@@ -51,7 +52,7 @@ use super::{
 pub const TLS_HANDSHAKE: u8 = 0x16;
 pub const TLS_FILE: &str = "tls.toml";
 /// For `curl --cacert` and Prometheus.
-const AUTHORITY_FILE: &str = "authority.pem";
+pub const AUTHORITY_FILE: &str = "authority.pem";
 const RENEW_MS: u64 = 86_400_000;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -252,7 +253,7 @@ impl NodeTls {
     fn store(&self, file: TlsFile, node: NodeId) -> anyhow::Result<Hash> {
         let authority = Hash::of(&file.authority.der()?);
         write_atomically(&self.data_dir, AUTHORITY_FILE, &file.authority.certificate)?;
-        write_secret(&self.data_dir, TLS_FILE, &toml::to_string(&file)?)?;
+        write_secret(&self.data_dir, TLS_FILE, &with_checksum(&toml::to_string(&file)?))?;
         self.issue(file, node).map(|()| authority)
     }
 

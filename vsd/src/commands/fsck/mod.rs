@@ -26,8 +26,15 @@ use vs_core::{
     text::sanitize,
     unit::human_bytes,
 };
-use vsd_base::{config::StorageConfig, system::print};
-use vsd_cluster::join::data_dir;
+use vsd_base::{
+    config::{Config, StorageConfig},
+    system::print,
+};
+use vsd_cluster::{
+    join::{data_dir, way_back::WayBack},
+    journal::survey::DiskSurvey,
+};
+use vsd_core_cluster::journal::reader::ScanDepth;
 use vsd_core_engine::storage::{
     self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing, fix,
     open_by_number, superblock_numbers,
@@ -36,7 +43,7 @@ use vsd_core_state::meta::{
     TableError,
     table::{DirState, VideoRecord},
 };
-use vsd_meta::raft::offline::OfflineMeta;
+use vsd_meta::raft::{offline::OfflineMeta, staged::SalvagedMetadata};
 use vsd_store::storage::{
     disk::{ReadOnlyDisk, RealDisk},
     key_file::{keys_of_dir, load_keys},
@@ -83,7 +90,12 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     let config = args.node.config()?;
     let _owner = args.fix.then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
-    let identity = data_dir::load_identity(root)?;
+    let identity = data_dir::load_identity(root).map_err(|failure| match WayBack::of(&config) {
+        way_back @ WayBack::FromDisks if !root.join("node.toml").exists() => {
+            failure.hint(format!("if the data directory is lost, {}", way_back.hint()))
+        }
+        _ => failure,
+    })?;
     let _lock = lock(root, args.fix)?;
     let found = chunk_dirs(&config)?;
     let _locks = found.dirs.iter().map(lock_dir).collect::<Result<Vec<_>, _>>()?;
@@ -122,6 +134,8 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     if let Some(meta) = &meta {
         fsck.check_metadata(meta);
     }
+    fsck.check_journal(&config);
+    fsck.report.way_back = WayBack::of(&config);
     Ok(fsck.report)
 }
 
@@ -339,6 +353,30 @@ impl Fsck<'_> {
             chunks_named: is_alone.then_some(needed),
             chunks_missing,
         });
+    }
+
+    /// Reports a damaged journal, and a directory that is ahead of a sole voter's metadata.
+    fn check_journal(&mut self, config: &Config) {
+        let survey = DiskSurvey::read(&config.chunk_dirs(), &self.keys, ScanDepth::Full);
+        for dir in survey.dirs.iter().filter(|dir| dir.is_journal_damaged()) {
+            let why = "its metadata journal is damaged; the node replaces it when it starts";
+            self.report.findings.push(Finding::new(
+                "journal",
+                dir.path.display(),
+                Severity::Note,
+                why,
+            ));
+        }
+
+        let own = SalvagedMetadata::open(&config.node.data_dir.join("meta"));
+        let Some((own, disks)) = own.zip(survey.own_disks()) else { return };
+        for (path, seen) in survey.positions() {
+            if own.is_sole_voter(disks.owner.node) && own.divergence_of(seen).is_some() {
+                let path = path.display();
+                self.report
+                    .add_metadata_finding(format!("{path} has seen changes that are missing here"));
+            }
+        }
     }
 
     /// Adds to each finding about a chunk the videos that need it.

@@ -4,6 +4,7 @@ use std::{fmt, path::Path};
 
 use serde::Serialize;
 use vs_core::{error::Failure, id::DirId, text::sanitize, unit::human_bytes};
+use vsd_cluster::join::way_back::WayBack;
 use vsd_core_engine::storage::{self, CheckReport, ChunkKey, SuperblockIssue};
 
 use crate::commands::stopped_node::{ChunkDir, format_table, to_json};
@@ -238,6 +239,7 @@ pub(crate) struct Report {
     pub(crate) dirs: Vec<DirReport>,
     pub(crate) metadata: Option<MetaReport>,
     pub(crate) findings: Vec<Finding>,
+    pub(crate) way_back: WayBack,
 }
 
 #[derive(Serialize)]
@@ -254,7 +256,15 @@ struct ReportDocument<'a> {
 impl Report {
     pub(crate) fn new(data_dir: &Path, deep: bool, fix: bool) -> Self {
         let data_dir = data_dir.to_string_lossy().into_owned();
-        Self { data_dir, deep, fix, dirs: Vec::new(), metadata: None, findings: Vec::new() }
+        Self {
+            data_dir,
+            deep,
+            fix,
+            dirs: Vec::new(),
+            metadata: None,
+            findings: Vec::new(),
+            way_back: WayBack::Unknown,
+        }
     }
 
     pub(crate) fn needs_attention(&self) -> bool {
@@ -341,12 +351,18 @@ impl Report {
         } else if has(&["footer_damaged", "header_copy"]) && !self.fix {
             hints.push(format!("{} fixes what can be fixed safely", again("--fix")));
         }
-        if has(&["quarantined", "chunk_missing", "header_lost"]) {
+        let has_unread_dir = has(&["unusable"]);
+        if has_unread_dir {
+            let hint = "the chunks of an unusable directory count as missing: mount its disk, or \
+                        start the node once, which repairs a damaged dir.toml";
+            hints.push(hint.to_owned());
+        }
+        if has(&["quarantined", "header_lost"]) || (has(&["chunk_missing"]) && !has_unread_dir) {
             let alone =
                 self.metadata.as_ref().is_some_and(|metadata| metadata.chunks_named.is_some());
             let hint = if alone {
-                "this node has the only replica: upload the video again with `vsctl upload \
-                 --on-duplicate new FILE`, then remove the damaged one with `vsctl rm ID`"
+                "this node has the only replica: start it, and repair the video with `vsctl upload \
+                 --verify FILE` or `vsctl backup restore DIR`"
             } else {
                 "start the node: damaged chunks are repaired from other replicas; `vsctl repair \
                  status` shows the progress"
@@ -354,11 +370,10 @@ impl Report {
             hints.push(hint.to_owned());
         }
         if has(&["metadata"]) {
-            hints.push(
-                "restore the metadata, or start with an empty data directory: the machine joins \
-                 as a new node"
-                    .to_owned(),
-            );
+            hints.push(format!(
+                "start the node, which rebuilds a damaged state; if it does not start, {}",
+                self.way_back.hint()
+            ));
         }
         if has(&["newer"]) {
             hints.push("run the newer release; `vsd --version` shows this one".to_owned());

@@ -56,6 +56,8 @@ async fn after_a_failed_sync(root: &Path) {
     let dir = DirSpec { key: held.identity.key, path, fault: None, fault_cleared: false };
     let first = Command::Bootstrap { cluster, node: spec.clone(), dirs: vec![dir.clone()] };
     let options = MetaOptions {
+        journal: vsd_base::config::JournalMode::Off,
+        disks: Default::default(),
         tls: Default::default(),
         sealing_keys: Default::default(),
         timing: Timing::STANDARD,
@@ -78,7 +80,7 @@ async fn after_a_failed_sync(root: &Path) {
 }
 
 fn fsck(root: &Path, deep: bool, fix: bool) -> Report {
-    let place = NodeArgs { config: None, data_dir: Some(root.to_owned()) };
+    let place = NodeArgs { config: None, data_dir: Some(root.to_owned()), set: Vec::new() };
     run_fsck(&FsckArgs { node: place, deep, fix, json: true }).expect("the directory is not in use")
 }
 

@@ -2,4 +2,5 @@
 //! and `vsctl compact`.
 
 pub mod service;
+mod uptime;
 pub mod worker;

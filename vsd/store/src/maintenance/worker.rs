@@ -35,6 +35,7 @@ use vsd_core_engine::{
     },
 };
 
+use super::uptime::Uptime;
 use crate::storage::{directory::Directory, disk::RealDisk};
 
 const STATE_FILE: &str = "scrub.toml";
@@ -42,6 +43,8 @@ const STATE_FILE: &str = "scrub.toml";
 const FORMAT: u32 = 1;
 /// Most superblocks in a plan.
 const PLAN_MAX: usize = 64;
+/// A wait does not count time in suspend, so the clock is read again after this long.
+const WAIT_MAX: Duration = Duration::from_secs(600);
 /// Priority of the thread: low, but not so low that it starves on a busy machine.
 const NICE: i32 = 10;
 
@@ -70,6 +73,7 @@ struct WorkerShared<D: Disk> {
     dirs: Arc<[Directory<D>]>,
     dir_index: usize,
     began: Instant,
+    uptime: Mutex<Uptime>,
     state: Mutex<MaintenanceState>,
     flags: Mutex<WakeFlags>,
     /// Notified with every change of `flags`.
@@ -117,6 +121,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             dirs,
             dir_index,
             began,
+            uptime: Mutex::new(Uptime::new(wall_ms())),
             state,
             flags: Mutex::default(),
             wakeup: Condvar::new(),
@@ -259,7 +264,7 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     type Disk = D;
 
     fn now(&self) -> Duration {
-        self.began.elapsed()
+        lock(&self.uptime).now(self.began.elapsed(), wall_ms())
     }
 
     fn wall_ms(&self) -> u64 {
@@ -326,7 +331,7 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         let is_quiet = |flags: &mut WakeFlags| !flags.has_action && !flags.stop;
         let waited = self
             .wakeup
-            .wait_timeout_while(flags, wait, is_quiet)
+            .wait_timeout_while(flags, wait.min(WAIT_MAX), is_quiet)
             .unwrap_or_else(PoisonError::into_inner);
         let (mut flags, _) = waited;
         flags.has_action = false;

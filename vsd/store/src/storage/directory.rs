@@ -361,7 +361,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Whether the disk may have stopped, because it has not been used for a while.
-    pub(crate) fn may_sleep(&self) -> bool {
+    pub fn may_sleep(&self) -> bool {
         self.calls.may_sleep()
     }
 

@@ -6,7 +6,7 @@ use std::{
     io::{self, IoSlice},
     os::{
         fd::AsRawFd,
-        unix::fs::{FileExt, MetadataExt, OpenOptionsExt},
+        unix::fs::{FileExt, MetadataExt, OpenOptionsExt, PermissionsExt},
     },
     path::{Path, PathBuf},
     sync::OnceLock,
@@ -24,6 +24,9 @@ use super::file_system::Quirks;
 
 /// What `st_blocks` counts in, whatever the file system's own blocks are.
 pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
+
+/// The mode of superblocks and of the metadata journal, which hold private videos and keys.
+const PRIVATE_MODE: u32 = 0o600;
 
 /// The disk that a chunk directory is served from: the directory itself, or a disk that wraps it.
 #[derive(Debug)]
@@ -155,6 +158,19 @@ impl LocalDir {
     }
 }
 
+/// Restricts a file that an earlier release has created.
+fn make_private(file: &File) {
+    if file.metadata().is_ok_and(|metadata| is_exposed(&metadata)) {
+        // Some file systems have no modes. `vsctl doctor` warns of them.
+        let _ = file.set_permissions(fs::Permissions::from_mode(PRIVATE_MODE));
+    }
+}
+
+/// Whether other users than its owner have access to a file.
+pub fn is_exposed(metadata: &fs::Metadata) -> bool {
+    metadata.mode() & 0o077 != 0
+}
+
 /// Offsets and lengths as the kernel takes them.
 fn signed(value: u64) -> io::Result<i64> {
     i64::try_from(value).map_err(io::Error::other)
@@ -170,7 +186,7 @@ impl Disk for LocalDir {
     }
 
     fn create(&self, name: &str) -> io::Result<File> {
-        self.writable().create_new(true).open(self.at(name)?)
+        self.writable().create_new(true).mode(PRIVATE_MODE).open(self.at(name)?)
     }
 
     /// For reading only where the file system is read-only: what is there can still be served.
@@ -178,7 +194,7 @@ impl Disk for LocalDir {
         let path = self.at(name)?;
         match self.writable().open(&path) {
             Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => File::open(&path),
-            opened => opened,
+            opened => opened.inspect(make_private),
         }
     }
 
@@ -368,6 +384,19 @@ mod tests {
     use nix::fcntl::{FcntlArg, fcntl};
 
     use super::*;
+
+    #[test]
+    fn files_are_private_even_if_an_earlier_release_made_them() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let disk = LocalDir::new(folder.path(), None);
+        let mode_of = |file: &File| file.metadata().expect("open").mode() & 0o777;
+
+        let created = disk.create("1.vsb").expect("created");
+        assert_eq!(mode_of(&created), 0o600);
+
+        created.set_permissions(fs::Permissions::from_mode(0o644)).expect("changed");
+        assert_eq!(mode_of(&disk.open("1.vsb").expect("opened")), 0o600);
+    }
 
     /// ZFS and NFS cannot be mounted everywhere, so their quirks are set by hand.
     #[test]

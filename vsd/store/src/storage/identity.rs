@@ -7,7 +7,9 @@
 //! | `dir.retired` | made by the operator: the node may start without this directory |
 //! | `fsck.toml` | left by `vsd fsck --deep --fix`: format, key, and the time of the check |
 //! | `scrub.toml` | how far maintenance is; may be lost |
+//! | `position.toml` | how far the log of a sole voter was after its last write here |
 //! | `*.vsb` | superblocks |
+//! | `*.vsj` | the metadata journal |
 //!
 //! A new directory gets, each durable before the next: a `dir.toml` with a random key; an id from
 //! the cluster for this key ([`Command::NodeUpdate`](vsd_core_state::meta::Command)); a `dir.toml` with
@@ -34,8 +36,14 @@ use nix::{
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use uuid::Uuid;
 use vs_core::id::{ClusterId, DirId, NodeId};
-use vsd_base::files::{create_dir_synced, remove_file_if_exists, write_atomically};
+use vsd_base::{
+    checked_toml::{Integrity, with_checksum},
+    files::{create_dir_synced, remove_file_if_exists, write_atomically},
+};
+use vsd_core_engine::storage::{open_by_number, superblock_numbers};
 use vsd_core_state::meta::table::DirRecord;
+
+use super::disk::ReadOnlyDisk;
 
 const FORMAT: u32 = 1;
 pub const IDENTITY: &str = "dir.toml";
@@ -135,7 +143,7 @@ impl DirOwner<'_> {
         }
 
         let lock = flock_dir(path)?;
-        let identity = match DirIdentity::read(path)? {
+        let identity = match self.read_or_repair(path)? {
             // the node has rejoined under a new id, and the cluster has given it the directory
             Some(old)
                 if old.node != self.node
@@ -156,10 +164,37 @@ impl DirOwner<'_> {
             None => self.initialize(path, was_here)?,
         };
 
-        // a marker of another format does not count
-        let checked = read::<FsckMarker>(path, CHECKED)?.filter(|checked| checked.format == FORMAT);
+        // A disk that is full or read-only still serves its chunks, and gets the checksum later.
+        if Integrity::of(&fs::read(path.join(IDENTITY))?) == Integrity::Unchecked {
+            let _ = identity.write(path);
+        }
+
+        // A marker that is damaged or has another format does not count.
+        let checked = read::<FsckMarker>(path, CHECKED)
+            .ok()
+            .flatten()
+            .filter(|checked| checked.format == FORMAT);
         let fault_cleared = checked.is_some_and(|checked| checked.key == identity.key);
         Ok(ClaimedDir { path: path.clone(), identity, fault_cleared, lock })
+    }
+
+    /// Reads `dir.toml`. A damaged one is written again if the cluster knows a directory at this
+    /// path under the id that the superblocks carry.
+    fn read_or_repair(&self, path: &Path) -> Result<Option<DirIdentity>, ClaimError> {
+        let damage = match DirIdentity::read(path) {
+            Err(damage @ ClaimError::Damaged { .. }) => damage,
+            read => return read,
+        };
+
+        let dir = dir_id_in_superblocks(path);
+        let is_this = |known: &&DirRecord| Some(known.id) == dir && Path::new(&known.path) == path;
+        let key = self.known.iter().find(is_this).ok_or(damage)?.key;
+
+        tracing::warn!(path = %path.display(), "{IDENTITY} was damaged, and is written again");
+        let identity =
+            DirIdentity { format: FORMAT, cluster: self.cluster, node: self.node, key, dir };
+        identity.write(path)?;
+        Ok(Some(identity))
     }
 
     /// Gives an empty directory its key.
@@ -213,7 +248,8 @@ impl DirIdentity {
     }
 
     fn write(&self, path: &Path) -> io::Result<()> {
-        write_atomically(path, IDENTITY, &toml::to_string(self).map_err(io::Error::other)?)
+        let text = toml::to_string(self).map_err(io::Error::other)?;
+        write_atomically(path, IDENTITY, &with_checksum(&text))
     }
 }
 
@@ -248,6 +284,13 @@ impl ClaimedDir {
     }
 }
 
+/// Returns the id of a directory by the header of its first intact superblock.
+pub fn dir_id_in_superblocks(path: &Path) -> Option<DirId> {
+    let disk = ReadOnlyDisk::new(path);
+    let numbers = superblock_numbers(&disk).ok()?;
+    numbers.into_iter().find_map(|number| Some(open_by_number(&disk, number).ok()?.dir))
+}
+
 /// Locks a directory itself.
 pub fn flock_dir(path: &Path) -> Result<Flock<File>, ClaimError> {
     Flock::lock(File::open(path)?, FlockArg::LockExclusiveNonblock).map_err(
@@ -259,9 +302,12 @@ pub fn flock_dir(path: &Path) -> Result<Flock<File>, ClaimError> {
 }
 
 fn read<T: DeserializeOwned>(path: &Path, file: &'static str) -> Result<Option<T>, ClaimError> {
-    match fs::read_to_string(path.join(file)) {
-        Ok(text) => {
-            let parsed = toml::from_str(&text);
+    match fs::read(path.join(file)) {
+        Ok(bytes) if Integrity::of(&bytes) == Integrity::Damaged => {
+            Err(ClaimError::Damaged { file, why: "it does not match its checksum".to_owned() })
+        }
+        Ok(bytes) => {
+            let parsed = toml::from_str(&String::from_utf8_lossy(&bytes));
             parsed
                 .map(Some)
                 .map_err(|error| ClaimError::Damaged { file, why: error.message().to_owned() })

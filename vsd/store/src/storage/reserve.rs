@@ -1,9 +1,9 @@
 //! Disk space kept for the metadata, and released when something else has filled the disk: without
 //! it the node could not even take a command to delete.
 //!
-//! The reserve is a preallocated file, `reserve` in the metadata folder. It is removed only when
+//! The reserve is a preallocated file, `reserve` in the metadata folder. It is released only when
 //! the disk is full: if it were released earlier, whatever fills the disk would take that space
-//! too.
+//! too. That may happen anyway, so a part stays until the next start, which has to write.
 
 use std::{
     fs::{self, File},
@@ -22,12 +22,15 @@ use vsd_base::{
     boxed,
     metrics::Metrics,
     poll::{BEAT, next_poll},
+    system::free_bytes,
 };
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
+/// The part of the reserve that only a start releases. RocksDB writes its memtables when it opens.
+const START_BYTES: u64 = 24 << 20;
 /// A file system smaller than this many times the reserve has none: chunks would take what is
 /// released.
 const DISK_TO_RESERVE_MIN: u64 = 25;
@@ -69,7 +72,15 @@ impl MetaReserve {
     /// metadata can be opened.
     pub fn open(meta: &Path) -> Self {
         let path = meta.join("reserve");
-        let held_bytes = disk_bytes(&path);
+        if free_bytes(meta).is_some_and(|free| free < RELEASE_BELOW_BYTES)
+            && disk_bytes(&path) < RESERVE_BYTES
+        {
+            // If this fails, opening the metadata reports the full disk.
+            let _ = fs::remove_file(&path);
+        }
+
+        let held_bytes =
+            Some(disk_bytes(&path)).filter(|bytes| *bytes >= RESERVE_BYTES).unwrap_or(0);
         let reserve = Self {
             path,
             held_bytes: AtomicU64::new(held_bytes),
@@ -119,7 +130,7 @@ impl MetaReserve {
 
         match next_action(total, free, self.held_bytes() > 0) {
             ReserveAction::Nothing => {}
-            ReserveAction::Release => match fs::remove_file(&self.path) {
+            ReserveAction::Release => match release(&self.path) {
                 Ok(()) => {
                     let bytes = self.held_bytes.swap(0, Relaxed);
                     tracing::error!(
@@ -141,6 +152,13 @@ impl MetaReserve {
             },
         }
     }
+}
+
+/// Shrinks the reserve to the part for the next start. A copy-on-write file system may be too full
+/// for that, and the whole file goes then.
+fn release(path: &Path) -> io::Result<()> {
+    let shrunk = File::options().write(true).open(path).and_then(|file| file.set_len(START_BYTES));
+    shrunk.or_else(|_| fs::remove_file(path))
 }
 
 fn allocate(path: &Path) -> io::Result<()> {

@@ -13,6 +13,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 use vs_client::cli::config_file::state_dir;
 use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1;
 
 use crate::commands::upload::source::FileVersion;
 
@@ -45,6 +46,22 @@ pub(super) struct Sent {
     pub(super) video: String,
 }
 
+/// One line of the file. Earlier releases read only [`Line::Sent`].
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(untagged)]
+enum Line {
+    Sent(Sent),
+    /// The asset of a video, by which the library can tell that a recovery has lost it.
+    Asset {
+        video: String,
+        asset: u64,
+    },
+    /// A recovery has lost this video, so its files count as not sent.
+    Lost {
+        lost: String,
+    },
+}
+
 #[derive(Debug)]
 pub(super) struct Ledger {
     path: PathBuf,
@@ -56,6 +73,8 @@ pub(super) struct Ledger {
     sha256_by_state: HashMap<FileState, String>,
     last_paths: HashMap<String, String>,
     sizes: HashSet<u64>,
+    /// The asset of each video.
+    assets: HashMap<String, u64>,
 }
 
 impl Ledger {
@@ -83,9 +102,10 @@ impl Ledger {
             sha256_by_state: HashMap::new(),
             last_paths: HashMap::new(),
             sizes: HashSet::new(),
+            assets: HashMap::new(),
         };
-        for sent in bytes.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice) {
-            ledger.remember(sent);
+        for line in bytes.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice) {
+            ledger.apply(line);
         }
         Ok(ledger)
     }
@@ -113,14 +133,46 @@ impl Ledger {
         self.sizes.contains(&bytes)
     }
 
-    /// Returns once the entry is durable.
+    /// Returns the uploads whose assets are known.
+    pub(super) fn uploads(&self) -> Vec<v1::StoredUpload> {
+        let all = self.assets.iter();
+        all.map(|(video, asset)| v1::StoredUpload { video: video.clone(), asset: *asset }).collect()
+    }
+
     pub(super) fn add(&mut self, sent: Sent) -> Result<(), Failure> {
-        let line = format!("{}\n", serde_json::json!(sent));
-        let written = self.file.write_all(line.as_bytes()).and_then(|()| self.file.sync_data());
+        self.append(Line::Sent(sent))
+    }
+
+    pub(super) fn set_asset(&mut self, video: String, asset: u64) -> Result<(), Failure> {
+        self.append(Line::Asset { video, asset })
+    }
+
+    /// Forgets that the files of a video were sent.
+    pub(super) fn mark_lost(&mut self, video: String) -> Result<(), Failure> {
+        self.append(Line::Lost { lost: video })
+    }
+
+    /// Returns once the line is durable.
+    fn append(&mut self, line: Line) -> Result<(), Failure> {
+        let text = format!("{}\n", serde_json::json!(line));
+        let written = self.file.write_all(text.as_bytes()).and_then(|()| self.file.sync_data());
         written.map_err(|error| unusable(&self.path, &error))?;
 
-        self.remember(sent);
+        self.apply(line);
         Ok(())
+    }
+
+    fn apply(&mut self, line: Line) {
+        match line {
+            Line::Sent(sent) => self.remember(sent),
+            Line::Asset { video, asset } => _ = self.assets.insert(video, asset),
+            Line::Lost { lost } => {
+                self.assets.remove(&lost);
+                for videos in self.by_state.values_mut().chain(self.by_sha256.values_mut()) {
+                    videos.retain(|video| *video != lost);
+                }
+            }
+        }
     }
 
     fn remember(&mut self, Sent { file, sha256, video }: Sent) {

@@ -4,11 +4,13 @@
 //! Invariants:
 //! - Nothing is deleted, here or in the library.
 //! - Content that is in the [`Ledger`] is never sent again, so what was purged or removed stays away.
+//!   Only what a [recovery] of the library has lost leaves the ledger.
 //! - A video that the library has already is left as it is, even in the trash. Only a title and a folder
 //!   that came from the path [follow](rename) the file.
 
 mod cut_off;
 mod ledger;
+mod recovery;
 mod rename;
 
 use std::{
@@ -40,6 +42,7 @@ use crate::{
     commands::{access::seen_by, upload::turn::Turn},
 };
 use ledger::{FileState, Ledger, Sent};
+use recovery::RecoveryCheck;
 
 const SCAN_INTERVAL_MIN: Duration = Duration::from_secs(2);
 /// A large folder is read so seldom that this many times as long is spent waiting.
@@ -97,7 +100,9 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
     app.print_message("watching for new videos; Ctrl-C stops");
     app.set_interrupt_message(Some("stopped watching; the same command goes on".to_owned()));
 
+    let mut recovery = RecoveryCheck::default();
     loop {
+        recovery.run_if_due(&mut watcher.ledger, app).await?;
         let inputs = watcher.scan(folders);
         let scan_time = watcher.round_began.elapsed();
         for input in &inputs {
@@ -242,6 +247,9 @@ impl Watcher<'_> {
 
         // The video comes last in the ledger: without it, its companions are not looked at.
         if let Some((video, sha256)) = outcome.video_id().zip(outcome.sha256.clone()) {
+            if let Some(session) = outcome.session.as_ref().filter(|session| session.asset > 0) {
+                self.ledger.set_asset(video.clone(), session.asset)?;
+            }
             files.push((state, sha256));
             for (file, sha256) in files {
                 self.ledger.add(Sent { file, sha256, video: video.clone() })?;
@@ -317,7 +325,11 @@ impl Watcher<'_> {
             sidecar: Some(read.message),
             ..Default::default()
         };
-        Ok(self.app.mutate(request, rpc!(meta.add_track)).await?.tracks.join(", "))
+        let added = self.app.mutate(request, rpc!(meta.add_track)).await?;
+        for warning in &added.warnings {
+            self.app.print_message(&format!("! {}", sanitize(warning)));
+        }
+        Ok(added.tracks.join(", "))
     }
 
     fn report(&self, video_file: &Path, mut failure: Failure) {

@@ -306,6 +306,21 @@ pub trait NodeHost: ChunkSource {
     /// The metadata that this node has applied.
     fn local_state(&self) -> Self::State;
 
+    /// Waits until the metadata journal has every entry up to this index, if the cluster depends on
+    /// one. Nothing may be deleted because of a later state (JRN-2).
+    fn wait_for_journal(&self, _index: u64) -> impl Future<Output = Result<(), Failure>> + Send {
+        async { Ok(()) }
+    }
+
+    /// Fails if a tier shows that this node's metadata was rolled back. It precedes every write to
+    /// the tier and every delete.
+    fn check_tier_history(
+        &self,
+        _tier: &TierRecord,
+    ) -> impl Future<Output = Result<(), Failure>> + Send {
+        async { Ok(()) }
+    }
+
     /// Proposes a command to the metadata log. The response tells whether it was accepted.
     fn propose(
         &self,

@@ -296,7 +296,9 @@ impl GroupWrite {
         handoff_candidates.sort_unstable();
         handoff_candidates.dedup();
 
-        let quorum = group.write_quorum(layout.width());
+        // A write needs no more nodes than a new upload would. Otherwise it would wait for a node
+        // that has left the layout.
+        let quorum = group.write_quorum(layout.width().min(current.width()));
         Self { group, locations, handoff_candidates, quorum, attempts: Vec::new(), quorum_at: None }
     }
 

@@ -4,5 +4,6 @@
 
 pub mod candidates;
 pub mod fence;
+pub mod journal_gate;
 pub mod needed;
 pub mod planner;

@@ -257,10 +257,14 @@ impl PassContext {
 
         let layouts = host.layouts().in_use(&view)?;
         let replaced = usize::try_from(view.notes()?.widest_layout).unwrap_or(usize::MAX);
-        let width = ClusterWidth {
-            current: layouts.last().map_or(0, Layout::width),
-            widest: layouts.iter().map(Layout::width).fold(replaced, usize::max),
+        let current = layouts.last().map_or(0, Layout::width);
+        // A damaged video keeps a wide layout in use, which must not undo an accepted loss.
+        let widest = if view.upgrade()?.has_accepted_sizes() {
+            replaced.max(current)
+        } else {
+            layouts.iter().map(Layout::width).fold(replaced, usize::max)
         };
+        let width = ClusterWidth { current, widest };
 
         let setting = |name| view.setting(name);
         Ok(Some(Self {

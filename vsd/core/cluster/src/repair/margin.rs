@@ -25,8 +25,8 @@ pub struct Margin {
     pub survivable_losses: Option<usize>,
     /// The assets that survive fewer losses than their scheme promises.
     pub at_risk: u64,
-    /// Some of those, whose chosen scheme needs more nodes than the layout has. Only an operator
-    /// can help them.
+    /// Some of those, whose chosen erasure coding needs more nodes than the layout has. Only an
+    /// operator can help them.
     pub short_of_nodes: Vec<AssetId>,
 }
 
@@ -83,7 +83,7 @@ impl Margin {
         }
         self.at_risk += u64::from(is_at_risk);
 
-        let is_chosen = matches!(asset.redundancy, Redundancy::Replicate(_) | Redundancy::Erasure);
+        let is_chosen = asset.redundancy == Redundancy::Erasure;
         let cannot_recover =
             spare_members(asset.scheme, width.current) < width.promised_losses(asset.scheme);
         if is_at_risk && is_chosen && cannot_recover && self.short_of_nodes.len() < NAMED_MAX {

@@ -12,7 +12,7 @@ use vsd_core_state::{
     testing::{
         TestMeta,
         pieces::{PIECES, PieceAct, X264, act, chunk_of, of_360p, put, run_request},
-        tracks::{ASSET, JOB, accept, control, job_state, refuse, request, with_video},
+        tracks::{ASSET, JOB, accept, add, control, job_state, refuse, request, with_video},
     },
 };
 
@@ -86,4 +86,14 @@ fn pieces_stay_through_a_pause_and_go_with_their_job_or_their_viewer() {
     meta.advance_ms(QUICK_KEEP_MS);
     meta.housekeep(1);
     assert!(!is_kept(&meta, 0) && !is_kept(&meta, 1));
+}
+
+#[test]
+fn a_job_ends_when_another_writer_commits_its_whole_rendition() {
+    let mut meta = with_video();
+    accept(&mut meta, [request(ASSET, &["360p"], false)]);
+    act(&mut meta, "360p", PieceAct::TakeAndPut(0));
+
+    add(&mut meta, "360p", 9);
+    assert_eq!(job_state(&meta), JobState::Done);
 }

@@ -150,7 +150,10 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
             StoreError::Missing => not_ours("its marker is missing"),
             StoreError::Changed => not_ours("another library has claimed it"),
             error => error.into(),
-        })
+        })?;
+
+        self.host.check_tier_history(&self.tier).boxed().await?;
+        Ok(claim)
     }
 
     pub async fn probe(&self, name: &str) -> Result<(), StoreError> {

@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
 
 use super::{
     check::{Loss, check_object, record_check},
-    client::TierClient,
+    client::{SHORT_PATIENCE, TierClient},
     objects::{for_each_asset_in, objects_of},
 };
 use crate::cluster::io::{MetaState, NodeHost};
@@ -125,6 +125,34 @@ pub(super) fn unneeded_among(
         unneeded.extend(of_asset.iter().filter(|key| !is_needed(key)));
     }
     Ok(unneeded)
+}
+
+/// Finds an object that this library has written under its current claim, for a version that its
+/// metadata has not begun. Only a rollback of the metadata explains that.
+///
+/// # Errors
+/// When the store or the metadata cannot be read.
+pub async fn find_future_object<H: NodeHost>(
+    host: &H,
+    tier: TierRecord,
+) -> Result<Option<ObjectKey>, Failure> {
+    // The state is read after the listing, so it knows the version of every listed object.
+    let client = TierClient::for_record(host, tier, SHORT_PATIENCE).await?;
+    let sizes = client.list(OBJECTS_FOLDER).await?;
+    let state = host.linearizable_state().await?;
+
+    for key in sizes.into_keys().filter(|key| Some(key.id.claim) == client.tier.claim) {
+        let is_future = match state.view().asset(key.asset)? {
+            Some(asset) => key.id.version > asset.highest_version,
+            None => state.view().asset_id_state(key.asset)? == AssetIdState::Unallocated,
+        };
+
+        // A damaged listing can name an object that does not exist, so the store is asked again.
+        if is_future && client.list(&key.to_string()).await?.contains_key(&key) {
+            return Ok(Some(key));
+        }
+    }
+    Ok(None)
 }
 
 /// Whether an object may stem from a move whose log entries were lost in a recovery. The nodes have

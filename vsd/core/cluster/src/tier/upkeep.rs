@@ -128,6 +128,7 @@ impl Collection {
             let rest = self.candidates.len().saturating_sub(DELETES_PER_CHECK);
             let state = host.linearizable_state().await?;
             let unneeded = unneeded_among(&state.view(), &client.tier, &self.candidates[rest..])?;
+            host.wait_for_journal(state.applied_index()?).await?;
             client.delete(&unneeded).await?;
             self.candidates.truncate(rest);
         }

@@ -70,6 +70,13 @@ impl UploadState {
         })
     }
 
+    /// Returns the state that a client may be told. An upload is not reported as stored before the
+    /// metadata journal has it (JRN-1).
+    #[must_use]
+    pub fn as_reported(self, is_journaled: bool) -> Self {
+        if self.is_stored() && !is_journaled { Self::Storing } else { self }
+    }
+
     /// Whether the video survives the loss of a node, so that the client may delete its own file.
     #[must_use]
     pub fn is_stored(self) -> bool {

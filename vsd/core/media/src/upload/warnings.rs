@@ -1,11 +1,15 @@
-//! What somebody who uploads or watches a video has to know about the streams of its file.
+//! What somebody who uploads or watches a video has to know about its streams and its copies.
 
 use vs_core::{
+    layout::Layout,
     manifest::{LEFT_OUT, TrackKind},
     media::{language::LanguageTag, picture::dolby_vision_5_level},
     text::counted,
 };
-use vsd_core_state::meta::table::{AssetRecord, SourceStream};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{AssetRecord, SourceStream},
+};
 
 use super::{
     probe::IMAGE_CODECS,
@@ -74,4 +78,22 @@ fn bitmap_warning(streams: &[SourceStream], has_original: bool) -> Option<String
             "the file had bitmap subtitles{languages}, which are not stored without its original"
         )
     })
+}
+
+/// The warning that what was just written to an asset is on one node, although the cluster has more.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn single_copy_warning(
+    view: &View<'_>,
+    asset: &AssetRecord,
+) -> Result<Option<String>, TableError> {
+    if asset.scheme.width() < 2 || asset.tier().is_some() || view.storage_node_count()? < 2 {
+        return Ok(None);
+    }
+
+    let narrowest =
+        view.layouts_since(asset.placement_epoch, u32::MAX)?.iter().map(Layout::width).min();
+    let warning = "it is stored with one copy, and gets more when the other storage nodes are back";
+    Ok((narrowest == Some(1)).then(|| warning.to_owned()))
 }

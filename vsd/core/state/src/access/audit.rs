@@ -79,6 +79,7 @@ pub fn subject_of(command: &Command) -> Option<String> {
         | Command::NodeRemove { node, .. }
         | Command::NodeHide { node } => node.to_string(),
         Command::NodeSetDesiredState { node, desired_state } => format!("{node} {desired_state:?}"),
+        Command::ClusterSizeAccept => "cluster size".to_owned(),
         Command::JobControl { job, action } => format!("{job} {action:?}"),
         Command::SettingSet { name, value } => format!("{name} = {value}"),
         Command::SettingReset { name } => format!("{name} = default"),

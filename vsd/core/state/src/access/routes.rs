@@ -100,6 +100,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Library/SetFolderViewers",
             "/vs.v1.Library/GetAudiences",
             "/vs.v1.Library/FindFiles",
+            "/vs.v1.Library/FindLostUploads",
             "/vs.v1.Library/ListSources",
             "/vs.v1.Access/ListGroups",
             "/vs.v1.Upload/Begin",
@@ -162,6 +163,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Operations/FinishUpgrade",
             "/vs.v1.Operations/RecordBackup",
             "/vs.v1.Operations/HideNode",
+            "/vs.v1.Operations/AcceptClusterSize",
             "/vs.v1.Search/GetIndex",
             "/vs.v1.Search/RebuildIndex",
             "/vs.v1.Access/SetOwner",
@@ -169,6 +171,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Backup/RestoreVideoDetails",
             "/vs.v1.Backup/ListBackups",
             "/vs.v1.Backup/NoteBackup",
+            "/vs.v1.Backup/CheckBackupPosition",
         ],
     ),
     (

@@ -14,6 +14,7 @@ use super::{
     table::{
         cluster::{Cluster, EndedIncarnations},
         counters::{self, Counter},
+        dirs::{DirRecord, Dirs},
         events::{self, EventKind},
         journal, layouts,
         tiers::{TierRecord, Tiers},
@@ -71,6 +72,19 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         journal::append_recovery(txn, cluster.incarnation, now, wall_ms)?;
     }
     Ok(cluster.incarnation.into())
+}
+
+/// Registers a chunk directory that lost entries have added, under the id that its superblocks
+/// carry. A directory whose id or key is known is left as it is.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn adopt_dir(txn: &mut Txn<'_>, dir: &DirRecord) -> Result<(), TableError> {
+    let known = View::new(txn).all_dirs()?;
+    if known.iter().all(|known| known.id != dir.id && known.key != dir.key) {
+        txn.put::<Dirs>(&dir.id, dir);
+    }
+    Ok(())
 }
 
 /// A log index that can be compared across incarnations: every index of a later incarnation is

@@ -124,7 +124,7 @@ pub use asset_changes::{AssetChanges, ChangeSet};
 pub use command::{Command, CommandEntry, JobAction, UploadAmendment, UploadBegin};
 pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};
-pub use incarnation::{begin_incarnation, global_log_index};
+pub use incarnation::{adopt_dir, begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
 pub use table::settings::SettingValue;

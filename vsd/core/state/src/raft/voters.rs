@@ -29,7 +29,8 @@ pub struct ClusterMember {
 
 impl ClusterMember {
     /// Whether it is a learner that could become a voter now.
-    fn is_ready(&self) -> bool {
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
         self.is_eligible && self.is_learner && !self.is_voter && self.is_up && self.is_caught_up
     }
 

@@ -229,8 +229,8 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
     assert_eq!((saved.assets, saved.nodes, saved.index, saved.saved_ms), (30, 1, before.last, 5));
 
     let target = earlier.path().join("loaded");
-    let loaded =
-        load_snapshot(&fs::File::open(&file).expect("there"), &target, &spec(), 6).expect("loaded");
+    let loaded = load_snapshot(&fs::File::open(&file).expect("there"), &target, &spec(), None, 6)
+        .expect("loaded");
     assert_eq!(
         loaded,
         LoadedSnapshot { cluster: saved.cluster, incarnation: 1, node: NodeId(FIRST_ID) }
@@ -278,7 +278,7 @@ async fn a_damaged_snapshot_is_not_loaded() {
         let opened = || fs::File::open(&file).expect("there");
         assert!(verify_snapshot(&opened()).is_err(), "{number}");
         let target = dir.path().join(format!("loaded-{number}"));
-        assert!(load_snapshot(&opened(), &target, &spec(), 6).is_err(), "{number}");
+        assert!(load_snapshot(&opened(), &target, &spec(), None, 6).is_err(), "{number}");
         assert_eq!(read_incarnation(&target), None, "no usable state is left");
     }
 }

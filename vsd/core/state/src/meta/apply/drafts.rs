@@ -2,9 +2,15 @@
 //!
 //! Invariant (ENC-1): pieces are given up only together with their generation, and so with their URLs.
 
-use vs_core::{id::NodeId, manifest::Track};
+use vs_core::{
+    id::{AssetId, NodeId},
+    manifest::Track,
+};
 
-use super::context::{ApplyContext, ApplyError};
+use super::{
+    context::{ApplyContext, ApplyError},
+    tracks::has_renditions,
+};
 use crate::meta::{
     kv::TableError,
     table::{
@@ -63,6 +69,25 @@ impl ApplyContext<'_, '_> {
             self.stop_encoding(&job)?;
             let state = if job.state == JobState::Running { JobState::Waiting } else { job.state };
             self.change_job(JobRecord { running_since: None, ..job }, state, note.clone())?;
+        }
+        Ok(())
+    }
+
+    /// Stops the jobs that were making pieces of a rendition when another writer committed all of
+    /// it. They have lost their leases with the draft.
+    pub(super) fn settle_draft_jobs(
+        &mut self,
+        asset: AssetId,
+        name: &str,
+    ) -> Result<(), ApplyError> {
+        let record = self.require_live_asset(asset)?;
+        let jobs = self.jobs_of_rendition(&RenditionKey { asset, name: name.to_owned() })?;
+        for job in jobs.into_iter().filter(|job| job.state == JobState::Running) {
+            self.stop_encoding(&job)?;
+            let state =
+                if has_renditions(&record, &job) { JobState::Done } else { JobState::Waiting };
+            let note = JobNote::TrackAdded { track: name.to_owned() };
+            self.change_job(JobRecord { running_since: None, ..job }, state, note)?;
         }
         Ok(())
     }

@@ -271,6 +271,7 @@ impl ApplyContext<'_, '_> {
             Playlist { playlist, command } => self.playlist_command(*playlist, command),
             Chat { video, command } => self.chat_command(*video, command),
             NodeHide { node } => self.node_hide(*node),
+            ClusterSizeAccept => self.cluster_size_accept(),
             BackupDone => self.backup_done(),
             BackupNote(backup) => self.backup_note(backup),
             BackupForget { place } => self.backup_forget(place),

@@ -3,7 +3,7 @@
 use uuid::Uuid;
 use vs_core::{
     id::{DirId, Epoch, JobId, NodeId},
-    layout::Layout,
+    layout::{DesiredState, Layout},
     limit::WEIGHT_MILLI_MAX,
 };
 
@@ -284,6 +284,10 @@ impl ApplyContext<'_, '_> {
             self.check_not_last_storage_node(&node)?;
         }
 
+        // A node that has left the layout without being drained has died.
+        let has_died = node.desired_state == DesiredState::In && layout.is_none();
+        let is_planned = !lost && !has_died && node.has_role(Role::Storage);
+
         // The node is recorded as lost only if it may really have held chunks.
         let lost = held.is_some();
         self.txn.put::<Nodes>(&id, &NodeRecord { removed: true, lost, ..node });
@@ -299,6 +303,9 @@ impl ApplyContext<'_, '_> {
             None => {}
         }
 
+        if is_planned {
+            self.note_planned_removal()?;
+        }
         self.end_jobs_of_removed(id, lost)?;
         Ok(Response::Done)
     }

@@ -68,6 +68,23 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    /// Expects one node less after a deliberate removal. An earlier loss still counts.
+    pub(super) fn note_planned_removal(&mut self) -> Result<(), ApplyError> {
+        if self.view().upgrade()?.has_accepted_sizes() && self.view().has_unaccepted_loss()? {
+            let mut notes = self.view().notes()?;
+            notes.widest_layout -= 1;
+            self.txn.put::<Notes>(&(), &notes);
+        }
+        Ok(())
+    }
+
+    pub(super) fn cluster_size_accept(&mut self) -> ApplyResult {
+        let mut notes = self.view().notes()?;
+        notes.widest_layout = notes.widest_layout.min(self.view().storage_node_count()?);
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
     pub(crate) fn snapshot_saved(&mut self, shrunk_ms: u64) -> ApplyResult {
         let mut notes = self.view().notes()?;
         // If another original has shrunk meanwhile, the snapshot is out of date already.

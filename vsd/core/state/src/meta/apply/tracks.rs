@@ -218,6 +218,9 @@ impl ApplyContext<'_, '_> {
         // This stores the asset with its new track.
         self.drop_pending(asset)?;
 
+        if self.view().upgrade()?.settles_draft_jobs() {
+            self.settle_draft_jobs(id, &track.name)?;
+        }
         self.record_misplaced_of(id, version, track)?;
         Ok(Response::Done)
     }
@@ -445,6 +448,6 @@ fn is_essential_track(asset: &AssetRecord, at: usize) -> bool {
 }
 
 /// Whether the asset has all the renditions that the job is to make.
-fn has_renditions(asset: &AssetRecord, job: &JobRecord) -> bool {
+pub(super) fn has_renditions(asset: &AssetRecord, job: &JobRecord) -> bool {
     job.renditions.iter().all(|name| asset.tracks.iter().any(|track| track.name == *name))
 }

@@ -52,6 +52,7 @@ impl EventsCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::AlarmSet { alarm: Alarm::MetadataDiverged(_), .. } => 24,
             Self::SinkAdd { .. }
             | Self::SinkSet { .. }
             | Self::SinkPause { .. }

@@ -471,6 +471,8 @@ pub enum Command {
     NodeHide {
         node: NodeId,
     },
+    /// From now on the alarms expect no more storage nodes than the cluster has.
+    ClusterSizeAccept,
     /// A backup of all videos was completed.
     BackupDone,
     /// Replaces what is known of the backup at one place.
@@ -511,6 +513,7 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
+            Self::ClusterSizeAccept => 24,
             Self::Playlist { .. } => 21,
             Self::UploadBegin(begin) if begin.facts.marks.is_some() => 21,
             Self::Channel { .. } => 20,

@@ -20,13 +20,17 @@ pub enum Alarm {
     DiskFailed(NodeId),
     ChunksDegraded,
     ChunksMissing,
+    MetadataDiverged(NodeId),
 }
 
 impl Alarm {
     #[must_use]
     pub fn node(self) -> Option<NodeId> {
         match self {
-            Self::NodeDown(node) | Self::DiskFilling(node) | Self::DiskFailed(node) => Some(node),
+            Self::NodeDown(node)
+            | Self::DiskFilling(node)
+            | Self::DiskFailed(node)
+            | Self::MetadataDiverged(node) => Some(node),
             Self::ChunksDegraded | Self::ChunksMissing => None,
         }
     }
@@ -39,6 +43,9 @@ impl Alarm {
             Self::DiskFailed(_) => (EventType::DiskFailed, EventType::DiskRecovered),
             Self::ChunksDegraded => (EventType::ChunksDegraded, EventType::ChunksRepaired),
             Self::ChunksMissing => (EventType::ChunksMissing, EventType::ChunksFound),
+            Self::MetadataDiverged(_) => {
+                (EventType::MetadataDiverged, EventType::MetadataConverged)
+            }
         };
         if is_raised { raised } else { ended }
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, NodeId};
 
-use super::jobs::is_zero;
+use super::{jobs::is_zero, nodes::Role};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -42,7 +42,8 @@ pub struct OperatorNotes {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backups: Vec<KnownBackup>,
     /// The most nodes that a slot of a replaced layout had. It tells a cluster that has lost nodes
-    /// from one that never had more.
+    /// from one that never had more. It goes down when an operator drains and removes a node, or
+    /// accepts a loss.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub widest_layout: u64,
 }
@@ -71,6 +72,16 @@ impl TableDef for Notes {
 }
 
 impl View<'_> {
+    /// Counts the nodes with the role `storage` that were not removed, whether or not they are up.
+    pub fn storage_node_count(&self) -> Read<u64> {
+        Ok(self.all_nodes()?.iter().filter(|node| node.has_role(Role::Storage)).count() as u64)
+    }
+
+    /// Whether the alarms expect more storage nodes than the cluster has.
+    pub fn has_unaccepted_loss(&self) -> Read<bool> {
+        Ok(self.storage_node_count()? < self.notes()?.widest_layout)
+    }
+
     pub fn notes(&self) -> Read<OperatorNotes> {
         Ok(load::<Notes>(self.tables, &())?.unwrap_or_default())
     }

@@ -20,7 +20,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 23;
+pub const COMMAND_VERSION: u32 = 24;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -55,6 +55,24 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// Whether the number of nodes that the alarms expect can go down.
+    #[must_use]
+    pub fn has_accepted_sizes(&self) -> bool {
+        self.version >= 24
+    }
+
+    /// Whether the state takes the alarm for a replica whose metadata differs.
+    #[must_use]
+    pub fn has_divergence_alarm(&self) -> bool {
+        self.version >= 24
+    }
+
+    /// Whether a track that completes a draft also settles the jobs that were making the draft.
+    #[must_use]
+    pub fn settles_draft_jobs(&self) -> bool {
+        self.version >= 24
     }
 
     /// # Errors

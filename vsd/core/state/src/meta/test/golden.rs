@@ -22,8 +22,8 @@ use vs_core::{
 };
 
 use super::{
-    access, apps, channels, content, daily_views, derived, edit_basis, events, groups, kinds,
-    ladder, library, live, pieces, playlists, recovery, restore, tiers,
+    access, apps, channels, cluster_size, content, daily_views, derived, edit_basis, events,
+    groups, kinds, ladder, library, live, pieces, playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -381,6 +381,8 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&playlists::entries(), include_bytes!("../golden/commands-v21.bin"));
     assert_written_as(&apps::entries(), include_bytes!("../golden/commands-v22.bin"));
     assert_written_as(&ladder::entries(), include_bytes!("../golden/commands-v23.bin"));
+    let cluster_size = include_bytes!("../golden/commands-v24-cluster-size.bin");
+    assert_written_as(&cluster_size::entries(), cluster_size);
 }
 
 #[test]

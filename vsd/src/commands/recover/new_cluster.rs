@@ -1,5 +1,5 @@
-//! `vsd recover`: makes a stopped node the only member of its cluster, after most voters were lost
-//! for good.
+//! `vsd recover --force-new-cluster`: makes a stopped node the only member of its cluster, after most
+//! voters were lost for good.
 //!
 //! Invariants:
 //! - Refused while the nodes that answer have a quorum with this one: then it only has to be
@@ -10,12 +10,11 @@
 
 use std::{
     collections::BTreeSet,
-    io::{self, BufRead, IsTerminal, Write},
+    io::{self, Write},
     path::Path,
     time::Duration,
 };
 
-use clap::Args;
 use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -30,51 +29,30 @@ use vsd_cluster::join::data_dir::{self, DataDir, NodeIdentity};
 use vsd_meta::{
     raft::{
         offline::{self, OfflineSummary},
-        peers::{NewerIncarnation, PeerIdentity},
-        quorum::{self, NodeProbe},
+        peers::PeerIdentity,
+        quorum::NodeProbe,
         rebuild::rebuild_state_if_damaged,
     },
     tls::node::NodeTls,
 };
 
-use super::{file_owner::FileOwner, stopped_node::NodeArgs};
+use super::{
+    args::RecoverArgs,
+    guards::{confirm, probe_others},
+};
+use crate::commands::file_owner::FileOwner;
 
-/// Characters of the cluster's id to type as confirmation.
-const TYPED_CHARS: usize = 8;
-
-#[derive(Debug, Args)]
-pub(crate) struct RecoverArgs {
-    #[command(flatten)]
-    place: NodeArgs,
-    /// Turn this node into a single-node cluster, keeping its data
-    #[arg(long)]
-    force_new_cluster: bool,
-    /// Show what would be done and lost, and change nothing
-    #[arg(long)]
-    dry_run: bool,
-    /// Do not ask for confirmation
-    #[arg(short, long)]
-    yes: bool,
-}
-
-/// Runs `vsd recover`.
-pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
-    if !args.force_new_cluster {
-        return Err(Failure::new(ErrorCode::Invalid, "`--force-new-cluster` is missing")
-            .because("recovering discards what only the lost nodes knew")
-            .hint("vsd recover --force-new-cluster --dry-run --data-dir DIR"));
-    }
-
-    let config = args.place.config()?;
-    let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(&config));
+/// Runs `vsd recover --force-new-cluster`.
+pub(super) fn run(args: &RecoverArgs, config: &Config) -> Result<(), Failure> {
+    let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(config));
     let root = &config.node.data_dir;
     // The other nodes answer only to this node's certificate.
-    let tls = NodeTls::load(&config, data_dir::load_member_identity(root)?.node)?;
+    let tls = NodeTls::load(config, data_dir::load_member_identity(root)?.node)?;
 
     if args.dry_run {
         let identity = data_dir::load_member_identity(root)?;
         let _lock = data_dir::lock_read_only(root)?;
-        return print(&RecoveryPlan::build(&config, &identity, &tls)?.to_string());
+        return print(&RecoveryPlan::build(config, &identity, &tls)?.to_string());
     }
 
     let mut data =
@@ -87,9 +65,9 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         return finish(&mut data, incarnation);
     }
 
-    let plan = RecoveryPlan::build(&config, &data.identity, &tls)?;
+    let plan = RecoveryPlan::build(config, &data.identity, &tls)?;
     let _ = write!(io::stderr(), "{plan}");
-    confirm(args.yes, &data.identity)?;
+    confirm(args.yes, data.identity.cluster)?;
     let incarnation = offline::force_new_cluster(&data.meta(), data.identity.node, wall_ms())?;
     finish(&mut data, incarnation)
 }
@@ -106,30 +84,6 @@ fn finish(data: &mut DataDir, incarnation: u64) -> Result<(), Failure> {
          --data-dir DIR`"
     );
     print(&format!("{node} is the only node of cluster {cluster}, incarnation {incarnation}\n"))
-}
-
-/// Asks for confirmation: `--yes`, or the beginning of the cluster's id typed on a terminal.
-fn confirm(yes: bool, identity: &NodeIdentity) -> Result<(), Failure> {
-    if yes {
-        return Ok(());
-    }
-    let refused =
-        |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
-    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
-        return Err(refused("not confirmed, and no terminal to ask on")
-            .hint("add `--yes` to do it without being asked"));
-    }
-
-    let wanted: String = identity.cluster.to_string().chars().take(TYPED_CHARS).collect();
-    // If the terminal fails, nothing is typed, and that counts as a refusal.
-    let _ = write!(
-        io::stderr(),
-        "type the first {TYPED_CHARS} characters of the cluster's id to go on: "
-    );
-    let _ = io::stderr().flush();
-    let mut typed = String::new();
-    let _ = io::stdin().lock().read_line(&mut typed);
-    if typed.trim() == wanted { Ok(()) } else { Err(refused("not confirmed")) }
 }
 
 /// What a recovery would do and lose, which is shown before it is confirmed.
@@ -151,15 +105,7 @@ impl RecoveryPlan {
             node: identity.node,
         };
 
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| {
-            Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
-        })?;
-        let probing = quorum::probe_nodes(me, tls.connector.clone(), &summary.addrs);
-        let (probes, newer) = runtime.block_on(probing);
-        if let Some(newer) = newer {
-            return Err(already_recovered(&newer, identity, &config.node.data_dir));
-        }
+        let probes = probe_others(me, tls, &summary.addrs, &config.node.data_dir)?;
 
         let plan = Self { identity: identity.clone(), summary, probes, now_ms: wall_ms() };
         let OfflineSummary { voters, previous_voters, .. } = &plan.summary;
@@ -219,24 +165,6 @@ impl RecoveryPlan {
     }
 }
 
-fn already_recovered(
-    newer: &NewerIncarnation,
-    identity: &NodeIdentity,
-    data_dir: &Path,
-) -> Failure {
-    let NewerIncarnation { incarnation, addr, .. } = newer;
-    Failure::new(
-        ErrorCode::Conflict,
-        format!("the cluster was already recovered, as incarnation {incarnation}"),
-    )
-    .because(format!(
-        "{addr} has that incarnation; {} has incarnation {}",
-        identity.node, identity.incarnation
-    ))
-    .because("nothing was changed")
-    .hint(format!("vsd serve --join {addr} --data-dir {}", data_dir.display()))
-}
-
 impl std::fmt::Display for RecoveryPlan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self {
@@ -262,7 +190,7 @@ impl std::fmt::Display for RecoveryPlan {
         write!(f, "its last entry is {last} of term {last_term}")?;
         if let Some(at_ms) = summary.last_ms {
             let ago = human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)));
-            write!(f, ", written {ago}; a leader writes one at least every 2 s")?;
+            write!(f, ", written {ago}; an idle leader writes one every five minutes")?;
         }
         writeln!(
             f,

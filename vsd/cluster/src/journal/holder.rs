@@ -1,0 +1,224 @@
+//! One chunk directory as a place for the journal, and the choice among several.
+
+use std::{
+    io::{self, ErrorKind},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use tokio::{sync::Mutex, task::spawn_blocking, time::timeout};
+use vsd_core_cluster::journal::{
+    format::{JournalOwner, NodeContext},
+    position::LogPosition,
+    writer::JournalWriter,
+};
+use vsd_core_engine::storage::cipher::KeyRing;
+use vsd_meta::meta::journal::CommittedMetadata;
+use vsd_store::storage::{directory::Directory, disk::RealDisk, identity::IDENTITY};
+
+use super::stamp;
+
+/// How long the other directories wait for this one. It is longer than a disk takes to spin up.
+const CALL_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often the journal is read back, so that rot is found while the metadata can replace it.
+const VERIFY_INTERVAL: Duration = Duration::from_secs(86_400);
+/// For how long a directory that has failed is used only if no other works.
+const FAILURE_BACKOFF: Duration = Duration::from_secs(60);
+
+/// The journal's part of one chunk directory.
+pub(super) struct Holder<'a> {
+    pub(super) dir: &'a Directory,
+    /// The lock is held during a call on the disk, which may outlast its timeout.
+    writer: Arc<Mutex<JournalWriter<RealDisk>>>,
+    /// The length of its journal files.
+    pub(super) stored_bytes: u64,
+    verified_at: Option<Instant>,
+    /// Why and when the last write failed, if it did.
+    pub(super) failure: Option<(io::Error, Instant)>,
+    /// The bytes of chunks that the directory had taken when it last recorded a position.
+    stamped_at_bytes: u64,
+    /// Whether it has a stamp of an earlier run. After a rejoin, that may be of another history.
+    has_old_stamp: bool,
+}
+
+impl<'a> Holder<'a> {
+    pub(super) async fn open(dir: &'a Directory, owner: JournalOwner, keys: KeyRing) -> Self {
+        let writer =
+            JournalWriter::new(RealDisk::new(dir.path(), None), owner, keys, rand::random());
+        let mut holder = Self {
+            dir,
+            writer: Arc::new(Mutex::new(writer)),
+            stored_bytes: 0,
+            verified_at: None,
+            failure: None,
+            stamped_at_bytes: dir.stats().written_bytes,
+            has_old_stamp: stamp::read(dir.path()).is_some(),
+        };
+
+        // A directory that cannot be listed reports that with its first write.
+        holder.stored_bytes = holder.call(JournalWriter::measure).await.unwrap_or(0);
+        holder
+    }
+
+    pub(super) fn takes_writes(&self) -> bool {
+        self.dir.stats().read_only_reason.is_none()
+    }
+
+    pub(super) fn candidate(&self) -> Candidate {
+        let failed_at = self.failure.as_ref().map(|(_, at)| *at);
+        Candidate {
+            takes_writes: self.takes_writes(),
+            has_failed: failed_at.is_some_and(|at| at.elapsed() < FAILURE_BACKOFF),
+            has_journal: self.stored_bytes > 0,
+            device: self.dir.device(),
+        }
+    }
+
+    /// Brings the journal up to date. [`Self::failure`] has the outcome.
+    pub(super) async fn write(&mut self, source: Arc<CommittedMetadata>, context: NodeContext) {
+        let chunk_bytes = self.dir.stats().written_bytes;
+        let verifies = self.verified_at.is_none_or(|at| at.elapsed() >= VERIFY_INTERVAL);
+        if verifies {
+            self.verified_at = Some(Instant::now());
+        }
+
+        let written = self.call(move |writer| {
+            if verifies {
+                writer.resume()?;
+            }
+            writer.write(&*source, &context).map(|()| writer.stored_bytes())
+        });
+        match written.await {
+            Ok(stored_bytes) => {
+                self.stored_bytes = stored_bytes;
+                self.stamped_at_bytes = chunk_bytes;
+                self.failure = None;
+            }
+            Err(error) => {
+                if self.failure.is_none() {
+                    self.warn(&error, "write the metadata journal");
+                }
+                self.failure = Some((error, Instant::now()));
+            }
+        }
+    }
+
+    /// Records the position if chunks were written or deleted here since the last one, since the
+    /// disk is awake then. It also replaces the stamp of an earlier run.
+    pub(super) async fn stamp(&mut self, position: LogPosition) {
+        let chunk_bytes = self.dir.stats().written_bytes;
+        let is_due = self.has_old_stamp || chunk_bytes != self.stamped_at_bytes;
+        if !is_due || !self.takes_writes() {
+            return;
+        }
+
+        self.has_old_stamp = false;
+        self.stamped_at_bytes = chunk_bytes;
+        let path = self.dir.path().to_owned();
+        let written = self.call(move |_| {
+            // The mount point of a disk that has gone must stay empty.
+            path.join(IDENTITY).metadata()?;
+            stamp::write(&path, position)
+        });
+        if let Err(error) = written.await {
+            self.warn(&error, "record the position of the log");
+        }
+    }
+
+    /// Completes the journal if there is one, and marks it as ended.
+    pub(super) async fn end(&mut self, source: Arc<CommittedMetadata>, context: NodeContext) {
+        if self.stored_bytes > 0 && self.takes_writes() {
+            let ended = self.call(move |writer| writer.end(&*source, &context)).await;
+            ended.unwrap_or_else(|error| self.warn(&error, "end the metadata journal"));
+        }
+    }
+
+    /// Removes a journal that other directories have taken over.
+    pub(super) async fn remove(&mut self) {
+        if std::mem::take(&mut self.stored_bytes) > 0 && self.takes_writes() {
+            let removed = self.call(JournalWriter::remove).await;
+            removed
+                .unwrap_or_else(|error| self.warn(&error, "remove an outdated metadata journal"));
+        }
+    }
+
+    /// Runs work on the disk. A disk that hangs costs one timeout, and then fails at once.
+    async fn call<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut JournalWriter<RealDisk>) -> io::Result<T> + Send + 'static,
+    ) -> io::Result<T> {
+        let timed_out = || io::Error::new(ErrorKind::TimedOut, "the disk does not answer in time");
+        let mut writer = self.writer.clone().try_lock_owned().map_err(|_| timed_out())?;
+        let done = timeout(CALL_TIMEOUT, spawn_blocking(move || work(&mut writer))).await;
+        done.map_err(|_| timed_out())?.map_err(io::Error::other)?
+    }
+
+    fn warn(&self, error: &io::Error, what: &str) {
+        tracing::warn!(path = %self.dir.path().display(), %error, "cannot {what}");
+    }
+}
+
+/// What decides whether a directory gets the journal.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Candidate {
+    takes_writes: bool,
+    has_failed: bool,
+    has_journal: bool,
+    device: Option<u64>,
+}
+
+/// Chooses two directories on different devices where there are such, and prefers those apart from
+/// the metadata. Among equals the journal stays where it is. Returns their indexes.
+pub(super) fn choose(candidates: &[Candidate], metadata_device: Option<u64>) -> Vec<usize> {
+    let mut usable: Vec<_> =
+        candidates.iter().enumerate().filter(|(_, it)| it.takes_writes).collect();
+    if usable.iter().all(|(_, it)| it.has_failed) {
+        return usable.into_iter().map(|(index, _)| index).collect();
+    }
+
+    usable.retain(|(_, it)| !it.has_failed);
+    usable.sort_by_key(|(_, it)| (it.device == metadata_device, !it.has_journal));
+    let (first, first_candidate) = usable.remove(0);
+    let second = usable.into_iter().min_by_key(|(_, it)| it.device == first_candidate.device);
+    std::iter::once(first).chain(second.map(|(index, _)| index)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SYSTEM: u64 = 0;
+
+    fn on(device: u64) -> Candidate {
+        Candidate {
+            takes_writes: true,
+            has_failed: false,
+            has_journal: false,
+            device: Some(device),
+        }
+    }
+
+    #[test]
+    fn the_journal_goes_to_two_devices_apart_from_the_metadata() {
+        assert_eq!(choose(&[on(SYSTEM), on(1), on(1), on(2)], Some(SYSTEM)), [1, 3]);
+    }
+
+    #[test]
+    fn a_single_disk_gets_the_journal_too() {
+        assert_eq!(choose(&[on(SYSTEM)], Some(SYSTEM)), [0]);
+    }
+
+    #[test]
+    fn the_journal_stays_where_it_is() {
+        let holding = |device| Candidate { has_journal: true, ..on(device) };
+        assert_eq!(choose(&[on(1), holding(2), holding(3)], Some(SYSTEM)), [1, 2]);
+    }
+
+    #[test]
+    fn a_directory_that_has_failed_is_the_last_resort() {
+        let failed = Candidate { has_failed: true, has_journal: true, ..on(1) };
+        let read_only = Candidate { takes_writes: false, ..on(2) };
+        assert_eq!(choose(&[failed, read_only, on(3)], Some(SYSTEM)), [2]);
+        assert_eq!(choose(&[failed, read_only], Some(SYSTEM)), [0]);
+    }
+}

@@ -1,0 +1,286 @@
+//! The task that writes the metadata journal of a running node.
+//!
+//! It follows the applied log. It writes when an entry is urgent, when garbage collection needs all
+//! entries, or when lazy entries have waited long enough. Entries that arrive during a write share
+//! the next one. Writing from inside Raft was rejected, because a disk that spins up would then time
+//! out every proposal.
+//!
+//! Invariant (JRN-1, JRN-2): progress is published only after a directory has synced the entries.
+
+use std::{
+    fs,
+    os::unix::fs::MetadataExt,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use futures::future::join_all;
+use tokio::{task::JoinHandle, time::timeout};
+use tokio_util::sync::CancellationToken;
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1;
+use vsd_base::{config::Config, metrics::Metrics, poll::BEAT};
+use vsd_core_cluster::journal::{
+    format::{JournalOwner, NodeContext},
+    writer::{JournalSource, is_disk_full},
+};
+use vsd_core_engine::storage::cipher::KeyRing;
+use vsd_meta::{
+    Meta,
+    meta::{
+        journal::CommittedMetadata,
+        journal_barrier::{JournalMark, JournalProgress},
+    },
+};
+use vsd_store::storage::store::ChunkStore;
+
+use super::{
+    holder::{Holder, choose},
+    key_files::{self, KeyFiles},
+};
+
+/// The number of directories that hold the journal, if the node has that many.
+const COPIES: usize = 2;
+/// How long lazy entries wait while the disks are awake, and while they may sleep.
+const LAZY_DELAY_AWAKE: Duration = Duration::from_secs(300);
+const LAZY_DELAY_MAX: Duration = Duration::from_secs(86_400);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// How long the last write may delay the end of the daemon.
+const STOP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The handle of the task.
+#[derive(Debug)]
+pub struct JournalKeeper {
+    stop: CancellationToken,
+    task: JoinHandle<()>,
+}
+
+impl JournalKeeper {
+    /// Starts the task. `key_files` are those that the journal has saved so far.
+    pub fn start(
+        config: &Config,
+        meta: Meta,
+        store: Arc<ChunkStore>,
+        keys: KeyRing,
+        key_files: KeyFiles,
+    ) -> Self {
+        let stop = CancellationToken::new();
+        let stopped = stop.clone();
+        let config = config.clone();
+
+        let task = tokio::spawn(async move {
+            let owner = JournalOwner { cluster: meta.cluster_id(), node: meta.node() };
+            let holders = store.dirs().iter().map(|dir| Holder::open(dir, owner, keys.clone()));
+            let task = KeeperTask {
+                holders: join_all(holders).await,
+                context: NodeContext {
+                    key_files,
+                    config: config.to_string(),
+                    is_sole_voter: false,
+                },
+                progress: JournalProgress::default(),
+                written_at: None,
+                is_ended: false,
+                config,
+                meta,
+            };
+            task.run(&stopped).await;
+        });
+        Self { stop, task }
+    }
+
+    /// Writes the entries that still wait, and ends the task.
+    pub async fn stop(mut self) {
+        self.stop.cancel();
+        if timeout(STOP_TIMEOUT, &mut self.task).await.is_err() {
+            self.task.abort();
+            tracing::warn!("the metadata journal gets its last entries at the next start");
+        }
+    }
+}
+
+struct KeeperTask<'a> {
+    config: Config,
+    meta: Meta,
+    holders: Vec<Holder<'a>>,
+    context: NodeContext,
+    progress: JournalProgress,
+    /// When the journal was last written. `None` if the next round has to write it.
+    written_at: Option<Instant>,
+    is_ended: bool,
+}
+
+impl KeeperTask<'_> {
+    async fn run(mut self, stop: &CancellationToken) {
+        let mut applied = self.meta.watch_applied();
+        let mut demand = self.meta.journal_barrier().demand.subscribe();
+        loop {
+            let is_last = stop.is_cancelled();
+            let demanded = if is_last { u64::MAX } else { *demand.borrow_and_update() };
+            applied.mark_unchanged();
+            self.progress.failure = self.round(demanded).await.err();
+            self.meta.journal_barrier().progress.send_replace(self.progress.clone());
+            if is_last {
+                return;
+            }
+
+            // A node with other voters and no journal does not wake for each entry.
+            let has_failed = self.progress.failure.is_some();
+            let follows_log =
+                !has_failed && (self.meta.keeps_journal() || self.meta.is_only_voter());
+            tokio::select! {
+                _ = applied.changed(), if follows_log => {}
+                _ = demand.changed(), if follows_log => {}
+                () = self.meta.poller().sleep(if has_failed { RETRY_DELAY } else { BEAT }) => {}
+                () = stop.cancelled() => {}
+            }
+        }
+    }
+
+    /// Writes whatever is due. `demanded` is the index up to which all entries are needed.
+    async fn round(&mut self, demanded: u64) -> Result<(), Failure> {
+        self.meta.check_not_rolled_back()?;
+
+        // In this order, a node that gets the vote in between is not taken for one without a journal.
+        let is_only_voter = self.meta.is_only_voter();
+        let keeps_journal = self.meta.keeps_journal();
+        let source = Arc::new(self.meta.committed()?);
+        let position = source.position();
+
+        if keeps_journal {
+            self.is_ended = false;
+        } else if !self.is_ended {
+            self.end(&source).await;
+        }
+        if !keeps_journal && !is_only_voter {
+            // This releases those who began to wait while there was a journal.
+            self.progress.durable = JournalMark::all_until(position.index);
+            self.written_at = None;
+            return Ok(());
+        }
+
+        if !self.is_due(&source, demanded) {
+            self.progress.durable.urgent = position.index;
+            return Ok(());
+        }
+
+        self.written_at = None;
+        if keeps_journal {
+            self.write(&source).await?;
+        }
+        // No stamp may be ahead of the journal, or a recovery would report a loss.
+        join_all(self.holders.iter_mut().map(|holder| holder.stamp(position))).await;
+        self.progress.durable = JournalMark::all_until(position.index);
+        self.written_at = Some(Instant::now());
+        Ok(())
+    }
+
+    fn is_due(&self, source: &CommittedMetadata, demanded: u64) -> bool {
+        let Some(written_at) = self.written_at else { return true };
+        let durable = self.progress.durable;
+        if durable.all >= source.position().index {
+            return false;
+        }
+
+        let mut in_use = self.holders.iter().filter(|holder| holder.stored_bytes > 0);
+        let may_sleep = in_use.any(|holder| holder.dir.may_sleep());
+        let lazy_delay = if may_sleep { LAZY_DELAY_MAX } else { LAZY_DELAY_AWAKE };
+
+        demanded > durable.all
+            || written_at.elapsed() >= lazy_delay
+            || source.has_urgent_entry_after(durable.urgent)
+    }
+
+    /// Writes to the chosen directories. When one of them fails, the next one takes its place.
+    async fn write(&mut self, source: &Arc<CommittedMetadata>) -> Result<(), Failure> {
+        self.refresh_context();
+        let metadata_device = fs::metadata(&self.config.node.data_dir).ok().map(|dir| dir.dev());
+
+        let mut tried = Vec::new();
+        loop {
+            let candidates: Vec<_> = self.holders.iter().map(Holder::candidate).collect();
+            let mut chosen = choose(&candidates, metadata_device);
+            chosen.retain(|index| !tried.contains(index));
+            if chosen.is_empty() {
+                break;
+            }
+
+            let holders = self.holders.iter_mut().enumerate().filter(|(at, _)| chosen.contains(at));
+            join_all(holders.map(|(_, it)| it.write(source.clone(), self.context.clone()))).await;
+            tried.extend(chosen);
+        }
+
+        let mut written = tried;
+        written.retain(|index| self.holders[*index].failure.is_none());
+        if written.len() >= COPIES {
+            let others =
+                self.holders.iter_mut().enumerate().filter(|(at, _)| !written.contains(at));
+            join_all(others.map(|(_, holder)| holder.remove())).await;
+        }
+
+        let report = self.report(&written);
+        let outcome = if written.is_empty() { Err(self.failure(&report)) } else { Ok(()) };
+        self.progress.report = Some(report);
+        outcome
+    }
+
+    async fn end(&mut self, source: &Arc<CommittedMetadata>) {
+        self.refresh_context();
+        let holders = self.holders.iter_mut();
+        join_all(holders.map(|holder| holder.end(source.clone(), self.context.clone()))).await;
+        self.is_ended = true;
+        self.progress.report = None;
+    }
+
+    fn refresh_context(&mut self) {
+        key_files::refresh(&mut self.context.key_files, &self.config.node.data_dir);
+        self.context.is_sole_voter = self.meta.is_only_voter();
+    }
+
+    fn report(&self, written: &[usize]) -> v1::JournalReport {
+        let mut report = v1::JournalReport::default();
+        for (index, holder) in self.holders.iter().enumerate() {
+            let path = holder.dir.path().display();
+            report.bytes += holder.stored_bytes;
+            if written.contains(&index) {
+                report.dirs.push(path.to_string());
+            } else if written.len() < COPIES {
+                let why = holder.failure.as_ref().map(|(error, _)| error.to_string());
+                report
+                    .faults
+                    .push(format!("{path}: {}", why.as_deref().unwrap_or("it takes no writes")));
+            }
+        }
+        report
+    }
+
+    fn failure(&self, report: &v1::JournalReport) -> Failure {
+        let mut errors = self.holders.iter().filter_map(|holder| holder.failure.as_ref());
+        let (code, hint) = if errors.any(|(error, _)| is_disk_full(error)) {
+            (ErrorCode::NoSpace, "free some space, for example with `vsctl video purge ID`")
+        } else {
+            (ErrorCode::DataDir, "see what is wrong with the disks in `vsctl doctor`")
+        };
+        let failure = Failure::new(code, "the metadata journal cannot be written").hint(hint);
+        report.faults.iter().fold(failure, Failure::because)
+    }
+}
+
+/// Adds the metrics of this node's journal to `to`.
+pub fn journal_metrics(meta: &Meta, to: &mut Metrics) {
+    let report = meta.journal_report();
+    let is_failing = report.as_ref().is_some_and(|report| report.dirs.is_empty());
+    let report = report.unwrap_or_default();
+
+    to.total(
+        "journal_copies",
+        "Directories with a current metadata journal.",
+        report.dirs.len() as u64,
+    );
+    to.total("journal_bytes", "Length of the files of the metadata journal.", report.bytes);
+    to.total(
+        "journal_failing",
+        "1 while no directory takes the metadata journal.",
+        u64::from(is_failing),
+    );
+}

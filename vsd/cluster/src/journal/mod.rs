@@ -1,0 +1,10 @@
+//! The metadata journal of a node: the task that writes it, and what a stopped node finds of it.
+//!
+//! [`vsd_core_cluster::journal`] has the format and the rules.
+
+mod holder;
+pub mod keeper;
+pub mod key_files;
+pub mod recovery_mark;
+mod stamp;
+pub mod survey;

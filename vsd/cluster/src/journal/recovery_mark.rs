@@ -1,0 +1,37 @@
+//! Keeps recovered metadata from replacing what was stored between the recovery and its first start.
+//!
+//! A recovery only reads the chunk directories, so the former data directory can still run on them,
+//! for example after a rehearsal. The recovered one has the higher incarnation, and would win. So it
+//! is marked with the newest position of the disks, and starts only while that is still the newest.
+
+use std::{io, path::Path};
+
+use vs_core::error::{ErrorCode, Failure};
+
+use super::{stamp, survey::DiskSurvey};
+
+/// Marks the metadata in `meta_dir` as recovered from these disks.
+pub fn write(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failure> {
+    let newest = disks.newest_position().unwrap_or_default();
+    stamp::write(meta_dir, newest).map_err(|error| unwritable(meta_dir, &error))
+}
+
+/// Whether the disks have changed since the metadata in `meta_dir` was recovered from them.
+pub fn is_outdated(meta_dir: &Path, disks: &DiskSurvey) -> bool {
+    stamp::read(meta_dir).is_some_and(|marked| disks.newest_position() > Some(marked))
+}
+
+/// Refuses outdated metadata, and removes the mark of any other. It must precede the start of Raft.
+pub fn check_and_clear(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failure> {
+    if is_outdated(meta_dir, disks) {
+        return Err(Failure::new(ErrorCode::DataDir, "the disks have changed since this recovery")
+            .because("the library has run on them with another data directory")
+            .hint("go on with that one, or take its changes with `vsd recover --from-disks`"));
+    }
+    stamp::remove(meta_dir).map_err(|error| unwritable(meta_dir, &error))
+}
+
+fn unwritable(meta_dir: &Path, error: &io::Error) -> Failure {
+    Failure::new(ErrorCode::DataDir, format!("cannot write in {}", meta_dir.display()))
+        .because(error)
+}

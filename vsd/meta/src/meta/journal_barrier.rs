@@ -1,0 +1,77 @@
+//! Where requests wait for the metadata journal, and its writer reports how far it is.
+//!
+//! Raft itself never waits here, because a disk may take longer to spin up than a proposal may take.
+
+use std::time::Duration;
+
+use tokio::{sync::watch, time::timeout};
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1;
+use vsd_base::config::JournalMode;
+
+/// How long a request waits. It is below the timeouts of clients, which then ask again.
+pub(super) const WAIT_MAX: Duration = Duration::from_secs(4);
+
+/// The log indexes up to which the journal has entries, or has to have them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct JournalMark {
+    /// Every urgent entry up to this index.
+    pub urgent: u64,
+    /// Every entry up to this index.
+    pub all: u64,
+}
+
+impl JournalMark {
+    /// The mark for telling a client that something is stored. It wakes no disk by itself.
+    pub fn urgent_until(index: u64) -> Self {
+        Self { urgent: index, all: 0 }
+    }
+
+    /// The mark for deleting something because of the state at this index.
+    pub fn all_until(index: u64) -> Self {
+        Self { urgent: index, all: index }
+    }
+
+    fn covers(self, other: Self) -> bool {
+        self.urgent >= other.urgent && self.all >= other.all
+    }
+}
+
+/// What the writer of the journal reports.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct JournalProgress {
+    pub durable: JournalMark,
+    /// Why no directory took the last write.
+    pub failure: Option<Failure>,
+    /// `None` while the node keeps no journal.
+    pub report: Option<v1::JournalReport>,
+}
+
+/// The channels between the writer of the journal and those who wait for it.
+#[derive(Debug)]
+pub struct JournalBarrier {
+    pub(super) mode: JournalMode,
+    pub progress: watch::Sender<JournalProgress>,
+    /// The index up to which somebody needs all entries.
+    pub demand: watch::Sender<u64>,
+}
+
+impl JournalBarrier {
+    pub(super) fn new(mode: JournalMode) -> Self {
+        Self { mode, progress: watch::Sender::default(), demand: watch::Sender::new(0) }
+    }
+
+    pub(super) async fn wait_for(&self, mark: JournalMark) -> Result<(), Failure> {
+        if mark.all > *self.demand.borrow() {
+            self.demand.send_modify(|demand| *demand = mark.all.max(*demand));
+        }
+
+        let mut progress = self.progress.subscribe();
+        let settled = progress.wait_for(|now| now.durable.covers(mark) || now.failure.is_some());
+        let Ok(Ok(now)) = timeout(WAIT_MAX, settled).await else {
+            return Err(Failure::new(ErrorCode::Busy, "the metadata journal is not written yet")
+                .because("its disk is slow, or is spinning up"));
+        };
+        now.failure.clone().filter(|_| !now.durable.covers(mark)).map_or(Ok(()), Err)
+    }
+}

@@ -1,0 +1,382 @@
+//! `vsd recover --from-disks`: rebuilds the metadata of a sole voter from its chunk directories.
+//!
+//! Invariants:
+//! - The chunk directories are only read, and the old metadata is set aside.
+//! - Whatever may be missing is named first, and needs `--accept-loss`.
+//! - It is refused while another node leads the cluster.
+//! - It begins a new incarnation, so chunks that the recovered metadata does not know are kept.
+
+use std::{
+    collections::BTreeSet,
+    fs::{self, File},
+    io::{self, Write},
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf, absolute},
+    time::Duration,
+};
+
+use nix::fcntl::Flock;
+use tempfile::TempDir;
+use vs_client::cli::complete_hint;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::{counted, sanitize, shell_quote, shell_quote_path},
+    unit::human_ago,
+};
+use vsd_base::{
+    config::Config,
+    files::write_secret,
+    system::{print, rfc3339, wall_ms},
+};
+use vsd_cluster::{
+    join::{data_dir, replacement::Replacement},
+    journal::{
+        key_files::{self, KeyFiles},
+        recovery_mark,
+        survey::DiskSurvey,
+    },
+};
+use vsd_core_cluster::journal::{format::JournalOwner, position::Divergence, reader::ScanDepth};
+use vsd_core_state::meta::table::COMMAND_VERSION;
+use vsd_meta::{
+    raft::{
+        offline::OwnDisks,
+        peers::PeerIdentity,
+        quorum::NodeProbe,
+        rebuild::rebuild_state_if_damaged,
+        rollback::{Rollback, Witness},
+        staged::{StagedMetadata, StagedSummary},
+    },
+    tls::node::{NodeTls, TLS_FILE},
+};
+use vsd_store::storage::key_file::load_keys;
+
+use super::{
+    args::RecoverArgs,
+    guards::{confirm, probe_others},
+    source::{Loss, Sources},
+};
+use crate::commands::{file_owner::FileOwner, stopped_node::lock_path};
+
+/// The file in the data directory that gets the configuration from the journal.
+const CONFIG_FILE: &str = "recovered.toml";
+
+/// Runs `vsd recover --from-disks`. Without `named` directories it uses the configured ones.
+pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Result<(), Failure> {
+    let mut config = given.clone();
+    if !named.is_empty() {
+        config.storage.dirs = distinct_absolute(named).into_iter().collect();
+    }
+    let root = &config.node.data_dir;
+
+    // This names a running node, which the locks of the chunk directories cannot.
+    drop(data_dir::lock_read_only(root)?);
+    let _dir_locks = lock_dirs(&config)?;
+    let survey =
+        DiskSurvey::read(&config.chunk_dirs(), &load_keys(&config.storage)?, ScanDepth::Full);
+    let disks = identify(&survey, !named.is_empty())?;
+    Replacement::check(root, &disks)?;
+
+    if args.dry_run {
+        let scratch = scratch_dir()?;
+        let plan = Plan::build(&config, &survey, &disks, scratch.path())?;
+        return plan.map_or_else(|| report_intact(root), |plan| print(&plan.describe(root)));
+    }
+
+    let file_owner = FileOwner::of_recovered_node(&config, args.user.as_deref())?;
+    let replacement =
+        Replacement::begin(root, &format!("vsd recover, process {}", std::process::id()))?;
+    // If the state cannot be rebuilt from the log, the journal is all that there is.
+    let _ = rebuild_state_if_damaged(&root.join("meta"));
+    let Some(plan) = Plan::build(&config, &survey, &disks, &replacement.staging_dir())? else {
+        return report_intact(root);
+    };
+
+    let _ = write!(io::stderr(), "{}", plan.describe(root));
+    if !args.accept_loss {
+        check_no_loss(&plan.losses)?;
+    }
+    confirm(args.yes, disks.owner.cluster)?;
+
+    let loaded = plan.staged.complete(&disks, wall_ms())?;
+    recovery_mark::write(&replacement.staging_dir(), &survey)?;
+    let set_aside = replacement.finish(loaded, &plan.key_files)?;
+    print(&format!(
+        "✓ recovered {} of cluster {} up to {}, with {}\n",
+        loaded.node,
+        loaded.cluster.short(),
+        rfc3339(plan.summary.last.wall_ms),
+        counted(plan.summary.videos, "video")
+    ))?;
+    if let Some(path) = set_aside {
+        print(&format!("  the old metadata is in {}\n", path.display()))?;
+    }
+
+    let saved_config = save_config(&survey, &config)?;
+    let names_dirs =
+        distinct_absolute(&config.chunk_dirs()).is_subset(&distinct_absolute(&given.chunk_dirs()));
+    print_start_hint(saved_config.as_deref(), names_dirs, file_owner.is_some());
+    print_later_steps(&plan.summary, disks.owner);
+    Ok(())
+}
+
+/// A state that is ready to become the node's metadata.
+struct Plan {
+    staged: StagedMetadata,
+    summary: StagedSummary,
+    owner: JournalOwner,
+    uses_journal: bool,
+    key_files: KeyFiles,
+    losses: Vec<Loss>,
+}
+
+impl Plan {
+    /// Builds the newest state in `staging_dir`. Returns `None` if the node needs no recovery.
+    fn build(
+        config: &Config,
+        survey: &DiskSurvey,
+        disks: &OwnDisks,
+        staging_dir: &Path,
+    ) -> Result<Option<Self>, Failure> {
+        let root = &config.node.data_dir;
+        let sources = Sources::read(survey, &root.join("meta"))?;
+        if sources.is_data_dir_current() && data_dir::load_identity(root).is_ok() {
+            return Ok(None);
+        }
+
+        let mut staged = StagedMetadata::create(staging_dir)?;
+        sources.copy_into(&mut staged).map_err(|error| {
+            Failure::new(
+                ErrorCode::DataDir,
+                format!("cannot build the metadata in {}", staging_dir.display()),
+            )
+            .because(error)
+            .because("nothing was changed")
+            .hint("check that its disk has room, and that this vsd is no older than the library's")
+        })?;
+        let summary = staged.summarize(disks.owner.node)?;
+        if summary.version > COMMAND_VERSION {
+            let what = format!("the library has cluster version {}", summary.version);
+            return Err(Failure::new(ErrorCode::NotSupported, what).hint("run the newer release"));
+        }
+
+        let uses_journal = sources.uses_journal();
+        let key_files = match survey.context() {
+            Some(context) if uses_journal => context.key_files.clone(),
+            _ => survey.current_key_files(),
+        };
+        let losses = sources.losses(&summary);
+        let mut plan =
+            Self { staged, summary, owner: disks.owner, uses_journal, key_files, losses };
+
+        let peers = plan.probe_peers(config)?;
+        plan.check_cluster_is_down(&peers)?;
+
+        // Beyond a complete journal, a peer has only lazy entries.
+        if !plan.losses.is_empty() && !plan.losses.iter().any(|it| matches!(it, Loss::Witness(_))) {
+            plan.losses.extend(plan.find_newer_peer(&peers));
+        }
+        Ok(Some(plan))
+    }
+
+    fn probe_peers(&self, config: &Config) -> Result<Vec<NodeProbe>, Failure> {
+        let JournalOwner { cluster, node } = self.owner;
+        if self.summary.addrs.keys().eq([&node]) {
+            return Ok(Vec::new());
+        }
+
+        // The other nodes answer only to a certificate of their authority.
+        let scratch = scratch_dir()?;
+        let mut with_keys = config.clone();
+        if !config.node.data_dir.join(TLS_FILE).exists() {
+            key_files::restore(&self.key_files, scratch.path())?;
+            scratch.path().clone_into(&mut with_keys.node.data_dir);
+        }
+        let tls = NodeTls::load(&with_keys, node)?;
+
+        let me = PeerIdentity { cluster, incarnation: self.summary.last.incarnation, node };
+        probe_others(me, &tls, &self.summary.addrs, &config.node.data_dir)
+    }
+
+    fn find_newer_peer(&self, peers: &[NodeProbe]) -> Option<Loss> {
+        let StagedSummary { addrs, last, is_sole_voter, .. } = &self.summary;
+        let newest = peers.iter().max_by_key(|peer| peer.applied).filter(|_| *is_sole_voter)?;
+        let seen = newest.applied.filter(|applied| applied > last)?;
+
+        let addr = addrs.get(&newest.node)?.clone();
+        Some(Loss::Witness(Box::new(Rollback {
+            divergence: Divergence::Ahead,
+            own_addr: addrs.get(&self.owner.node)?.clone(),
+            witness: Witness::Peer { node: newest.node, addr, is_voter: false },
+            seen: Some(seen),
+        })))
+    }
+
+    /// Refuses if the cluster goes on without this node, since the recovery would split it.
+    fn check_cluster_is_down(&self, peers: &[NodeProbe]) -> Result<(), Failure> {
+        let Some(leader) = peers.iter().find(|probe| probe.is_leader) else { return Ok(()) };
+        Err(Failure::new(ErrorCode::Conflict, "the cluster has a quorum without this node")
+            .because(&leader.line)
+            .because("nothing was changed")
+            .hint(format!(
+                "take its metadata with `vsd rejoin {}`",
+                self.summary.addrs[&leader.node]
+            )))
+    }
+
+    fn describe(&self, root: &Path) -> String {
+        let JournalOwner { cluster, node } = self.owner;
+        let source = if self.uses_journal { "the journal" } else { "the data directory" };
+        let last = self.summary.last;
+        let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(last.wall_ms)));
+
+        let mut text = format!("plan: recover {node} of cluster {cluster}\n");
+        text += &format!("  from   {source}\n");
+        text += &format!("  into   {}\n", root.display());
+        text += &format!("  up to  {} ({ago}), entry {}\n", rfc3339(last.wall_ms), last.index);
+        text += &format!("  with   {}\n", counted(self.summary.videos, "video"));
+        for loss in &self.losses {
+            text += &format!("! {}\n", sanitize(&loss.to_string()));
+        }
+        text
+    }
+}
+
+fn distinct_absolute(paths: &[PathBuf]) -> BTreeSet<PathBuf> {
+    paths.iter().flat_map(absolute).map(|path| path.components().collect()).collect()
+}
+
+fn lock_dirs(config: &Config) -> Result<Vec<Flock<File>>, Failure> {
+    config.chunk_dirs().iter().filter(|dir| dir.is_dir()).map(|dir| lock_path(dir)).collect()
+}
+
+/// Finds the one node that the directories belong to. A configured directory may be absent, but one
+/// that is named on the command line may not.
+fn identify(survey: &DiskSurvey, are_named: bool) -> Result<OwnDisks, Failure> {
+    let is_any_absent = survey.dirs.iter().any(|dir| dir.owner().is_none());
+    let disks = survey.own_disks().filter(|_| !(are_named && is_any_absent));
+
+    disks.ok_or_else(|| {
+        let mut failure =
+            Failure::new(ErrorCode::DataDir, "these are not the chunk directories of one node");
+        for dir in &survey.dirs {
+            let content = match dir.owner() {
+                Some(owner) => {
+                    format!("belongs to {} of cluster {}", owner.node, owner.cluster.short())
+                }
+                None if dir.path.is_dir() => "has no dir.toml that can be read".to_owned(),
+                None => "is not there".to_owned(),
+            };
+            failure = failure.because(format!("{} {content}", dir.path.display()));
+        }
+        failure
+            .hint("mount the disks, and name the directories that hold dir.toml and the .vsb files")
+    })
+}
+
+/// Creates a temporary folder that only this user can read.
+fn scratch_dir() -> Result<TempDir, Failure> {
+    let private = fs::Permissions::from_mode(0o700);
+    tempfile::Builder::new().permissions(private).tempdir().map_err(|error| {
+        Failure::new(ErrorCode::LocalFile, "cannot create a temporary folder")
+            .because(error)
+            .hint("set TMPDIR to a folder with room for the metadata")
+    })
+}
+
+fn check_no_loss(losses: &[Loss]) -> Result<(), Failure> {
+    let go_on = "add `--accept-loss`, which keeps all chunks";
+    let fork = losses.iter().find(|loss| matches!(loss, Loss::Fork));
+    let hint = match fork.or(losses.last()) {
+        None => return Ok(()),
+        // Both histories have used the same asset ids, so the chunks of one cannot be kept.
+        Some(Loss::Fork) => "copy the data directory and the chunk directories first, because \
+             `--accept-loss` gives up the other history with its chunks"
+            .to_owned(),
+        Some(Loss::Witness(rollback)) => rollback.remedy(),
+        Some(Loss::OtherVoters) => {
+            format!("start them and run `vsd rejoin`; if they are all lost, {go_on}")
+        }
+        Some(Loss::AbsentDir(_)) => {
+            format!("mount it and name all directories; if it is lost, {go_on}")
+        }
+        Some(_) => format!("if no other disk has a newer journal, {go_on}"),
+    };
+
+    let failure =
+        Failure::new(ErrorCode::NotConfirmed, "the recovery may not bring everything back");
+    Err(failure.because("nothing was changed").hint(hint))
+}
+
+fn report_intact(root: &Path) -> Result<(), Failure> {
+    print(&format!(
+        "nothing to recover: the metadata in {} is intact and up to date\n  start it: {}\n",
+        root.display(),
+        complete_hint("vsd serve")
+    ))
+}
+
+/// Writes the configuration that the journal has saved, with the paths of this recovery.
+fn save_config(survey: &DiskSurvey, config: &Config) -> Result<Option<PathBuf>, Failure> {
+    let saved = survey.context().and_then(|context| toml::from_str::<Config>(&context.config).ok());
+    let Some(mut saved) = saved else { return Ok(None) };
+
+    let root = absolute(&config.node.data_dir).unwrap_or_else(|_| config.node.data_dir.clone());
+    saved.node.data_dir.clone_from(&root);
+    let storage = &mut saved.storage;
+    storage.dirs = distinct_absolute(&config.storage.dirs).into_iter().collect();
+    storage.key_file = absolute(&config.storage.key_file).unwrap_or_default();
+    for subset in [&mut storage.plain_dirs, &mut storage.ssd_dirs, &mut storage.hdd_dirs] {
+        subset.retain(|dir| storage.dirs.contains(dir));
+    }
+
+    write_secret(&root, CONFIG_FILE, &saved.to_string()).map_err(|error| {
+        Failure::new(ErrorCode::DataDir, format!("cannot write {CONFIG_FILE}")).because(error).hint(
+            "the metadata is recovered; list the directories in storage.dirs, and start the node",
+        )
+    })?;
+    Ok(Some(root.join(CONFIG_FILE)))
+}
+
+/// Says how to start the node. `names_dirs` tells whether its configuration has the directories.
+#[allow(clippy::print_stderr, reason = "what to do next")]
+fn print_start_hint(saved_config: Option<&Path>, names_dirs: bool, is_service: bool) {
+    let start =
+        if is_service { "systemctl start vsd".to_owned() } else { complete_hint("vsd serve") };
+    match saved_config.map(shell_quote_path) {
+        _ if names_dirs => eprintln!("hint: start it with `{start}`"),
+        Some(saved) if is_service => {
+            eprintln!(
+                "hint: copy its former configuration from {saved} to /etc/vsd.toml, then `{start}`"
+            );
+        }
+        Some(saved) => {
+            eprintln!("hint: start it with its former configuration: `vsd serve --config {saved}`")
+        }
+        None => {
+            eprintln!("hint: list the directories in storage.dirs, then start it with `{start}`")
+        }
+    }
+}
+
+#[allow(clippy::print_stderr, reason = "what to do next")]
+fn print_later_steps(summary: &StagedSummary, owner: JournalOwner) {
+    if let Some(addr) = summary.addrs.get(&owner.node).filter(|_| summary.addrs.len() > 1) {
+        eprintln!(
+            "hint: restart the other nodes as before but with `--join {addr}`; they keep their chunks"
+        );
+    }
+    for name in &summary.tiers {
+        eprintln!(
+            "hint: tier {} is only read until you claim it; see `vsctl status`",
+            sanitize(name)
+        );
+    }
+    for place in &summary.backups {
+        let create = complete_hint(&format!("vsctl backup create {}", shell_quote(place)));
+        eprintln!(
+            "hint: a backup pauses until you claim it; `{}` names the steps",
+            sanitize(&create)
+        );
+    }
+}

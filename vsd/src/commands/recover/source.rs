@@ -1,0 +1,195 @@
+//! Chooses the newest metadata that a machine still has, and finds out what may be missing from it.
+
+use std::{
+    io,
+    path::{Path, PathBuf},
+};
+
+use vs_core::error::{ErrorCode, Failure};
+use vsd_base::system::rfc3339;
+use vsd_cluster::journal::{recovery_mark, survey::DiskSurvey};
+use vsd_core_cluster::journal::{
+    position::{Divergence, LogPosition},
+    reader::ScanError,
+    replay::Replay,
+};
+use vsd_core_state::meta::table::DirState;
+use vsd_meta::raft::{
+    rollback::Rollback,
+    staged::{SalvagedMetadata, StagedMetadata, StagedSummary},
+};
+use vsd_store::storage::disk::ReadOnlyDisk;
+
+/// Why a recovery may not bring everything back. Each needs `--accept-loss`.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Loss {
+    #[error("{} has seen changes until {} that cannot be replayed", .0.display(), rfc3339(.1.wall_ms))]
+    Gap(PathBuf, LogPosition),
+    #[error("the end of the journal is damaged, so its last changes may be missing")]
+    DamagedTail,
+    #[error("the journal was ended, and the library went on without it")]
+    Ended,
+    #[error("the Raft log is damaged and there is no journal, so the last changes may be missing")]
+    NoLog,
+    #[error("the journal in {} cannot be read, and may have newer changes", .0.display())]
+    Unreadable(PathBuf),
+    #[error("the node has run on older metadata, and only one of its two histories is recovered")]
+    Fork,
+    #[error(
+        "the chunk directory that was at {0} is absent, with its videos and perhaps a newer journal"
+    )]
+    AbsentDir(String),
+    #[error("other nodes vote, and may have newer changes")]
+    OtherVoters,
+    #[error("{}", .0.evidence())]
+    Witness(Box<Rollback>),
+}
+
+/// The places from which the metadata can come. At least one of them has some.
+pub(super) struct Sources<'a> {
+    survey: &'a DiskSurvey,
+    journal: Option<Replay<'a, ReadOnlyDisk>>,
+    data_dir: Option<SalvagedMetadata>,
+    /// What a peer, a tier or a backup has told the node when it last ran.
+    note: Option<Rollback>,
+}
+
+impl<'a> Sources<'a> {
+    /// Reads the journal's files, and the metadata folder `meta_dir`.
+    pub(super) fn read(survey: &'a DiskSurvey, meta_dir: &Path) -> Result<Self, Failure> {
+        check_readable(survey)?;
+        let journal = Replay::longest(&survey.files());
+        let data_dir = SalvagedMetadata::open(meta_dir)
+            .filter(|_| !recovery_mark::is_outdated(meta_dir, survey));
+        if journal.is_none() && data_dir.is_none() {
+            return Err(Failure::new(
+                ErrorCode::NotFound,
+                "these directories hold no complete metadata journal",
+            )
+            .because(
+                "it lies in at most two chunk directories of a sole voter; nothing was changed",
+            )
+            .hint(
+                "name all chunk directories. Without a journal, use `vsd snapshot load FILE` \
+                     or, in a cluster, `vsd rejoin HOST:PORT`; both keep the chunks",
+            ));
+        }
+        Ok(Self { survey, journal, data_dir, note: Rollback::read_note(meta_dir) })
+    }
+
+    /// Returns the journal, if it has changes that the data directory does not.
+    fn newer_journal(&self) -> Option<&Replay<'a, ReadOnlyDisk>> {
+        self.journal.as_ref().filter(|journal| {
+            self.data_dir.as_ref().is_none_or(|own| own.divergence_of(journal.last).is_some())
+        })
+    }
+
+    fn chosen_data_dir(&self) -> Option<&SalvagedMetadata> {
+        self.data_dir.as_ref().filter(|_| self.newer_journal().is_none())
+    }
+
+    pub(super) fn uses_journal(&self) -> bool {
+        self.newer_journal().is_some()
+    }
+
+    /// Whether the data directory has intact metadata, and nothing has seen newer changes.
+    pub(super) fn is_data_dir_current(&self) -> bool {
+        let has_log = self.chosen_data_dir().is_some_and(SalvagedMetadata::has_log);
+        has_log && self.note.is_none() && self.gaps().is_empty()
+    }
+
+    /// Builds the newest state in an empty target.
+    pub(super) fn copy_into(&self, target: &mut StagedMetadata) -> io::Result<()> {
+        self.newer_journal().map_or(Ok(()), |journal| journal.run(target))?;
+        self.chosen_data_dir().map_or(Ok(()), |own| own.copy_into(target))
+    }
+
+    /// Lists what may be missing from the state that [`Self::copy_into`] has built.
+    pub(super) fn losses(&self, built: &StagedSummary) -> Vec<Loss> {
+        let mut losses = self.gaps();
+        let unreadable = self.survey.dirs.iter().filter(|dir| dir.unreadable.is_some());
+        losses.extend(unreadable.map(|dir| Loss::Unreadable(dir.path.clone())));
+
+        if !self.chosen_data_dir().is_some_and(SalvagedMetadata::has_log) {
+            losses.extend(self.doubt_about_end(built.last));
+        }
+        if self.data_dir.as_ref().is_some_and(|own| self.divergence_of(own.last).is_some()) {
+            losses.push(Loss::Fork);
+        }
+        if let Some(note) = &self.note
+            && (!self.uses_journal()
+                || note.seen.is_none_or(|seen| self.divergence_of(seen).is_some()))
+        {
+            losses.push(Loss::Witness(Box::new(note.clone())));
+        }
+
+        for known in built.dirs.iter().filter(|known| known.state != DirState::Missing) {
+            if !self.survey.dirs.iter().any(|dir| dir.is(known)) {
+                losses.push(Loss::AbsentDir(known.path.clone()));
+            }
+        }
+        let journal_saw_voters =
+            self.uses_journal() && self.survey.context().is_some_and(|it| !it.is_sole_voter);
+        if !built.is_sole_voter || journal_saw_voters {
+            losses.push(Loss::OtherVoters);
+        }
+        losses
+    }
+
+    fn gaps(&self) -> Vec<Loss> {
+        let positions = self.survey.positions().into_iter();
+        let loss_of = |(path, seen)| match self.divergence_of(seen)? {
+            Divergence::Ahead => Some(Loss::Gap(path, seen)),
+            Divergence::Forked => Some(Loss::Fork),
+        };
+        positions.filter_map(loss_of).collect()
+    }
+
+    /// Without the Raft log, only a journal with an intact end proves that no upload came later.
+    fn doubt_about_end(&self, built: LogPosition) -> Option<Loss> {
+        let newest = self.survey.newest_file();
+        let Some(newest) =
+            newest.filter(|file| file.last.is_some_and(|it| it.incarnation >= built.incarnation))
+        else {
+            return Some(Loss::NoLog);
+        };
+
+        if newest.is_ended {
+            return Some(Loss::Ended);
+        }
+        let has_intact_end = self.survey.dirs.iter().any(|dir| dir.intact_end() == newest.last);
+        (!has_intact_end).then_some(Loss::DamagedTail)
+    }
+
+    fn divergence_of(&self, seen: LogPosition) -> Option<Divergence> {
+        match self.newer_journal() {
+            Some(journal) => journal.divergence_of(seen),
+            None => self.data_dir.as_ref()?.divergence_of(seen),
+        }
+    }
+}
+
+/// Refuses to go on without a journal that only needs a key, a permission or a newer release.
+pub(crate) fn check_readable(survey: &DiskSurvey) -> Result<(), Failure> {
+    for dir in &survey.dirs {
+        let Some(error) = &dir.unreadable else { continue };
+        let (code, hint) = match error {
+            ScanError::Key(_) => {
+                (ErrorCode::Config, "name your copy of the key with `--set storage.key_file=FILE`")
+            }
+            ScanError::Newer(_) => (ErrorCode::NotSupported, "run the newer release"),
+            ScanError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => (
+                ErrorCode::Denied,
+                "run the command as root, with `--user NAME` for the user of vsd",
+            ),
+            ScanError::Io(_) | ScanError::HeaderLost | ScanError::Unfinished => continue,
+        };
+
+        let what = format!("cannot read the metadata journal in {}", dir.path.display());
+        return Err(Failure::new(code, what)
+            .because(error)
+            .because("nothing was changed")
+            .hint(hint));
+    }
+    Ok(())
+}
