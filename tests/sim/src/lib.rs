@@ -18,6 +18,7 @@ mod draw;
 mod fault_limits;
 mod faults;
 pub mod invariant;
+mod journal;
 pub mod kernel;
 pub mod log;
 pub mod machine;

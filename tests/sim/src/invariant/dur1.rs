@@ -30,6 +30,9 @@ pub(crate) fn part_named(
             return;
         }
         let Ok(Some(layout)) = view.layout(record.placement_epoch) else { return };
+        // A write follows a layout that has become narrower since the upload began.
+        let Ok(since) = view.layouts_since(layout.epoch, u32::MAX) else { return };
+        let width = since.iter().fold(layout.width(), |width, later| width.min(later.width()));
 
         for group in part.groups(asset, record.scheme) {
             let mut nodes: Vec<NodeId> = Vec::new();
@@ -44,7 +47,7 @@ pub(crate) fn part_named(
                 }
             }
 
-            let quorum = quorum(&group, layout.width());
+            let quorum = quorum(&group, width);
             if nodes.len() < quorum {
                 let chunk = group.members[0].hash.short();
                 let what =

@@ -19,6 +19,7 @@ pub mod end;
 pub mod evt1;
 pub mod id1;
 pub mod int1;
+pub mod jrn;
 pub mod live1;
 pub mod mig1;
 pub mod mig2;

@@ -11,6 +11,7 @@ use vsd_core_cluster::{
     cluster::MetaState,
     gc::{
         candidates::GcCandidates,
+        journal_gate::deletable,
         needed::NodeRetention,
         planner::{GcPlanner, GcStep},
     },
@@ -19,6 +20,7 @@ use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_state::meta::table::SettingName;
 
 use super::Node;
+use crate::invariant::jrn;
 
 /// How often it checks for work.
 const POLL: Duration = Duration::from_secs(1);
@@ -52,6 +54,7 @@ impl Node {
                 }
                 GcStep::Delete { keys, decided_at_index: decided_at } => {
                     let Some(store) = self.store() else { continue };
+                    let keys = self.behind_journal(keys);
                     store.random_pause().await;
                     for (key, outcome) in store.delete_garbage(&keys, decided_at).await {
                         self.say(|| {
@@ -65,6 +68,15 @@ impl Node {
                 }
             }
         }
+    }
+
+    /// Returns the chunks that the metadata journal lets go.
+    fn behind_journal(&self, keys: Vec<ChunkKey>) -> Vec<ChunkKey> {
+        let Some(mut journal) = self.journal() else { return keys };
+        let journaled = journal.flush(&self.replica(), &self.world.log);
+        let keys = deletable(&keys, &journaled, self.snapshot().view());
+        jrn::deleting(&self.world, &journal, self.id, &keys);
+        keys
     }
 
     fn keep_watching(&self, watched: &mut BTreeSet<AssetId>, planner: &GcPlanner) {

@@ -38,6 +38,7 @@ use vsd_core_state::{
 pub use self::store::Store;
 
 use crate::{
+    journal::Journal,
     kernel::{Kernel, ProcessId, Watched},
     machine::{Machine, machine_at},
     random::Stream,
@@ -97,6 +98,7 @@ pub struct Node {
     upload_stages: Mutex<BTreeMap<UploadId, ProcessingStage>>,
     head_starts: Mutex<BTreeMap<UploadId, oneshot::Receiver<HeadStart>>>,
     left: Mutex<DeclinedUploads>,
+    journal: Mutex<Journal>,
     rng: Mutex<Stream>,
 }
 
@@ -114,6 +116,7 @@ impl Node {
         let now_ms = millis(world.kernel.now());
         let rng = Stream::of(world.seed(), &format!("node {} {now_ms}", machine.at));
         let applied = machine.kept().replica.applied();
+        let journal = Journal::new(id, Stream::of(world.seed(), &format!("journal {now_ms}")));
 
         Self {
             world,
@@ -134,6 +137,7 @@ impl Node {
             finishing: Mutex::default(),
             upload_stages: Mutex::default(),
             head_starts: Mutex::default(),
+            journal: Mutex::new(journal),
             left: Mutex::default(),
             rng: Mutex::new(rng),
         }
@@ -177,6 +181,11 @@ impl Node {
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
         self.machine.kept().replica.snapshot()
+    }
+
+    /// The metadata journal, while this is the only machine.
+    fn journal(&self) -> Option<MutexGuard<'_, Journal>> {
+        (self.world.machines().len() == 1).then(|| lock(&self.journal))
     }
 
     fn replica(&self) -> Replica {

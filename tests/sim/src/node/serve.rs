@@ -22,7 +22,7 @@ use vsd_core_state::{
 
 use super::{KnownLeader, Node};
 use crate::{
-    invariant::{dsk1, int1},
+    invariant::{dsk1, int1, jrn},
     message::{NotProposed, Refused, Reply, Request, UploadStatus, VideoInfo},
     reader::Consistency,
     replica::Snapshot,
@@ -175,7 +175,14 @@ impl Node {
         let Some(record) = state.view().upload(upload)? else { return Ok(None) };
 
         let stage = lock(&self.upload_stages).get(&upload).copied();
-        let state = UploadState::of(&state.view(), &record, stage)?;
+        let mut state = UploadState::of(&state.view(), &record, stage)?;
+        if let Some(mut journal) = self.journal().filter(|_| state.is_stored()) {
+            state =
+                state.as_reported(journal.flush_urgent(&self.replica(), &self.world.log).is_ok());
+            if state.is_stored() {
+                jrn::reported_stored(&self.world, &journal, upload);
+            }
+        }
         Ok(Some(Box::new(UploadStatus { record, state })))
     }
 
