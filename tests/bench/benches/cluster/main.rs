@@ -3,8 +3,9 @@
 //! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
-//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `people`,
-//! `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and OpenSearch.
+//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
+//! `people`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
+//! OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -36,6 +37,7 @@ mod dialogue;
 mod etcd;
 mod events;
 mod failover;
+mod journal;
 mod library;
 mod load;
 mod parts;
@@ -83,8 +85,8 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 8] =
-    ["calls", "parts", "death", "library", "people", "apps", "events", "search"];
+const PARTS: [&str; 9] =
+    ["calls", "parts", "death", "library", "journal", "people", "apps", "events", "search"];
 
 fn main() -> ExitCode {
     common::exit(Options::parse(&common::args(), &PARTS).and_then(|options| measure(&options)))
@@ -108,6 +110,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("apps") {
         apps::measure(&mut lab)?;
+    }
+    if options.wants("journal") {
+        journal::measure(&mut lab)?;
     }
     if options.wants("people") {
         people::measure(&mut lab)?;

@@ -37,7 +37,7 @@ const CONCURRENCY: usize = 512;
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
 /// A two-minute video: 40 MB, with a 2 Mbit/s video track and audio.
-const ORIGINAL_CHUNKS: u64 = 20;
+pub(crate) const ORIGINAL_CHUNKS: u64 = 20;
 const SEGMENTS: u64 = 12;
 const PICTURE_CHUNKS: usize = 2;
 const AUDIO_CHUNK_BYTES: u32 = 160_000;
