@@ -162,7 +162,7 @@ fix: need-lint
 	  the_guide_lists_every_type
 
 long: test-build
-	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
+	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@$(CARGO) sim
@@ -172,8 +172,9 @@ soak: test-build
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
-	  VS_VERSION_14_PROGRAMS=$$(.dev/old-build.sh 8bb9823) && export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_14_PROGRAMS && \
-	  $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
+	  VS_VERSION_14_PROGRAMS=$$(.dev/old-build.sh 8bb9823) && VS_VERSION_23_PROGRAMS=$$(.dev/old-build.sh 04c78d0) && \
+	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_14_PROGRAMS VS_VERSION_23_PROGRAMS && \
+	  $(CARGO) $(BLACK_BOX) --ignored compatibility::
 
 deployment: need-tests test-build
 	@.dev/servers.sh install nginx && .dev/servers.sh install prometheus

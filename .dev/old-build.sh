@@ -20,6 +20,10 @@ if [ ! -x "$old/vsplay" ]; then
   # today's dev profile compiles much faster
   sed -i '/^\[profile/,$d' "$old/src/Cargo.toml"
   sed -n '/^\[profile/,${/^\[profile.test\]/q;p}' Cargo.toml >> "$old/src/Cargo.toml"
+  # Some commits always hash in lanes, which is too slow without optimisation.
+  if grep -q '^name = "tape-sha256"' "$old/src/Cargo.lock"; then
+    printf '[profile.dev.package.tape-sha256]\nopt-level = 1\n' >> "$old/src/Cargo.toml"
+  fi
   CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false \
     cargo build --manifest-path "$old/src/Cargo.toml" --target-dir "$target/old" \
     --package vsd --package vsctl --package vsplay --bins >&2

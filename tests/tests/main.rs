@@ -8,6 +8,7 @@ mod consensus;
 mod events;
 mod formats;
 mod gateway;
+mod journal;
 mod labs;
 mod library;
 mod life;

@@ -92,7 +92,8 @@ impl Cluster {
         at
     }
 
-    fn start_node(&mut self, prepare: &impl Fn(usize, &mut Node)) {
+    /// Starts one more node, and does not wait until it stores chunks.
+    pub fn start_node(&mut self, prepare: &impl Fn(usize, &mut Node)) {
         let at = self.size();
         let link = Link::new();
         let first_start = if at == 0 {

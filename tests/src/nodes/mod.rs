@@ -5,6 +5,7 @@ mod dev;
 mod mount;
 mod node;
 mod observe;
+pub mod system_disk;
 mod timing;
 
 pub use self::{

@@ -302,6 +302,31 @@ impl Node {
         self.await_ready();
     }
 
+    /// Starts it, and waits until it is ready.
+    ///
+    /// # Errors
+    /// When it ends instead. The error is what it has printed.
+    pub fn try_restart(&mut self) -> Result<(), String> {
+        self.launch();
+        if self.becomes_ready() { Ok(()) } else { Err(self.await_exit()) }
+    }
+
+    /// Waits until it fails by itself, and returns what it has printed since its last start.
+    pub fn await_exit(&mut self) -> String {
+        let child = self.child.as_mut().expect("the node was started");
+        let status = wait_for("the node to end", || child.try_wait().ok().flatten());
+        assert!(!status.success(), "the node has ended without an error");
+
+        self.child = None;
+        self.log().rsplit(STARTED).next().unwrap_or_default().to_owned()
+    }
+
+    /// Runs a line in a shell on this node's machine.
+    pub fn shell(&self, line: &str) -> program::Output {
+        let mut command = self.tools.shell_command(line);
+        program::run(command.env("XDG_STATE_HOME", self.folder.join("home/state")))
+    }
+
     #[must_use]
     pub fn pid(&self) -> u32 {
         self.child.as_ref().expect("the node runs").id()
@@ -413,7 +438,7 @@ fn pid(pid: u32) -> Pid {
 }
 
 /// Every file in a folder and the folders in it.
-fn files_below(folder: &Path) -> Vec<PathBuf> {
+pub(super) fn files_below(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(folder) = folders.pop() {

@@ -192,7 +192,7 @@ fn previous_vsd() -> PathBuf {
 }
 
 /// The folder of an earlier build.
-fn programs_named_by(variable: &str) -> PathBuf {
+pub(super) fn programs_named_by(variable: &str) -> PathBuf {
     std::env::var_os(variable)
         .unwrap_or_else(|| panic!("{variable} names no earlier build; run `make mixed`"))
         .into()

@@ -2,6 +2,7 @@
 
 mod buckets;
 mod drafts;
+mod journal;
 mod live;
 mod mixed_builds;
 mod recovery;

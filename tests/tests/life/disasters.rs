@@ -16,6 +16,9 @@ pub(super) enum Disaster {
     FlippedBits,
     LostMetadata,
     Fire,
+    LostSystemDisk,
+    OldImage,
+    DamagedFile,
 }
 
 impl Owner {
@@ -25,6 +28,12 @@ impl Owner {
         match disaster {
             Disaster::LostMachines if self.machines.nodes.len() > MACHINES_MIN => {
                 self.lose_machines()
+            }
+            Disaster::LostSystemDisk if self.has_sole_voter() => self.lose_system_disk(),
+            Disaster::OldImage if self.has_sole_voter() => self.restore_old_image(),
+            Disaster::DamagedFile if self.has_sole_voter() => self.damage_any_file(),
+            Disaster::LostSystemDisk | Disaster::OldImage | Disaster::DamagedFile => {
+                return self.suffer(Disaster::LostMachines);
             }
             Disaster::LostMachines | Disaster::FlippedBits => self.flip_bits(),
             Disaster::LostMetadata => self.lose_metadata(),

@@ -75,7 +75,12 @@ impl Owner {
             }
         } else if remedy.contains("bring nodes back or add some") {
             if self.json("status")["nodes_down"] == 0 && self.machines.nodes.len() < 3 {
-                self.machines.add(1);
+                if self.rng.below(2) == 0 {
+                    self.machines.add(1);
+                } else {
+                    commands_in(remedy)
+                        .for_each(|line| drop(self.command(&format!("{line} --yes"))));
+                }
             }
         } else if TYPED_AS_PRINTED.iter().any(|start| remedy.contains(&format!("`{start}"))) {
             commands_in(remedy).for_each(|line| drop(self.try_command(&format!("{line} --yes"))));

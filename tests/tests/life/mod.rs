@@ -13,3 +13,4 @@ mod machines;
 mod model;
 mod owner;
 mod seeds;
+mod system_disk;

@@ -47,7 +47,8 @@ const OTHER_ACTS: [Act; 19] = [
     BackUp,
     Snapshot,
 ];
-const DISASTERS: [Disaster; 4] = [LostMachines, FlippedBits, LostMetadata, Fire];
+const DISASTERS: [Disaster; 7] =
+    [LostMachines, FlippedBits, LostMetadata, Fire, LostSystemDisk, OldImage, DamagedFile];
 
 #[derive(Clone, Copy, Debug)]
 enum Step {
@@ -85,7 +86,7 @@ fn draw_steps(rng: &mut Rng, disasters: usize) -> Vec<Step> {
 fn live(seed: u64, disasters: usize) {
     // Neighbouring seeds would begin with nearly the same numbers.
     let mut rng = Rng::seeded(seed.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
-    let machines = [1, 1, 5][rng.index(3)];
+    let machines = [1, 1, 2, 5][rng.index(4)];
     let has_cold_videos = rng.below(2) == 0;
     let steps = draw_steps(&mut rng, disasters);
     eprintln!("seed {seed}: {machines} machines, {steps:?}");
@@ -94,7 +95,10 @@ fn live(seed: u64, disasters: usize) {
     if has_cold_videos {
         owner.command("settings set policy.min_age 0s");
     }
+    take_steps(&mut owner, seed, steps);
+}
 
+fn take_steps(owner: &mut Owner, seed: u64, steps: Vec<Step>) {
     for step in steps {
         owner.step += 1;
         eprintln!("seed {seed}, step {}: {step:?}", owner.step);
@@ -113,10 +117,16 @@ fn live(seed: u64, disasters: usize) {
     }
 }
 
-/// In this life, one machine loses its metadata while the backup is newer than the snapshot.
+/// In this life, one machine loses its metadata while the backup is newer than the snapshot. That
+/// leaves two machines, and the one that votes then gets an old image.
 #[test]
 fn a_short_life_loses_nothing() {
-    live(20, 1);
+    let seed = 20;
+    let acts =
+        [Upload(ClipKind::Plain), Snapshot, AddTrack, Keep, Share, Upload(ClipKind::Plain), BackUp];
+    let mut steps = Vec::from(acts.map(Step::Act));
+    steps.extend([LostMetadata, OldImage].map(Step::Disaster));
+    take_steps(&mut Owner::new(Rng::seeded(seed), 1), seed, steps);
 }
 
 /// `VS_LIFE_SEEDS=7..8` chooses the seeds, and `VS_LIFE_MINUTES` ends the run earlier.

@@ -11,7 +11,7 @@ use vs_tests::{
     wait::{poll_slowly, wait_for_none},
 };
 
-pub(super) fn store(tools: &Tools, number: u64) -> Video {
+pub(crate) fn store(tools: &Tools, number: u64) -> Video {
     Video::store(tools, &numbered(Clip::Tiny, number, tools.home()), &[])
 }
 
