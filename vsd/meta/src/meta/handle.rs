@@ -425,7 +425,12 @@ impl Meta {
 
     /// Why Raft stopped, if it did.
     pub fn fatal_error(&self) -> Option<String> {
-        self.inner.leadership.metrics().running_state.err().map(|fatal| fatal.to_string())
+        // A task that panics reports nothing, and only closes its channel.
+        let has_ended = self.inner.leadership.watch().has_changed().is_err();
+        match self.inner.leadership.metrics().running_state {
+            Ok(()) => has_ended.then(|| "its Raft task has panicked".to_owned()),
+            Err(fatal) => Some(fatal.to_string()),
+        }
     }
 
     /// Whether the log of this node has begun: from then on a missing log is an error.
