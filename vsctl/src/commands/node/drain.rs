@@ -209,6 +209,10 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     let named = format!("{node} ({})", sanitize(&info.addr));
     app.confirm(&format!("remove {named} for good?")).await?;
 
+    // The node may be the only endpoint, and answers no more once it is removed.
+    let others = fetch_nodes(app).await?.into_iter().filter(|other| !other.is_removed());
+    app.cluster().add_endpoints(others.map(|other| other.addr));
+
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
     let answer = app.mutate_long_running(request, call).await?;
     let info = answer.node.unwrap_or_default();
