@@ -5390,47 +5390,48 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "locate" -d 'Show which nodes should hold each chunk of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "balance" -d 'Compare what nodes hold with what they should'
 complete -c vsctl -n "__fish_vsctl_using_subcommand layout; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "status" -d 'Show the leader and every member\'s log position'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "watch" -d 'Follow the members until interrupted'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "members" -d 'List the members: who votes, who learns'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "transfer" -d 'Transfer leadership to another voter'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "explain" -d 'Say which failures the voters survive, and why'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "secure" -d 'Switch to TLS and accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "status" -d 'Show the leader and every member\'s log position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "watch" -d 'Follow the members until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "members" -d 'List the members: who votes, who learns'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "transfer" -d 'Transfer leadership, or the only vote, to another node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "accept-size" -d 'Go on with fewer nodes after a loss; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "explain" -d 'Say which failures the voters survive, and why'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "secure" -d 'Switch to TLS and accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify accept-size explain secure upgrade help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -5618,6 +5619,37 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from accept-size" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -l nodes -d 'Number of voters [default: those of this cluster]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from explain" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -5719,9 +5751,10 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "status" -d 'Show the leader and every member\'s log position'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "watch" -d 'Follow the members until interrupted'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "members" -d 'List the members: who votes, who learns'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "transfer" -d 'Transfer leadership to another voter'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "transfer" -d 'Transfer leadership, or the only vote, to another node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "accept-size" -d 'Go on with fewer nodes after a loss; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "secure" -d 'Switch to TLS and accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
@@ -8290,9 +8323,10 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "status" -d 'Show the leader and every member\'s log position'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "watch" -d 'Follow the members until interrupted'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "members" -d 'List the members: who votes, who learns'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "transfer" -d 'Transfer leadership to another voter'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "transfer" -d 'Transfer leadership, or the only vote, to another node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "snapshot" -d 'Make a snapshot of the metadata on every member, or on one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "accept-size" -d 'Go on with fewer nodes after a loss; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "secure" -d 'Switch to TLS and accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'

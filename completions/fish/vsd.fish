@@ -38,7 +38,7 @@ complete -c vsd -n "__fish_vsd_needs_command" -f -a "fsck" -d 'Check the disks o
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
-complete -c vsd -n "__fish_vsd_needs_command" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "recover" -d 'Bring a library back from its disks, or from one node of a lost cluster'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l join -d 'Join the cluster of these nodes instead of beginning a library' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l user -d 'Give the directories to this user, whom the service runs as' -r
@@ -109,6 +109,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l insecure -d 'Listen
 complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l deep -d 'Read every chunk from the disk and check its CRC-32C and SHA-256'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l fix -d 'Fix what can be fixed safely'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l json -d 'Write one JSON document'
@@ -119,11 +120,13 @@ complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_sub
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and not __fish_seen_subcommand_from superblock chunk help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from superblock" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l asset -d 'Only the chunk of this asset' -r
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from chunk" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand inspect; and __fish_seen_subcommand_from help" -f -a "superblock" -d 'Show what is in a superblock file'
@@ -136,6 +139,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_su
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and not __fish_seen_subcommand_from save load info help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
@@ -145,7 +149,9 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l key-file -d 'The key of the tier, or of its snapshots' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l older -d 'Take the snapshot before the newest; twice for the one before'
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l accept-loss -d 'Load it although the chunk directories have a newer journal'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l dry-run -d 'Say what would be done, and change nothing'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
@@ -170,8 +176,12 @@ complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l token-file -d 'File w
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l set -d 'Set any other key of the configuration' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l from-disks -d 'Rebuild the metadata from these chunk directories [default: the configured ones]' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l user -d 'Give the files to this user, whom the service runs as' -r
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l data-dir -d 'Data directory of the node' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand recover" -l accept-loss -d 'Go on although changes or directories may be missing'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l force-new-cluster -d 'Turn this node into a single-node cluster, keeping its data'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l dry-run -d 'Show what would be done and lost, and change nothing'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s y -l yes -d 'Do not ask for confirmation'
@@ -188,7 +198,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Bring a library back from its disks, or from one node of a lost cluster'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "superblock" -d 'Show what is in a superblock file'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
