@@ -29,7 +29,7 @@ fn a_node_of_version_23_gets_a_journal_before_its_version_rises() {
 
     assert_has_its_video(node.tools());
     let version = node.tools().vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json();
-    assert_eq!(version["version"], 23);
+    assert_eq!(version["cluster_version"], 23);
 }
 
 #[test]

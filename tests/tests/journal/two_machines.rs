@@ -229,6 +229,10 @@ fn replicas_that_differ_raise_an_alarm_by_themselves() {
         (doctor_check(home, "metadata")["status"] == "failed").then_some(())
     });
     poll_slowly("the event", || {
-        vsctl(home, "events").ok().out().contains("metadata.diverged").then_some(())
+        vsctl(home, "events --since 0 -o jsonl")
+            .ok()
+            .out()
+            .contains("metadata.diverged")
+            .then_some(())
     });
 }

@@ -80,7 +80,7 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
     tools.shell("rm -r ../library/meta").ok();
     node.vsd(&["serve", "--bootstrap"])
         .fails(3, "VS-E0302")
-        .says(&["its chunks are untouched", "--from-disks"]);
+        .says(&["the chunks are untouched", "--from-disks"]);
 }
 
 #[test]

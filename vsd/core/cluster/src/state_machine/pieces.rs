@@ -1,9 +1,10 @@
 //! What garbage collection keeps of the pieces of a rendition.
 
 use proptest::prelude::*;
+use vs_core::id::NodeId;
 use vsd_core_state::{
     meta::{
-        JobAction, PieceCommand, RunRequest,
+        Command, JobAction, PieceCommand, RunRequest,
         table::{
             JobState, Reason, SettingName,
             renditions::{ACTIVE_MS, QUICK_KEEP_MS},
@@ -91,9 +92,11 @@ fn pieces_stay_through_a_pause_and_go_with_their_job_or_their_viewer() {
 #[test]
 fn a_job_ends_when_another_writer_commits_its_whole_rendition() {
     let mut meta = with_video();
-    accept(&mut meta, [request(ASSET, &["360p"], false)]);
+    accept(&mut meta, [request(ASSET, &["360p"], true)]);
     act(&mut meta, "360p", PieceAct::TakeAndPut(0));
+    assert_eq!(job_state(&meta), JobState::Running);
 
+    accept(&mut meta, [Command::TrackBegin { asset: ASSET, node: NodeId(1), job: None }]);
     add(&mut meta, "360p", 9);
     assert_eq!(job_state(&meta), JobState::Done);
 }
