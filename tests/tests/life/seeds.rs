@@ -86,7 +86,11 @@ fn draw_steps(rng: &mut Rng, disasters: usize) -> Vec<Step> {
 fn live(seed: u64, disasters: usize) {
     // Neighbouring seeds would begin with nearly the same numbers.
     let mut rng = Rng::seeded(seed.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
-    let machines = [1, 1, 2, 5][rng.index(4)];
+    let machines = match seed % 4 {
+        0 | 2 => 1,
+        1 => 2,
+        _ => 5,
+    };
     let has_cold_videos = rng.below(2) == 0;
     let steps = draw_steps(&mut rng, disasters);
     eprintln!("seed {seed}: {machines} machines, {steps:?}");
