@@ -69,6 +69,31 @@ export function showRefusal(info) {
   showTrouble(`This browser cannot play the video. ${advice}`);
 }
 
+/**
+ * Ends a track whose last piece arrives before the chosen audio has begun to play.
+ *
+ * hls.js ends no track until then. But the browser completes a seek to the last frames only once the
+ * tracks have ended, so each would wait for the other.
+ *
+ * @param {HlsPlayer} hls
+ */
+function endTracksDuringAudioSwitch(hls) {
+  let isSwitching = false;
+  hls.on(Hls.Events.AUDIO_TRACK_SWITCHING, () => {
+    isSwitching = true;
+  });
+  hls.on(Hls.Events.AUDIO_TRACK_SWITCHED, () => {
+    isSwitching = false;
+  });
+
+  hls.on(Hls.Events.FRAG_BUFFERED, (_, { frag }) => {
+    if (!isSwitching || !frag.endList) return;
+    for (const type of /** @type {const} */ (['video', 'audio'])) {
+      if (frag.elementaryStreams[type]) hls.trigger(Hls.Events.BUFFER_EOS, { type });
+    }
+  });
+}
+
 /** One video and the tracks that are chosen. Its player is replaced when a codec changes. */
 export class Stream {
   /** @type {MediaPlaylist | undefined} */
@@ -174,6 +199,7 @@ export class Stream {
       if (!this.video.error) showTrouble('');
       this.#keepPace(this.video.currentTime || start);
     });
+    endTracksDuringAudioSwitch(hls);
     hls.on(Hls.Events.ERROR, (_, error) => {
       // hls.js goes on using a player during this event, so it is replaced only afterwards.
       queueMicrotask(() => hls === this.hls && this.#meetError(hls, error));
