@@ -28,14 +28,15 @@ use crate::{
 const SEEDS: u64 = 200;
 
 /// Mutants that are caught only after hundreds of seeds. The model of the chunk store catches
-/// `DuplicateAckedEarly` and `TombstoneResequenced` in every test run, and the simulator has a case
-/// that is made for the latter.
+/// `DuplicateAckedEarly` and `TombstoneResequenced` in every test run, and the simulator has cases
+/// that are made for the latter and for `DeletedBeforeJournal`.
 const RARE: &[Mutant] = &[
     Mutant::VersionCommittedAtQuorum,
     Mutant::MissingReplicaUncounted,
     Mutant::SessionReopened,
     Mutant::DuplicateAckedEarly,
     Mutant::TombstoneResequenced,
+    Mutant::DeletedBeforeJournal,
 ];
 
 /// Run the real code of V-Stack under simulated faults.

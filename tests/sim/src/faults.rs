@@ -3,7 +3,10 @@
 use std::{sync::Arc, time::Duration};
 
 use vsd_core_cluster::cluster::MetaState;
-use vsd_core_engine::storage::{ChunkKey, EngineConfig, fix};
+use vsd_core_engine::{
+    storage::{ChunkKey, EngineConfig, fix},
+    testing::disk::SimRng,
+};
 
 use crate::{
     case::{Fault, Moment, Trigger},
@@ -304,14 +307,13 @@ impl World {
 
         for drive in machine.drives().iter() {
             if power {
-                drive
-                    .disk
-                    .power_cycle(&mut vsd_core_engine::testing::disk::SimRng::new(rng.roll()));
+                drive.disk.power_cycle(&mut SimRng::new(rng.roll()));
             } else {
                 drive.disk.with_faults(|faults| faults.killed_after = None);
             }
         }
         if power {
+            machine.journal_disk.power_cycle(&mut SimRng::new(self.kernel.steps()));
             machine.set_power(false);
             let mut kept = machine.kept();
             if rng.permille(300) {

@@ -36,10 +36,12 @@ pub(crate) struct Journal {
 }
 
 impl Journal {
-    pub(crate) fn new(node: NodeId, mut rng: Stream) -> Self {
-        let disk = SimDisk::new();
-        let owner = JournalOwner { cluster: ClusterId::from_random(rng.bytes()), node };
-        let writer = JournalWriter::new(disk.clone(), owner, KeyRing::default(), rng.bytes());
+    /// Goes on with whatever a crash or a power cut has left on the disk.
+    pub(crate) fn open(disk: SimDisk, node: NodeId, mut rng: Stream) -> Self {
+        let owner = JournalOwner { cluster: ClusterId::from_random([0; 16]), node };
+        let mut writer = JournalWriter::new(disk.clone(), owner, KeyRing::default(), rng.bytes());
+        disk.clear_faults();
+        writer.resume().expect("a disk without faults can be read");
         Self { disk, writer, durable: 0, has_failed: false, rng }
     }
 

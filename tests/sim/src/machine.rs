@@ -167,6 +167,7 @@ pub struct Kept {
 pub struct Machine {
     pub at: usize,
     pub zone: String,
+    pub journal_disk: SimDisk,
     drives: Mutex<Vec<Drive>>,
     kept: Mutex<Kept>,
     node: Mutex<Option<Arc<Node>>>,
@@ -195,6 +196,7 @@ impl Machine {
         Self {
             at,
             zone,
+            journal_disk: SimDisk::new(),
             drives: Mutex::new(drives),
             kept: Mutex::new(kept),
             node: Mutex::new(None),

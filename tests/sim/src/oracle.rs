@@ -12,6 +12,7 @@ use std::{
 
 use uuid::Uuid;
 use vs_core::{
+    hash::ChunkHash,
     id::{AssetId, NodeId, Version, VideoId},
     manifest::{Track, TrackKind},
     sync::lock,
@@ -45,6 +46,8 @@ struct Records {
     degraded: BTreeMap<(AssetId, Version), NodeId>,
     /// The highest log index that each node received for an asset.
     sent: BTreeMap<(NodeId, AssetId), u64>,
+    /// The width of the narrowest layout that was current for a sender of each chunk.
+    widths_at_write: BTreeMap<(AssetId, ChunkHash), usize>,
     /// What nodes reported about replicas.
     confirmation: BTreeMap<(NodeId, ChunkKey), Confirmation>,
     /// Machines by their first node id.
@@ -221,6 +224,17 @@ impl Oracle {
     #[must_use]
     pub fn sent_to(&self, node: NodeId, asset: AssetId) -> u64 {
         self.records().sent.get(&(node, asset)).copied().unwrap_or(0)
+    }
+
+    /// A node sends a chunk while its current layout has this width.
+    pub(crate) fn writing(&self, asset: AssetId, chunk: ChunkHash, width: usize) {
+        let mut records = self.records();
+        let narrowest = records.widths_at_write.entry((asset, chunk)).or_insert(width);
+        *narrowest = width.min(*narrowest);
+    }
+
+    pub(crate) fn width_at_write(&self, asset: AssetId, chunk: ChunkHash) -> Option<usize> {
+        self.records().widths_at_write.get(&(asset, chunk)).copied()
     }
 
     /// The number of a new session.

@@ -3,6 +3,13 @@
 
 use std::{collections::BTreeSet, sync::Mutex, time::Duration};
 
+#[cfg(feature = "mutants")]
+use vs_core::mutant::Mutant;
+#[cfg(feature = "mutants")]
+use vsd_core_state::meta::table::SettingName;
+
+#[cfg(feature = "mutants")]
+use crate::case::{Fault, Trigger};
 use crate::{
     case::{Act, Case, Shape},
     media_file::MediaFile,
@@ -116,10 +123,6 @@ fn every_common_mutant_is_caught() {
 /// whose nodes restart after each round.
 #[cfg(feature = "mutants")]
 fn rewrites_during_compaction(seed: u64) -> Case {
-    use vsd_core_state::meta::table::SettingName;
-
-    use crate::case::{Fault, Trigger};
-
     const VIDEOS: u64 = 4;
     const ROUND_S: u64 = 200;
     let at = Duration::from_secs;
@@ -159,10 +162,51 @@ fn rewrites_during_compaction(seed: u64) -> Case {
 #[cfg(feature = "mutants")]
 #[test]
 fn a_resequenced_tombstone_is_caught() {
-    let mutant = Some(vs_core::mutant::Mutant::TombstoneResequenced);
-    let catching = (0..FIRST_SEEDS).map(rewrites_during_compaction).find(|case| {
-        let violations = run(Case { mutant, ..case.clone() }, Tracing::Off).violations;
-        violations.iter().any(|violation| violation.id == "DSK-1")
+    assert_caught(Mutant::TombstoneResequenced, "DSK-1", rewrites_during_compaction);
+}
+
+/// Returns a case in which a lone node purges one video after the other, and loses power in between.
+#[cfg(feature = "mutants")]
+fn purges_on_a_lone_node(seed: u64) -> Case {
+    const VIDEOS: u64 = 6;
+    const ROUND_S: u64 = 30;
+    let at = Duration::from_secs;
+
+    let mut acts = Vec::new();
+    let mut faults = Vec::new();
+    for file in 0..VIDEOS {
+        acts.push((at(1), Act::Upload { file, node: 0, redundancy: 1 }));
+    }
+    for video in 0..VIDEOS {
+        let start = (video + 1) * ROUND_S;
+        acts.push((at(start), Act::Purge { video }));
+        let fault = Fault::PowerCut { node: 0, down: at(1) };
+        faults.push(Trigger { at: at(start + 20), on: None, fault });
+    }
+
+    let shape = Shape {
+        machines: 1,
+        disk_bytes: 64 << 20,
+        settings: vec![(SettingName::DropDelay, 1_000)],
+        length: at((VIDEOS + 1) * ROUND_S),
+        ..Case::new(seed).shape
+    };
+    Case { seed, shape, faults, acts, mutant: None }
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn a_delete_ahead_of_the_journal_is_caught() {
+    assert_caught(Mutant::DeletedBeforeJournal, "JRN-2", purges_on_a_lone_node);
+}
+
+/// Checks that some case violates the invariant with the bug, and none without it.
+#[cfg(feature = "mutants")]
+fn assert_caught(mutant: Mutant, invariant: &str, case_of: fn(u64) -> Case) {
+    let catching = (0..FIRST_SEEDS).map(case_of).find(|case| {
+        let violations =
+            run(Case { mutant: Some(mutant), ..case.clone() }, Tracing::Off).violations;
+        violations.iter().any(|violation| violation.id == invariant)
     });
 
     let case = catching.expect("some seed catches it");
@@ -185,7 +229,7 @@ fn seed_of_row(row: &str) -> Option<u64> {
 #[cfg(feature = "mutants")]
 #[test]
 fn the_model_finds_every_mutant_of_the_engine() {
-    use vs_core::mutant::{Mutant, inject};
+    use vs_core::mutant::inject;
     use vsd_core_engine::testing::model;
 
     /// Cases within which each bug must be found.

@@ -30,9 +30,6 @@ pub(crate) fn part_named(
             return;
         }
         let Ok(Some(layout)) = view.layout(record.placement_epoch) else { return };
-        // A write follows a layout that has become narrower since the upload began.
-        let Ok(since) = view.layouts_since(layout.epoch, u32::MAX) else { return };
-        let width = since.iter().fold(layout.width(), |width, later| width.min(later.width()));
 
         for group in part.groups(asset, record.scheme) {
             let mut nodes: Vec<NodeId> = Vec::new();
@@ -47,7 +44,9 @@ pub(crate) fn part_named(
                 }
             }
 
-            let quorum = quorum(&group, width);
+            // A write follows the layout of its moment, if that is narrower than the asset's.
+            let width_at_write = world.oracle.width_at_write(asset, group.members[0].hash);
+            let quorum = quorum(&group, layout.width().min(width_at_write.unwrap_or(usize::MAX)));
             if nodes.len() < quorum {
                 let chunk = group.members[0].hash.short();
                 let what =

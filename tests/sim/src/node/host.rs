@@ -324,6 +324,10 @@ impl NodeHost for Node {
         terms: PutTerms,
         within: Duration,
     ) -> Result<(), PutError> {
+        if let Ok(Some(current)) = self.layouts.current(&self.snapshot().view()) {
+            self.world.oracle.writing(asset, chunk, current.width());
+        }
+
         let silent = |why: &str| PutError::Failed(format!("{node} {why}"));
         let Some(machine) = self.machine_of(node) else { return Err(silent("has no address")) };
         let bytes = if terms.crc.is_some() { self.damage_by_chance(bytes) } else { bytes };

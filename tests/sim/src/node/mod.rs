@@ -116,7 +116,8 @@ impl Node {
         let now_ms = millis(world.kernel.now());
         let rng = Stream::of(world.seed(), &format!("node {} {now_ms}", machine.at));
         let applied = machine.kept().replica.applied();
-        let journal = Journal::new(id, Stream::of(world.seed(), &format!("journal {now_ms}")));
+        let journal_rng = Stream::of(world.seed(), &format!("journal {now_ms}"));
+        let journal = Journal::open(machine.journal_disk.clone(), id, journal_rng);
 
         Self {
             world,
