@@ -1,6 +1,9 @@
 //! `vsd recover --from-disks` and `vsd snapshot load` after the system disk has died.
 
-use std::{fs, path::PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
@@ -14,6 +17,7 @@ use vs_tests::{
     wait::{poll_slowly, wait_for},
 };
 
+use super::rollback::take_image;
 use crate::recovery::support::{doctor_check, store};
 
 /// Chunk directories apart from the data directory.
@@ -96,12 +100,28 @@ fn the_data_disks_bring_a_secured_library_back_on_a_new_system() {
 
 #[test]
 fn a_rehearsed_recovery_does_not_replace_what_was_stored_after_it() {
+    store_after_rehearsal(|_, disks, into| {
+        program::vsd(&["recover", "--yes", "--from-disks", &disks.joined(1, "")], into).ok();
+    });
+}
+
+#[test]
+fn a_rehearsed_snapshot_does_not_replace_what_was_stored_after_it() {
+    store_after_rehearsal(|node, disks, into| {
+        let file = node.work_dir().join("v.snapshot").display().to_string();
+        program::vsd(&["snapshot", "save", &file], &node.data_dir()).ok();
+        program::vsd(&["snapshot", "load", &file, "--set", &disks.setting(1)], into).ok();
+    });
+}
+
+/// Lets `rehearse` build a second data directory, uses the first one again, and then starts the second.
+fn store_after_rehearsal(rehearse: impl Fn(&Node, &Disks, &Path)) {
     let disks = Disks::new();
     let mut node = Node::start(&[&disks.setting(1)]);
     let tools = &node.tools().clone();
     node.stop(Signal::SIGTERM);
     let rehearsed = node.work_dir().join("rehearsed");
-    program::vsd(&["recover", "--yes", "--from-disks", &disks.joined(1, "")], &rehearsed).ok();
+    rehearse(&node, &disks, &rehearsed);
 
     node.restart();
     let later = store(tools, 1);
@@ -112,6 +132,33 @@ fn a_rehearsed_recovery_does_not_replace_what_was_stored_after_it() {
     follow_hint(&node, &refusal).ok().says(&["with 1 video"]);
     node.restart();
     later.assert_downloads(tools, &[]);
+}
+
+/// JRN-3
+#[test]
+fn a_disk_of_another_history_is_noticed_after_the_log_was_purged() {
+    let disks = Disks::new();
+    let mut node = Node::start(&[&disks.setting(1), "metadata.snapshot_entries=100"]);
+    let tools = &node.tools().clone();
+    let image = take_image(&mut node);
+    store(tools, 1);
+    node.stop(Signal::SIGTERM);
+
+    let first = disks.joined(1, "");
+    let away = node.work_dir().join("away");
+    fs::rename(&first, &away).expect("the folder is moved");
+    image.restore_system_disk(&node);
+    node.add_setting(&disks.setting(2));
+    node.restart();
+    for days in 1..=60 {
+        must(tools, &format!("settings set trash.keep {days}d"));
+    }
+    must(tools, "cluster snapshot");
+    node.stop(Signal::SIGTERM);
+
+    fs::rename(&away, &first).expect("the folder is moved");
+    let refusal = node.try_restart().expect_err("the disk has a video that would be garbage");
+    follow_hint(&node, &refusal).exits_nonzero().says(&["two histories", "--accept-loss"]);
 }
 
 /// JRN-1, JRN-2

@@ -7,6 +7,8 @@ use std::{
     path::Path,
 };
 
+use vs_core::error::{ErrorCode, Failure};
+
 /// Replaces a file atomically and durably.
 pub fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result<()> {
     write_with_mode(dir, file, text, 0o666)
@@ -44,4 +46,14 @@ pub fn remove_file_if_exists(dir: &Path, file: &str) -> io::Result<()> {
         Err(error) => Err(error),
         Ok(()) => File::open(dir)?.sync_all(),
     }
+}
+
+/// Returns the failure for a path of the node that cannot be read or written.
+pub fn data_dir_error(path: &Path, error: &io::Error) -> Failure {
+    let code = if error.kind() == ErrorKind::StorageFull {
+        ErrorCode::NoSpace
+    } else {
+        ErrorCode::DataDir
+    };
+    Failure::new(code, format!("cannot use {}", path.display())).because(error)
 }

@@ -37,6 +37,7 @@ use vsd_cluster::{
         way_back::WayBack,
     },
     journal::{
+        absent_dirs,
         keeper::JournalKeeper,
         key_files::{self, KeyFiles},
         recovery_mark,
@@ -158,6 +159,7 @@ async fn run_node(
     let owner = JournalOwner { cluster: data.identity.cluster, node: data.identity.node };
     let disks = DiskSurvey::read(&config.chunk_dirs(), &keys, ScanDepth::SkipRows).owned_by(owner);
     recovery_mark::check_and_clear(&data.meta(), &disks)?;
+    absent_dirs::check(&data.meta(), &disks, config.node.advertised_addr())?;
     let keys = NodeKeys { storage: keys, journaled: disks.current_key_files() };
     key_files::repair(&keys.journaled, &config.node.data_dir)?;
 
@@ -314,6 +316,7 @@ impl RunningNode {
         };
         let (store, registration) =
             open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
+        absent_dirs::record(&data.meta(), meta, &store)?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
         let journal =

@@ -37,7 +37,7 @@ use vsd_core_cluster::journal::{format::JournalOwner, reader::ScanDepth};
 use vsd_core_state::meta::table::Role;
 use vsd_meta::{
     raft::{
-        offline::{self, OfflineMeta, OwnDisks},
+        offline::{self, LoadedSnapshot, OfflineMeta, OwnDisks},
         rebuild::rebuild_state_if_damaged,
         rollback::Rollback,
         snapshot_file::SnapshotInfo,
@@ -321,24 +321,7 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
         ));
     }
 
-    let who = format!("vsd snapshot, process {}", std::process::id());
-    let load = |folder: &Path| {
-        Ok(offline::load_snapshot(&file, folder, &node_spec(&config), disks.as_ref(), wall_ms())?)
-    };
-    let loaded = match &disks {
-        None => data_dir::create_from_snapshot(root, &who, load)?,
-        Some(disks) => {
-            let replacement = Replacement::begin(root, &who)?;
-            let loaded = load(&replacement.staging_dir())?;
-            let is_adopted =
-                disks.owner == JournalOwner { cluster: loaded.cluster, node: loaded.node };
-            if !is_adopted {
-                return Err(not_in_snapshot(disks));
-            }
-            replacement.finish(loaded, &survey.current_key_files())?;
-            loaded
-        }
-    };
+    let loaded = install(&config, &file, &survey)?;
     if let Some(head) = &head {
         SealingKeys::new(root).add(&head.sealing_keys)?;
     }
@@ -351,6 +334,25 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
          {index}\n",
         loaded.node, loaded.cluster, loaded.incarnation
     ))
+}
+
+/// Makes the snapshot the metadata of the node that owns the disks, or else of a new node.
+fn install(config: &Config, file: &File, survey: &DiskSurvey) -> Result<LoadedSnapshot, Failure> {
+    let root = &config.node.data_dir;
+    let who = format!("vsd snapshot, process {}", std::process::id());
+    let disks = survey.own_disks();
+    let load = |folder: &Path| {
+        Ok(offline::load_snapshot(file, folder, &node_spec(config), disks.as_ref(), wall_ms())?)
+    };
+    let Some(disks) = &disks else { return data_dir::create_from_snapshot(root, &who, load) };
+
+    let replacement = Replacement::begin(root, &who)?;
+    let loaded = load(&replacement.staging_dir())?;
+    if disks.owner != (JournalOwner { cluster: loaded.cluster, node: loaded.node }) {
+        return Err(not_in_snapshot(disks));
+    }
+    replacement.finish(loaded, &survey.current_key_files(), survey)?;
+    Ok(loaded)
 }
 
 /// Refuses a data directory that is not empty, unless it is that of the disks' node and its metadata

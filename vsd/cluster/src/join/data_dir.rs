@@ -40,7 +40,7 @@ use vs_core::{
 };
 use vsd_base::{
     checked_toml::{Integrity, with_checksum},
-    files::{create_dir_synced, write_atomically},
+    files::{create_dir_synced, data_dir_error, write_atomically},
 };
 use vsd_meta::raft::offline::{LoadedSnapshot, read_owner};
 use vsd_store::storage::identity;
@@ -569,15 +569,6 @@ pub(super) fn write_identity(root: &Path, identity: &NodeIdentity) -> Result<(),
         .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     write_atomically(root, "node.toml", &with_checksum(&text))
         .map_err(|error| data_dir_error(root, &error))
-}
-
-pub(super) fn data_dir_error(root: &Path, error: &io::Error) -> Failure {
-    let code = if error.kind() == ErrorKind::StorageFull {
-        ErrorCode::NoSpace
-    } else {
-        ErrorCode::DataDir
-    };
-    Failure::new(code, format!("cannot use {}", root.display())).because(error)
 }
 
 #[cfg(test)]

@@ -11,12 +11,16 @@ use std::{
 
 use nix::fcntl::Flock;
 use vs_core::error::{ErrorCode, Failure};
-use vsd_base::files::create_dir_synced;
+use vsd_base::files::{create_dir_synced, data_dir_error};
 use vsd_core_cluster::journal::format::JournalOwner;
 use vsd_meta::raft::offline::{LoadedSnapshot, OwnDisks};
 
-use super::data_dir::{self, NodeIdentity, RECOVERING, data_dir_error, set_aside, write_identity};
-use crate::journal::key_files::{self, KeyFiles};
+use super::data_dir::{self, NodeIdentity, RECOVERING, set_aside, write_identity};
+use crate::journal::{
+    key_files::{self, KeyFiles},
+    recovery_mark,
+    survey::DiskSurvey,
+};
 
 /// A locked data directory whose metadata is being replaced.
 #[derive(Debug)]
@@ -75,7 +79,10 @@ impl Replacement {
         self,
         loaded: LoadedSnapshot,
         keys: &KeyFiles,
+        disks: &DiskSurvey,
     ) -> Result<Option<PathBuf>, Failure> {
+        recovery_mark::write(&self.staging_dir(), disks)?;
+
         // The metadata comes last, so that the node cannot start without its keys.
         let root = &self.root;
         write_identity(root, &NodeIdentity::of_member(loaded))?;

@@ -1,11 +1,6 @@
 //! The key files of the data directory, as the journal saves and restores them.
 
-use std::{
-    collections::BTreeMap,
-    fs,
-    io::{self, ErrorKind},
-    path::Path,
-};
+use std::{collections::BTreeMap, fs, path::Path};
 
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -13,7 +8,7 @@ use vs_core::{
 };
 use vsd_base::{
     checked_toml::{Integrity, with_checksum},
-    files::{write_atomically, write_secret},
+    files::{data_dir_error, write_atomically, write_secret},
 };
 use vsd_meta::{
     sealing::{SEALING_FILE, SealingKeys},
@@ -68,7 +63,7 @@ pub fn repair(saved: &KeyFiles, data_dir: &Path) -> Result<(), Failure> {
         }
         (Integrity::Damaged, Some(text)) => {
             tracing::warn!("{TLS_FILE} was damaged, and is restored from the metadata journal");
-            write_secret(data_dir, TLS_FILE, text).map_err(|error| unwritable(&path, &error))
+            write_secret(data_dir, TLS_FILE, text).map_err(|error| data_dir_error(&path, &error))
         }
         (Integrity::Damaged, None) => {
             let what = format!("cannot use {}", path.display());
@@ -96,7 +91,7 @@ pub fn restore(saved: &KeyFiles, data_dir: &Path) -> Result<(), Failure> {
     };
     for name in [TLS_FILE, AUTHORITY_FILE, BROWSER_FILE] {
         if let Some(text) = saved.get(name) {
-            write(name, text).map_err(|error| unwritable(&data_dir.join(name), &error))?;
+            write(name, text).map_err(|error| data_dir_error(&data_dir.join(name), &error))?;
         }
     }
     Ok(())
@@ -106,10 +101,4 @@ fn add_sealing_keys(saved: &KeyFiles, data_dir: &Path) -> Result<(), Failure> {
     let lines = saved.get(SEALING_FILE).into_iter().flat_map(|text| text.lines());
     let keys: Vec<_> = lines.filter_map(|line| line.parse().ok()).map(|Hash(key)| key).collect();
     SealingKeys::new(data_dir).add(&keys).map(drop)
-}
-
-fn unwritable(path: &Path, error: &io::Error) -> Failure {
-    let is_full = error.kind() == ErrorKind::StorageFull;
-    let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::DataDir };
-    Failure::new(code, format!("cannot write {}", path.display())).because(error)
 }

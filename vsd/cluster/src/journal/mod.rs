@@ -2,6 +2,7 @@
 //!
 //! [`vsd_core_cluster::journal`] has the format and the rules.
 
+pub mod absent_dirs;
 mod holder;
 pub mod keeper;
 pub mod key_files;

@@ -4,16 +4,23 @@
 //! for example after a rehearsal. The recovered one has the higher incarnation, and would win. So it
 //! is marked with the newest position of the disks, and starts only while that is still the newest.
 
-use std::{io, path::Path};
+use std::path::Path;
 
 use vs_core::error::{ErrorCode, Failure};
+use vsd_base::files::data_dir_error;
+use vsd_core_cluster::journal::reader::ScanError;
 
 use super::{stamp, survey::DiskSurvey};
 
 /// Marks the metadata in `meta_dir` as recovered from these disks.
-pub fn write(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failure> {
+pub(crate) fn write(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failure> {
+    // A journal that was given up without its key would look like a change once the key is there.
+    if disks.dirs.iter().any(|dir| matches!(dir.unreadable, Some(ScanError::Key(_)))) {
+        return Ok(());
+    }
+
     let newest = disks.newest_position().unwrap_or_default();
-    stamp::write(meta_dir, newest).map_err(|error| unwritable(meta_dir, &error))
+    stamp::write(meta_dir, newest).map_err(|error| data_dir_error(meta_dir, &error))
 }
 
 /// Whether the disks have changed since the metadata in `meta_dir` was recovered from them.
@@ -28,10 +35,5 @@ pub fn check_and_clear(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failur
             .because("the library has run on them with another data directory")
             .hint("go on with that one, or take its changes with `vsd recover --from-disks`"));
     }
-    stamp::remove(meta_dir).map_err(|error| unwritable(meta_dir, &error))
-}
-
-fn unwritable(meta_dir: &Path, error: &io::Error) -> Failure {
-    Failure::new(ErrorCode::DataDir, format!("cannot write in {}", meta_dir.display()))
-        .because(error)
+    stamp::remove(meta_dir).map_err(|error| data_dir_error(meta_dir, &error))
 }

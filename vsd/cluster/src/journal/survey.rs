@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use uuid::Uuid;
 use vsd_core_cluster::journal::{
     format::{JournalOwner, NodeContext},
     position::LogPosition,
@@ -87,7 +88,11 @@ impl SurveyedDir {
         self.unreadable.is_some() || self.files.first().is_some_and(|file| file.is_damaged)
     }
 
-    fn last_seen(&self) -> Option<LogPosition> {
+    pub(super) fn key(&self) -> Option<Uuid> {
+        self.identity.as_ref().map(|identity| identity.key)
+    }
+
+    pub(super) fn last_seen(&self) -> Option<LogPosition> {
         self.files.iter().filter_map(|file| file.last).max().max(self.stamp)
     }
 

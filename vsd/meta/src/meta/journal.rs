@@ -204,7 +204,11 @@ impl Meta {
         }
 
         let own = position_of(self.local().tables())?;
-        Ok(position_to_wire(own.max(recorded.filter(|_| !is_current).unwrap_or(own))))
+        Ok(position_to_wire(match recorded {
+            // A stale backup must not make the backup forget how far the library was.
+            Some(recorded) if !is_current => own.max(recorded),
+            _ => own,
+        }))
     }
 }
 

@@ -11,7 +11,7 @@ use crate::raft::quorum::probe_node;
 impl Meta {
     /// Whether this node's log has no other voter.
     pub fn is_only_voter(&self) -> bool {
-        self.inner.leadership.metrics().membership_config.voter_ids().eq([self.node().0])
+        self.sole_voter() == Some(self.node())
     }
 
     /// The voter in this node's log, if there is exactly one.

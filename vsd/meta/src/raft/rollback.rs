@@ -27,7 +27,7 @@ use vs_core::{
     sync::lock,
     text::shell_quote,
 };
-use vs_wire::v1;
+use vs_wire::{MemberStatus, v1};
 use vsd_base::{files::write_atomically, system::rfc3339};
 use vsd_core_cluster::journal::position::{Divergence, LogPosition};
 use vsd_core_state::meta::TableError;
@@ -249,7 +249,8 @@ impl RollbackGuard {
         let has_own_changes = history.changes_library_after(index_max);
         let divergence = if has_own_changes { Divergence::Forked } else { Divergence::Ahead };
         let addr = self.0.peers.addr(peer).unwrap_or_default();
-        let witness = Witness::Peer { node: peer, addr, is_voter: answer.state != "learner" };
+        let is_voter = answer.state != MemberStatus::Learner.as_str();
+        let witness = Witness::Peer { node: peer, addr, is_voter };
         Err(self.halt(self.describe(witness, Some(seen), divergence)))
     }
 

@@ -4,7 +4,8 @@
 //! - The chunk directories are only read, and the old metadata is set aside.
 //! - Whatever may be missing is named first, and needs `--accept-loss`.
 //! - It is refused while another node leads the cluster.
-//! - It begins a new incarnation, so chunks that the recovered metadata does not know are kept.
+//! - It begins a new incarnation, so chunks that the recovered metadata does not know are kept. After
+//!   a fork that does not hold for the asset ids that both histories have used.
 
 use std::{
     collections::BTreeSet,
@@ -32,7 +33,6 @@ use vsd_cluster::{
     join::{data_dir, replacement::Replacement},
     journal::{
         key_files::{self, KeyFiles},
-        recovery_mark,
         survey::DiskSurvey,
     },
 };
@@ -99,8 +99,7 @@ pub(super) fn run(args: &RecoverArgs, named: &[PathBuf], given: &Config) -> Resu
     confirm(args.yes, disks.owner.cluster)?;
 
     let loaded = plan.staged.complete(&disks, wall_ms())?;
-    recovery_mark::write(&replacement.staging_dir(), &survey)?;
-    let set_aside = replacement.finish(loaded, &plan.key_files)?;
+    let set_aside = replacement.finish(loaded, &plan.key_files, &survey)?;
     print(&format!(
         "✓ recovered {} of cluster {} up to {}, with {}\n",
         loaded.node,
@@ -144,22 +143,7 @@ impl Plan {
             return Ok(None);
         }
 
-        let mut staged = StagedMetadata::create(staging_dir)?;
-        sources.copy_into(&mut staged).map_err(|error| {
-            Failure::new(
-                ErrorCode::DataDir,
-                format!("cannot build the metadata in {}", staging_dir.display()),
-            )
-            .because(error)
-            .because("nothing was changed")
-            .hint("check that its disk has room, and that this vsd is no older than the library's")
-        })?;
-        let summary = staged.summarize(disks.owner.node)?;
-        if summary.version > COMMAND_VERSION {
-            let what = format!("the library has cluster version {}", summary.version);
-            return Err(Failure::new(ErrorCode::NotSupported, what).hint("run the newer release"));
-        }
-
+        let (staged, summary) = stage(&sources, disks.owner, staging_dir)?;
         let uses_journal = sources.uses_journal();
         let key_files = match survey.context() {
             Some(context) if uses_journal => context.key_files.clone(),
@@ -240,6 +224,31 @@ impl Plan {
         }
         text
     }
+}
+
+/// Copies the newest state into `staging_dir`, and checks that this release can run it.
+fn stage(
+    sources: &Sources<'_>,
+    owner: JournalOwner,
+    staging_dir: &Path,
+) -> Result<(StagedMetadata, StagedSummary), Failure> {
+    let mut staged = StagedMetadata::create(staging_dir)?;
+    sources.copy_into(&mut staged).map_err(|error| {
+        Failure::new(
+            ErrorCode::DataDir,
+            format!("cannot build the metadata in {}", staging_dir.display()),
+        )
+        .because(error)
+        .because("nothing was changed")
+        .hint("check that its disk has room, and that this vsd is no older than the library's")
+    })?;
+
+    let summary = staged.summarize(owner.node)?;
+    if summary.version > COMMAND_VERSION {
+        let what = format!("the library has cluster version {}", summary.version);
+        return Err(Failure::new(ErrorCode::NotSupported, what).hint("run the newer release"));
+    }
+    Ok((staged, summary))
 }
 
 fn distinct_absolute(paths: &[PathBuf]) -> BTreeSet<PathBuf> {

@@ -7,7 +7,7 @@ use std::{
 
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::system::rfc3339;
-use vsd_cluster::journal::{recovery_mark, survey::DiskSurvey};
+use vsd_cluster::journal::{absent_dirs, recovery_mark, survey::DiskSurvey};
 use vsd_core_cluster::journal::{
     position::{Divergence, LogPosition},
     reader::ScanError,
@@ -52,6 +52,8 @@ pub(super) struct Sources<'a> {
     data_dir: Option<SalvagedMetadata>,
     /// What a peer, a tier or a backup has told the node when it last ran.
     note: Option<Rollback>,
+    /// Whether a directory has returned from another history than that of the data directory.
+    has_forked_dir: bool,
 }
 
 impl<'a> Sources<'a> {
@@ -74,7 +76,10 @@ impl<'a> Sources<'a> {
                      or, in a cluster, `vsd rejoin HOST:PORT`; both keep the chunks",
             ));
         }
-        Ok(Self { survey, journal, data_dir, note: Rollback::read_note(meta_dir) })
+
+        let note = Rollback::read_note(meta_dir);
+        let has_forked_dir = absent_dirs::find_forked(meta_dir, survey).is_some();
+        Ok(Self { survey, journal, data_dir, note, has_forked_dir })
     }
 
     /// Returns the journal, if it has changes that the data directory does not.
@@ -95,7 +100,7 @@ impl<'a> Sources<'a> {
     /// Whether the data directory has intact metadata, and nothing has seen newer changes.
     pub(super) fn is_data_dir_current(&self) -> bool {
         let has_log = self.chosen_data_dir().is_some_and(SalvagedMetadata::has_log);
-        has_log && self.note.is_none() && self.gaps().is_empty()
+        has_log && self.note.is_none() && !self.has_forked_dir && self.gaps().is_empty()
     }
 
     /// Builds the newest state in an empty target.
@@ -113,7 +118,10 @@ impl<'a> Sources<'a> {
         if !self.chosen_data_dir().is_some_and(SalvagedMetadata::has_log) {
             losses.extend(self.doubt_about_end(built.last));
         }
-        if self.data_dir.as_ref().is_some_and(|own| self.divergence_of(own.last).is_some()) {
+        let drops_own_history =
+            self.data_dir.as_ref().is_some_and(|own| self.divergence_of(own.last).is_some());
+        if drops_own_history || self.has_forked_dir {
+            losses.retain(|loss| !matches!(loss, Loss::Fork));
             losses.push(Loss::Fork);
         }
         if let Some(note) = &self.note
@@ -180,7 +188,7 @@ pub(crate) fn check_readable(survey: &DiskSurvey) -> Result<(), Failure> {
             ScanError::Newer(_) => (ErrorCode::NotSupported, "run the newer release"),
             ScanError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => (
                 ErrorCode::Denied,
-                "run the command as root, with `--user NAME` for the user of vsd",
+                "run the command as root; `recover` takes `--user NAME` for the user of vsd",
             ),
             ScanError::Io(_) | ScanError::HeaderLost | ScanError::Unfinished => continue,
         };
