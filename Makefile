@@ -14,6 +14,7 @@
 #   make soak [MINUTES=60]      five nodes under load and kills: the share of requests that succeed, and whether anything keeps growing
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make deployment             the samples for nginx and Prometheus with those servers, which it installs
+#   make notifiers              notifiers against ntfy and an SMTP server, which it installs
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
@@ -37,6 +38,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
+.PHONY: notifiers
 .PHONY: deb image image-test dist packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders import apps soak test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-engine need-lint need-root need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
@@ -123,7 +125,8 @@ install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
-	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service config/vsctl-import.{service,timer}
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service \
+	  config/vsctl-{import,backup@}.{service,timer}
 
 # tests/runner/README.md has the flags for ARGS.
 ifeq ($(ALL),1)
@@ -163,6 +166,7 @@ fix: need-lint
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
+	  --skip disks::notifier_servers:: \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
 	  --skip live::encoders:: --skip library::import:: --skip apps::clients:: --skip operations::soak::
 	@$(CARGO) sim
@@ -179,6 +183,10 @@ mixed: test-build
 deployment: need-tests test-build
 	@.dev/servers.sh install nginx && .dev/servers.sh install prometheus
 	@$(CARGO) $(BLACK_BOX) --ignored operations::nginx:: operations::prometheus::
+
+notifiers: test-build
+	@.dev/servers.sh install ntfy && .dev/servers.sh install aiosmtpd
+	@$(CARGO) $(BLACK_BOX) --ignored disks::notifier_servers::
 
 brokers: test-build
 	@.dev/servers.sh install rabbitmq-server && .dev/servers.sh install python

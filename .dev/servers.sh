@@ -3,11 +3,12 @@
 # They come from conda-forge, Debian, PyPI, npm and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
 #   servers.sh install PACKAGE         one of conda-forge, or nginx, pulseaudio, ruff, whisper-model, yt-dlp,
-#                                      jellyfin-clients or python; prints the folder
+#                                      aiosmtpd, jellyfin-clients or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
 #   servers.sh garage|minio|seaweedfs DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
+#   servers.sh ntfy|smtp DATA PORT     for smtp, see tests/outside/smtp.py
 #   servers.sh nginx DATA              with the site in DATA/site.conf, and DATA/rtmp.conf if there is one
 #   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
 #   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
@@ -51,8 +52,8 @@ install_once() {
     if [ "$1" = python ]; then
       python3 -m venv "$prefix" &&
         "$prefix/bin/pip" install --quiet pika confluent-kafka standardwebhooks numpy safetensors huggingface_hub
-    elif [ "$1" = yt-dlp ]; then
-      python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet yt-dlp
+    elif [ "$1" = yt-dlp ] || [ "$1" = aiosmtpd ]; then
+      python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet "$1"
     elif [ "$1" = jellyfin-clients ]; then
       python3 -m venv "$prefix" && "$prefix/bin/pip" install --quiet jellyfin-mpv-shim jellyfin-apiclient-python &&
         npm install --silent --prefix "$prefix" @jellyfin/sdk axios
@@ -209,6 +210,8 @@ case "${1:-}" in
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
   opensearch) run_opensearch "$2" "$3" ;;
   garage | minio | seaweedfs) run_s3 "$@" ;;
+  ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" ;;
+  smtp) exec "$(install_once aiosmtpd)/bin/python" "$(dirname "$0")/../tests/outside/smtp.py" "$2" "$3" ;;
   nginx) run_nginx "$2" ;;
   prometheus) run_prometheus "$2" "$3" ;;
   rclone) run_rclone "${@:2}" ;;

@@ -5,6 +5,7 @@ mod apps;
 mod browsing;
 mod compatibility;
 mod consensus;
+mod disks;
 mod events;
 mod formats;
 mod gateway;

@@ -10,8 +10,8 @@ use crate::{
     commands::{
         about,
         access::{audit, group, login, share, token, user},
-        backup, chunk, clip, cluster, config, context, doctor, download,
-        events::{sink, stream},
+        backup, chunk, clip, cluster, config, context, disk, doctor, download,
+        events::{notify, sink, stream},
         folder, import, job, layout, live, logs, ls, maintenance, node, playlist, rebalance,
         redundancy, repair, search, series, settings, shortcuts, show, space, status, tier, top,
         track,
@@ -98,6 +98,8 @@ pub(crate) enum Commands {
     #[command(subcommand)]
     Sink(sink::SinkCommand),
     #[command(subcommand)]
+    Notify(notify::NotifyCommand),
+    #[command(subcommand)]
     Tier(tier::TierCommand),
     #[command(subcommand)]
     Backup(backup::BackupCommand),
@@ -120,6 +122,8 @@ pub(crate) enum Commands {
     Session(session::SessionCommand),
     #[command(subcommand)]
     Chunk(chunk::ChunkCommand),
+    #[command(subcommand)]
+    Disk(disk::DiskCommand),
     #[command(subcommand)]
     Node(node::NodeCommand),
     #[command(subcommand)]
@@ -248,6 +252,7 @@ impl Commands {
             Self::Logs(args) => logs::logs(args, app).await,
             Self::Events(args) => stream::run(args, app).await,
             Self::Sink(command) => sink::run(command, app).await,
+            Self::Notify(command) => notify::run(command, app).await,
             Self::Tier(command) => Box::pin(tier::run(command, app)).await,
             Self::Backup(command) => Box::pin(backup::run(command, app)).await,
             Self::Login(args) => login::login(args, app).await,
@@ -261,6 +266,7 @@ impl Commands {
             Self::Track(command) => track::run(command, app).await,
             Self::Session(command) => session::run(command, app).await,
             Self::Chunk(command) => chunk::run(command, app).await,
+            Self::Disk(command) => disk::run(command, app).await,
             Self::Node(command) => node::run(command, app).await,
             Self::Layout(command) => layout::run(command, app).await,
             Self::Cluster(command) => cluster::run(command, app).await,

@@ -42,7 +42,7 @@ const MORE: &[&[&str]] = &[
         "sink",
         "context",
     ],
-    &["config", "bench", "completions", "man", "version", "help"],
+    &["disk", "notify", "config", "bench", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[

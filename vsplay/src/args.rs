@@ -245,6 +245,8 @@ impl Args {
             ping_interval: self.ping_interval,
             progress_timeout: timeout,
             real_time: !self.no_clock,
+            // A script or a file must not get a video with a gap as if it were whole.
+            skips_gaps: !self.headless && self.output.is_none(),
             start: self.start.unwrap_or_default(),
             end: self.end,
             speed: self.speed,
@@ -455,7 +457,7 @@ mod tests {
     fn defaults_are_those_of_the_core() {
         assert_eq!(
             parse("vsplay x").expect("valid").settings,
-            PlayerSettings { adapts_quality: true, ..PlayerSettings::default() }
+            PlayerSettings { adapts_quality: true, skips_gaps: true, ..PlayerSettings::default() }
         );
     }
 

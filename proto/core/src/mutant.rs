@@ -144,6 +144,12 @@ mutants! {
         SuspectForgotten,
         /// The blocks that deletes need on a full disk are never allocated.
         ReserveIgnored,
+        /// A mirror answers a PUT after the sync of one disk.
+        MirrorAckedEarly,
+        /// A mirror puts both copies into directories of one disk.
+        MirrorOnOneDisk,
+        /// A surplus copy is deleted without reading those that stay.
+        MoveNotVerified,
     }
 }
 

@@ -15,6 +15,8 @@ pub struct Shape {
     pub machines: usize,
     pub zones: usize,
     pub drives: usize,
+    /// Whether each node keeps two copies. Its disks then have unequal sizes.
+    pub is_mirrored: bool,
     pub disk_bytes: u64,
     pub superblock_bytes: u64,
     pub reserve_bytes: u64,
@@ -111,6 +113,15 @@ pub enum Fault {
     LoseMachine {
         node: u64,
     },
+    /// A node of a mirror restarts without a disk, which returns later.
+    DiskAway {
+        node: u64,
+        lasts: Duration,
+    },
+    /// A node of a mirror restarts to empty a disk.
+    DrainDisk {
+        node: u64,
+    },
     /// Forward or back.
     ClockJump {
         node: u64,
@@ -136,6 +147,8 @@ impl Fault {
             | Self::BitRot { node, .. }
             | Self::LoseDisk { node }
             | Self::LoseMachine { node }
+            | Self::DiskAway { node, .. }
+            | Self::DrainDisk { node }
             | Self::ClockJump { node, .. } => Some(node),
             Self::Partition { .. }
             | Self::NetConditions { .. }

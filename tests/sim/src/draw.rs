@@ -13,6 +13,9 @@ use crate::{
 
 /// The most machines at the start, and at any time.
 pub(crate) const MACHINES_MAX: usize = 12;
+/// The seeds with this remainder test a mirror.
+const MIRRORED_EVERY: u64 = 16;
+const MIRRORED_SEED: u64 = 13;
 const KIB: u64 = 1 << 10;
 const MIB: u64 = 1 << 20;
 const COMPACT_BYTES_PER_S: &[u64] = &[KIB, 4 * KIB, 32 * KIB];
@@ -50,6 +53,10 @@ impl CaseKind {
 impl Case {
     #[must_use]
     pub fn new(seed: u64) -> Self {
+        if seed % MIRRORED_EVERY == MIRRORED_SEED {
+            return Self::mirrored(seed);
+        }
+
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
         let mut fault_rng = Stream::of(seed, "faults");
         let mut action_rng = Stream::of(seed, "acts");
@@ -89,6 +96,24 @@ impl Case {
             add_tier(&mut Stream::of(seed, "tier"), &shape, &mut acts);
             add_streams(&mut Stream::of(seed, "streams"), &shape, &mut acts);
         }
+        Self { seed, shape, faults, acts, mutant: None }
+    }
+
+    /// Returns a case of one machine whose mirror has two to six disks.
+    fn mirrored(seed: u64) -> Self {
+        let mut rng = Stream::of(seed, "mirror");
+        let shape = Shape {
+            machines: 1,
+            drives: 2 + rng.below(5),
+            is_mirrored: true,
+            ..Shape::drawn(&mut rng)
+        };
+        let count = rng.between(6, 20);
+        let faults = timed_faults(&mut rng, DISK_FAULTS, count, &shape);
+
+        let mut acts = playback(&mut rng, &shape);
+        acts.extend(drawn(&mut rng, &[UPLOAD, UPLOAD, PURGE, COMPACT], count, &shape));
+        acts.sort_by_key(|(at, _)| *at);
         Self { seed, shape, faults, acts, mutant: None }
     }
 }
@@ -134,6 +159,7 @@ impl Shape {
             machines: usize::try_from(machines).unwrap_or(1),
             zones: usize::try_from(rng.between(1, 3)).unwrap_or(1),
             drives: if rng.permille(250) { 2 } else { 1 },
+            is_mirrored: false,
             disk_bytes: if small_disks { rng.between(MIB, 4 * MIB) } else { 64 * MIB },
             superblock_bytes: if rng.permille(500) {
                 96 * KIB
@@ -192,6 +218,18 @@ const PARTED: &[Draw<Fault>] = &[|d| {
 const BIT_ROT: Draw<Fault> = |d| Fault::BitRot { node: d.roll(), copy: d.roll() };
 const ROT: &[Draw<Fault>] = &[BIT_ROT];
 
+const DISK_FAULTS: &[Draw<Fault>] = &[
+    |d| Fault::PowerCut { node: 0, down: lasting(d) },
+    |d| Fault::ReadFails { node: 0, lasts: lasting(d) },
+    |d| Fault::SyncFails { node: 0, after: d.between(0, 10) },
+    |d| Fault::DiskFull { node: 0, lasts: lasting(d) },
+    |d| Fault::DiskAway { node: 0, lasts: lasting(d) },
+    |_| Fault::DrainDisk { node: 0 },
+    |_| Fault::LoseDisk { node: 0 },
+    BIT_ROT,
+    BIT_ROT,
+];
+
 const FAULTS: &[Draw<Fault>] = &[
     |d| Fault::Crash { node: d.roll(), down: lasting(d) },
     |d| Fault::PowerCut { node: d.roll(), down: lasting(d) },
@@ -223,6 +261,7 @@ const FAULTS: &[Draw<Fault>] = &[
     },
 ];
 
+const UPLOAD: Draw<Act> = |d| Act::Upload { file: d.between(1, 8), node: 0, redundancy: 1 };
 const SET_REDUNDANCY: Draw<Act> = |d| Act::SetRedundancy { video: d.roll(), redundancy: d.roll() };
 const PLAY: Draw<Act> = |d| Act::Play { video: d.roll(), node: d.roll() };
 const PURGE: Draw<Act> = |d| Act::Purge { video: d.roll() };

@@ -147,6 +147,8 @@ impl World {
             Fault::BitRot { node, copy } => self.rot(node, copy, rng),
             Fault::LoseDisk { node } => self.lose_disk(node, rng),
             Fault::LoseMachine { node } => self.lose_machine(node, rng),
+            Fault::DiskAway { node, lasts } => self.take_disk_away(node, lasts, rng),
+            Fault::DrainDisk { node } => self.drain_disk(node, rng),
         }
     }
 
@@ -349,7 +351,7 @@ impl World {
         let disk = drives[at].disk.clone();
         drop(drives);
 
-        if !self.takes(&machine, &[key]) {
+        if !self.takes(&machine, &self.only_on(&machine, at, vec![key])) {
             return self.trace.say(|| "bit rot skipped: exceeds fault limits".to_owned());
         }
 
@@ -375,7 +377,7 @@ impl World {
     fn lose_disk(self: &Arc<Self>, node: u64, rng: &mut Stream) {
         let Some(machine) = self.victim(node) else { return };
         let at = rng.below(machine.drives().len());
-        let keys = listed(&machine, Some(at));
+        let keys = self.only_on(&machine, at, listed(&machine, Some(at)));
         if !self.takes(&machine, &keys) {
             return self.trace.say(|| "disk loss skipped: exceeds fault limits".to_owned());
         }
@@ -387,6 +389,41 @@ impl World {
         self.later(Duration::from_secs(rng.between(1, 20)), move |world| {
             world.start_node(machine.at)
         });
+    }
+
+    /// Leaves out the replicas that a mirror has on another disk too.
+    fn only_on(&self, machine: &Machine, at: usize, mut keys: Vec<ChunkKey>) -> Vec<ChunkKey> {
+        let drives = machine.drives();
+        let others =
+            drives.iter().enumerate().filter(|(other, _)| *other != at && self.shape().is_mirrored);
+        keys.retain(|key| !others.clone().any(|(_, drive)| drive.is_sure(key)));
+        keys
+    }
+
+    fn take_disk_away(self: &Arc<Self>, node: u64, lasts: Duration, rng: &mut Stream) {
+        let Some(machine) = self.victim(node) else { return };
+        let at = rng.below(machine.drives().len());
+        let is_one_away = machine.drives().iter().any(|drive| drive.is_away);
+        if is_one_away || !self.only_on(&machine, at, listed(&machine, Some(at))).is_empty() {
+            return;
+        }
+
+        machine.drives()[at].is_away = true;
+        self.restart(&machine);
+        self.later(lasts, move |world| {
+            machine.drives()[at].is_away = false;
+            world.restart(&machine);
+        });
+    }
+
+    fn drain_disk(self: &Arc<Self>, node: u64, rng: &mut Stream) {
+        let Some(machine) = self.victim(node) else { return };
+        let at = rng.below(machine.drives().len());
+        let staying = machine.drives().iter().filter(|drive| !drive.is_draining).count();
+        if staying > 2 {
+            machine.drives()[at].is_draining = true;
+            self.restart(&machine);
+        }
     }
 
     /// A machine is lost. A new one may replace it later as a new node.

@@ -41,6 +41,9 @@ pub struct Drive {
     pub dropped: BTreeSet<ChunkKey>,
     /// Checked and repaired since its last fault.
     pub repaired: bool,
+    /// It is not mounted, and keeps what it had.
+    pub is_away: bool,
+    pub is_draining: bool,
     /// Additional delay of each call.
     pub slow: Duration,
     /// The saved maintenance state, and the damaged chunks.
@@ -73,6 +76,8 @@ impl Drive {
             dropping: BTreeSet::new(),
             dropped: BTreeSet::new(),
             repaired: false,
+            is_away: false,
+            is_draining: false,
             slow: Duration::ZERO,
             saved_maintenance: None,
             opened: 0,
@@ -95,7 +100,7 @@ impl Drive {
     #[must_use]
     pub fn is_sure(&self, key: &ChunkKey) -> bool {
         let suspect = self.reader.as_ref().is_some_and(|reader| reader.is_suspect(key));
-        self.has(key) && !suspect && !self.dropping.contains(key)
+        self.has(key) && !suspect && !self.is_away && !self.dropping.contains(key)
     }
 
     /// The damage of a replica.

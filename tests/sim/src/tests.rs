@@ -147,6 +147,7 @@ fn rewrites_during_compaction(seed: u64) -> Case {
     let shape = Shape {
         machines: 3,
         drives: 1,
+        is_mirrored: false,
         disk_bytes: 64 << 20,
         superblock_bytes: 96 << 10,
         compact_bytes_per_s: 1 << 10,
@@ -230,7 +231,7 @@ fn seed_of_row(row: &str) -> Option<u64> {
 #[test]
 fn the_model_finds_every_mutant_of_the_engine() {
     use vs_core::mutant::inject;
-    use vsd_core_engine::testing::model;
+    use vsd_core_engine::testing::{mirror, model};
 
     /// Cases within which each bug must be found.
     const CASES_MAX: u64 = 2_000;
@@ -238,12 +239,17 @@ fn the_model_finds_every_mutant_of_the_engine() {
     let mut missed = Vec::new();
     for &mutant in Mutant::IN_ENGINE {
         inject(Some(mutant));
-        let found =
-            (0..CASES_MAX).find_map(|seed| Some((seed + 1, model::run(seed, false).err()?)));
+        let failure_of = |seed| match mutant {
+            Mutant::MirrorAckedEarly | Mutant::MirrorOnOneDisk | Mutant::MoveNotVerified => {
+                mirror::run(seed).err()
+            }
+            _ => model::run(seed, false).err().map(|failure| failure.why),
+        };
+        let found = (0..CASES_MAX).find_map(|seed| Some((seed + 1, failure_of(seed)?)));
         inject(None);
 
         match found {
-            Some((cases, failure)) => eprintln!("{cases:>5}  {mutant:?}: {}", failure.why),
+            Some((cases, why)) => eprintln!("{cases:>5}  {mutant:?}: {why}"),
             None => missed.push(mutant),
         }
     }

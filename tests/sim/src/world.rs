@@ -277,7 +277,10 @@ fn zone_name(zone: usize) -> String {
 fn new_machine(shape: &Shape, rng: &mut Stream, at: usize, zone: usize) -> Arc<Machine> {
     let key = Uuid::from_bytes(rng.bytes());
     let drives = (0..shape.drives)
-        .map(|_| Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes))
+        .map(|_| {
+            let factor = if shape.is_mirrored { rng.between(1, 4) } else { 1 };
+            Drive::new(Uuid::from_bytes(rng.bytes()), shape.disk_bytes * factor)
+        })
         .collect();
     Arc::new(Machine::new(at, zone_name(zone), key, drives, Replica::default()))
 }

@@ -1,6 +1,7 @@
 //! `vsd` processes: one node, a cluster of them, and `vsd dev`.
 
 mod cluster;
+pub mod data_disks;
 mod dev;
 mod mount;
 mod node;

@@ -29,11 +29,18 @@ impl Mount {
     /// mounting is not allowed.
     #[must_use]
     pub fn btrfs(at: &Path, size: &str) -> Option<Self> {
+        Self::on_loop_device(at, size, "btrfs")
+    }
+
+    /// Makes a file system of this kind in the file `AT.img`, and mounts it. `None` without the rights.
+    #[must_use]
+    pub fn on_loop_device(at: &Path, size: &str, kind: &str) -> Option<Self> {
         let script =
-            r#"truncate -s "$1" "$0.img" && mkfs.btrfs -q "$0.img" && mount -o loop "$0.img" "$0""#;
-        let output = program::run(program::bare("sh").args(["-c", script]).arg(at).arg(size));
+            r#"truncate -s "$1" "$0.img" && "mkfs.$2" -q "$0.img" && mount -o loop "$0.img" "$0""#;
+        let output =
+            program::run(program::bare("sh").args(["-c", script]).arg(at).args([size, kind]));
         if output.code != 0 {
-            eprintln!("skipped: btrfs cannot be mounted ({})", output.err.trim());
+            eprintln!("skipped: {kind} cannot be mounted ({})", output.err.trim());
             return None;
         }
         Some(Self(at.to_owned()))

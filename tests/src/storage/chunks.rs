@@ -1,6 +1,6 @@
 //! The chunks that nodes hold.
 
-use std::{fs::OpenOptions, io, os::unix::fs::FileExt};
+use std::{fs::OpenOptions, io, os::unix::fs::FileExt, path::Path};
 
 use serde_json::Value;
 
@@ -60,9 +60,14 @@ pub fn list_chunks(node: &Node) -> Vec<Value> {
 /// # Errors
 /// When the chunk is not there any more.
 pub fn flip_bit(node: &Node, chunk: &Value) -> io::Result<()> {
+    flip_bit_in(&node.data_dir().join("chunks"), chunk)
+}
+
+/// Flips a bit of a chunk that lies in this chunk directory.
+pub fn flip_bit_in(dir: &Path, chunk: &Value) -> io::Result<()> {
     let number = |key: &str| chunk[key].as_u64().unwrap_or_else(|| panic!("no {key}: {chunk}"));
-    let name = format!("chunks/{:08}.vsb", number("superblock"));
-    let file = OpenOptions::new().read(true).write(true).open(node.data_dir().join(name))?;
+    let name = format!("{:08}.vsb", number("superblock"));
+    let file = OpenOptions::new().read(true).write(true).open(dir.join(name))?;
     let mut byte = [0];
     let at = number("offset") + RECORD_HEADER_BYTES + number("bytes") / 2;
     file.read_exact_at(&mut byte, at)?;

@@ -6,7 +6,10 @@ mod repair;
 mod video;
 
 pub use self::{
-    chunks::{await_chunk_count, await_collected, chunk_count, flip_bit, list_chunks, sum_metric},
+    chunks::{
+        await_chunk_count, await_collected, chunk_count, flip_bit, flip_bit_in, list_chunks,
+        sum_metric,
+    },
     rebalance::{
         await_layout_after, await_rebalanced, bytes_to_move, chunk_groups, jobs, layout,
         moved_bytes, plan_layout, rebalance_status,

@@ -121,7 +121,8 @@ fn serve(stream: impl Read + Write, shared: &Mutex<Shared>) -> io::Result<()> {
         let headers: BTreeMap<_, _> =
             pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
 
-        let mut bytes = vec![0; headers["content-length"].parse().expect("a number")];
+        let length = headers.get("content-length").map_or(0, |it| it.parse().expect("a number"));
+        let mut bytes = vec![0; length];
         stream.read_exact(&mut bytes)?;
         let body = String::from_utf8_lossy(&bytes).into_owned();
 

@@ -3,7 +3,12 @@
 use std::fs;
 
 use serde_json::Value;
-use vs_tests::{Node, line::text, storage::flip_bit, wait::poll_slowly};
+use vs_tests::{
+    Node,
+    data_disks::{flip_bit_on_disk, replace_disk},
+    line::text,
+    wait::poll_slowly,
+};
 
 use super::{check::tracks_in, model::Saved, owner::Owner};
 
@@ -35,12 +40,36 @@ impl Owner {
             Disaster::LostSystemDisk | Disaster::OldImage | Disaster::DamagedFile => {
                 return self.suffer(Disaster::LostMachines);
             }
+            Disaster::LostMachines if self.machines.disks.count > 1 => self.lose_data_disk(),
             Disaster::LostMachines | Disaster::FlippedBits => self.flip_bits(),
             Disaster::LostMetadata => self.lose_metadata(),
             Disaster::Fire if self.tier_prefix.is_some() => self.burn_with_tier(),
             Disaster::Fire => self.burn(),
         }
         self.follow_hints();
+    }
+
+    /// A disk of the first machine dies, and is replaced.
+    fn lose_data_disk(&mut self) {
+        let disk = self.rng.index(self.machines.disks.count);
+        let node = &mut self.machines.nodes[0];
+        node.kill();
+        replace_disk(node, disk);
+        node.restart();
+        self.machines.await_all_up();
+        if self.machines.disks.is_mirrored {
+            self.await_whole_mirrors();
+        }
+    }
+
+    /// Waits until the mirrors have restored their copies, which the owner does nothing for.
+    fn await_whole_mirrors(&self) {
+        poll_slowly("whole mirrors", || {
+            let disks = self.ask("disk ls -o jsonl").json_lines();
+            let is_whole = |disk: &Value| disk["damaged_chunks"] == 0 && disk["sole_videos"] == 0;
+            (!disks.is_empty() && disks.iter().all(is_whole)).then_some(())
+        });
+        assert_eq!(self.items("ls --filter status=damaged"), [] as [Value; 0]);
     }
 
     /// As many are lost as the quorum survives.
@@ -75,6 +104,9 @@ impl Owner {
             let fit: Vec<_> = tracks_in(&shown).filter(is_fit).collect();
             let track = self.choose(&fit);
             self.flip_bits_on_machines(&id, text(&track["name"]));
+            if self.machines.disks.is_mirrored {
+                return self.await_whole_mirrors();
+            }
         }
         poll_slowly("the mark of damage", || (self.show(&id)["status"] == "damaged").then_some(()));
 
@@ -110,7 +142,7 @@ impl Owner {
             let is_own =
                 |chunk: &&Value| chunk["node"] == id_of(node) && chunk["superblock"].is_u64();
             for chunk in chunks.iter().filter(is_own).filter(|chunk| chunk["track"] == track) {
-                flip_bit(node, chunk).expect("the bit is flipped");
+                flip_bit_on_disk(&self.machines.admin(), chunk);
             }
         }
         for node in &self.machines.nodes {

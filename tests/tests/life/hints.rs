@@ -84,12 +84,21 @@ impl Owner {
             }
         } else if TYPED_AS_PRINTED.iter().any(|start| remedy.contains(&format!("`{start}"))) {
             commands_in(remedy).for_each(|line| drop(self.try_command(&format!("{line} --yes"))));
+        } else if remedy.contains("if they are not wanted, purge them") {
+            self.purge_damaged_trash(remedy);
         } else if remedy.contains("vsctl tier check") {
             self.enter_tier_secrets();
         } else {
             return false;
         }
         true
+    }
+
+    fn purge_damaged_trash(&mut self, remedy: &str) {
+        for id in commands_in(remedy).flat_map(|line| line.split(' ').skip(1)) {
+            self.command(&format!("purge {id} --yes"));
+            self.videos.retain(|known, _| !known.starts_with(id));
+        }
     }
 
     fn remove_lost_nodes(&self) {

@@ -10,13 +10,26 @@ use serde_json::Value;
 use vs_tests::{
     FirstStart, Node, Tools,
     claim::free_port,
+    data_disks::use_disks,
     line::{must, vsctl},
     program::vsd,
     secured::log_in,
     wait::poll_slowly,
 };
 
+/// The data disks that each machine has.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Disks {
+    pub(super) count: usize,
+    pub(super) is_mirrored: bool,
+}
+
+impl Disks {
+    pub(super) const ONE: Self = Self { count: 1, is_mirrored: false };
+}
+
 pub(super) struct Machines {
+    pub(super) disks: Disks,
     root: PathBuf,
     /// Those that the owner still has.
     pub(super) nodes: Vec<Node>,
@@ -27,9 +40,10 @@ pub(super) struct Machines {
 
 impl Machines {
     /// A new, empty library of so many machines.
-    pub(super) fn new(root: &Path, count: usize) -> Self {
+    pub(super) fn new(root: &Path, count: usize, disks: Disks) -> Self {
         let admin = Tools::new(root, String::new());
-        let mut machines = Self { root: root.to_owned(), nodes: Vec::new(), count: 0, admin };
+        let mut machines =
+            Self { root: root.to_owned(), disks, nodes: Vec::new(), count: 0, admin };
         machines.found_library(count);
         machines
     }
@@ -115,6 +129,14 @@ impl Machines {
         let folder = self.root.join(format!("machine-{}", self.count));
         let mut node = Node::at(folder, &format!("127.0.0.1:{}", free_port()));
         node.add_setting("worker.encoder=x264");
+        if self.disks.count > 1 {
+            use_disks(&mut node, 0..self.disks.count);
+            node.add_setting(if self.disks.is_mirrored {
+                "storage.copies=2"
+            } else {
+                "storage.copies=1"
+            });
+        }
         node
     }
 }

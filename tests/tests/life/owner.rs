@@ -16,7 +16,7 @@ use vs_tests::{
 };
 
 use super::{
-    machines::Machines,
+    machines::{Disks, Machines},
     model::{Saved, Video, Videos},
 };
 
@@ -55,9 +55,9 @@ pub(super) struct Snapshot {
 
 impl Owner {
     /// Sets a library up, with the accounts `ana` and `ben`.
-    pub(super) fn new(rng: Rng, machine_count: usize) -> Self {
+    pub(super) fn new(rng: Rng, machine_count: usize, disks: Disks) -> Self {
         let home = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
-        let machines = Machines::new(home.path(), machine_count);
+        let machines = Machines::new(home.path(), machine_count, disks);
         must(&machines.admin(), "user add ana --role uploader");
         must(&machines.admin(), "user add ben");
 

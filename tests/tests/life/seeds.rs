@@ -15,6 +15,7 @@ use super::{
     acts::Act::{self, *},
     disasters::Disaster::{self, *},
     files::ClipKind,
+    machines::Disks,
     owner::Owner,
 };
 
@@ -91,11 +92,13 @@ fn live(seed: u64, disasters: usize) {
         1 => 2,
         _ => 5,
     };
+    let count = [1, 2, 3, 4][usize::from((seed / 4).to_le_bytes()[0] % 4)];
+    let disks = Disks { count, is_mirrored: count > 1 && !seed.is_multiple_of(3) };
     let has_cold_videos = rng.below(2) == 0;
     let steps = draw_steps(&mut rng, disasters);
-    eprintln!("seed {seed}: {machines} machines, {steps:?}");
+    eprintln!("seed {seed}: {machines} machines, {disks:?}, {steps:?}");
 
-    let mut owner = Owner::new(rng, machines);
+    let mut owner = Owner::new(rng, machines, disks);
     if has_cold_videos {
         owner.command("settings set policy.min_age 0s");
     }
@@ -130,7 +133,7 @@ fn a_short_life_loses_nothing() {
         [Upload(ClipKind::Plain), Snapshot, AddTrack, Keep, Share, Upload(ClipKind::Plain), BackUp];
     let mut steps = Vec::from(acts.map(Step::Act));
     steps.extend([LostMetadata, OldImage].map(Step::Disaster));
-    take_steps(&mut Owner::new(Rng::seeded(seed), 1), seed, steps);
+    take_steps(&mut Owner::new(Rng::seeded(seed), 1, Disks::ONE), seed, steps);
 }
 
 /// `VS_LIFE_SEEDS=7..8` chooses the seeds, and `VS_LIFE_MINUTES` ends the run earlier.

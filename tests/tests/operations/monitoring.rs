@@ -171,7 +171,8 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
             "storage-dirs",
         ],
     );
-    assert_checks(&checks, "warning", &["backup", "voters", "copies"]);
+    assert_checks(&checks, "warning", &["backup"]);
+    assert_checks(&checks, "ok", &["voters", "copies"]);
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["backup"]);
 

@@ -48,7 +48,7 @@ pub(crate) fn words<const N: usize>(words: [&str; N]) -> BTreeSet<String> {
 }
 
 /// Damages these tracks of a video on a single node, and waits until it is marked.
-pub(super) fn damage(node: &Node, id: &str, tracks: &[&str]) {
+pub(crate) fn damage(node: &Node, id: &str, tracks: &[&str]) {
     let tools = node.tools();
 
     // Compaction may move a chunk just before its bit is flipped.

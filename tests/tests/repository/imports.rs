@@ -11,7 +11,7 @@ use vs_tests::repo;
 /// Each crate's top-level modules, the highest first: a module uses those below it.
 /// The crate's README or `man/guide/architecture.md#imports` says what each is for.
 const LAYERS: &[(&str, &[&str])] = &[
-    ("vsd/core/engine/src", &["testing", "maintenance", "storage", "rate"]),
+    ("vsd/core/engine/src", &["testing", "copies", "maintenance", "storage", "rate"]),
     (
         "vsd/core/state/src",
         &["testing", "access", "recorded", "raft", "meta", "stream_format", "timing"],
@@ -43,7 +43,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsd/store/src", &["bench", "faults", "maintenance", "storage"]),
     ("vsd/meta/src", &["bench", "testing", "meta", "raft", "sealing", "tls"]),
-    ("vsd/cluster/src", &["testing", "tier", "join", "journal", "repair", "gc", "cluster"]),
+    (
+        "vsd/cluster/src",
+        &["testing", "tier", "join", "disks", "journal", "repair", "gc", "cluster"],
+    ),
     (
         "vsd/library/src",
         &[

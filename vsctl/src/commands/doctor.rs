@@ -37,7 +37,7 @@ Exits 1 when a check fails. -o wide also lists those that pass.";
 /// Nothing stored depends on clocks, but tokens and links expire by them.
 const CLOCK_WARN_MS: u64 = 5_000;
 const CLOCK_FAIL_MS: u64 = 600_000;
-const NODE_TIMEOUT: Duration = Duration::from_secs(20);
+const NODE_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// Check cluster, nodes and disks, and say what to do
 #[derive(Args, Debug)]

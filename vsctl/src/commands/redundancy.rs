@@ -22,6 +22,7 @@ use crate::{
     output::{self, human},
     tables::{
         redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES},
+        scheme::with_replicas,
         tier::requests,
         video::short_id,
     },
@@ -223,10 +224,11 @@ fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let RedundancyRow { scheme, wanted, chosen, .. } = RedundancyRow::new(info);
     let now = scheme.unwrap_or_default();
     let target = wanted.unwrap_or_default();
+    let shown = with_replicas(&now, info.logical_bytes, info.physical_bytes);
     let step = if now == target {
-        format!("is {now} already")
+        format!("is {shown} already")
     } else {
-        format!("{now} {becomes} {target}")
+        format!("{shown} {becomes} {target}")
     };
     let cost = match info.get_requests {
         0 => String::new(),

@@ -26,6 +26,7 @@ use crate::{
     },
     tables::{
         library::show_progress,
+        scheme::scheme_text,
         video::{VIDEOS, show_tags, track_details, truncation_note},
     },
 };
@@ -136,7 +137,7 @@ fn render_text(video: &Value, style: &Style) -> String {
             "  size        {} ({} stored, {})",
             bytes("logical_bytes"),
             bytes("physical_bytes"),
-            text(video, "scheme")
+            scheme_text(video)
         ),
         format!("  views       {}{peak}", number(video, "views")),
         format!("  created     {}", human::when_of(video, "created_at", style)),

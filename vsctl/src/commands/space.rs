@@ -11,7 +11,10 @@ use vs_core::{
     text::{copies_on_nodes, counted, sanitize},
     unit::human_duration,
 };
-use vs_json::{cluster::survival, values::Timestamp};
+use vs_json::{
+    cluster::survival,
+    values::{Timestamp, non_empty},
+};
 use vs_wire::v1::{self, ShrinkState};
 
 use crate::{
@@ -46,6 +49,10 @@ fn sum_of_storage(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64)
         .filter(|node| node.has_role("storage") && !node.is_removed())
         .map(figure)
         .sum()
+}
+
+fn mirror_bytes(node: &v1::NodeInfo) -> u64 {
+    node.report.iter().flat_map(|report| &report.disks).map(|disks| disks.mirror_bytes).sum()
 }
 
 fn tier_bytes(status: &v1::StatusResponse) -> u64 {
@@ -84,6 +91,9 @@ row! {
         /// How many more storage nodes every video survives.
         survivable_losses: Option<u32> = status.survivable_losses,
         videos_at_risk: u64 = status.videos_at_risk,
+        /// The second copies of mirrors, which `chunk_bytes` leaves out.
+        mirror_bytes: u64 = sum(status, mirror_bytes),
+        disk_survival: Option<String> = non_empty(&status.disk_survival),
     }
 }
 
@@ -138,8 +148,13 @@ fn tier_line(tier: &Value, style: &Style) -> String {
     }
 }
 
-/// How many more nodes the videos survive, if the row says so.
+/// The loss of which disks or of how many nodes the videos survive, if the row says so.
 pub(super) fn survival_line(row: &Value) -> Option<String> {
+    if let Some(sentence) =
+        row["disk_survival"].as_str().filter(|_| number(row, "videos_at_risk") == 0)
+    {
+        return Some(format!("safety    {}", sanitize(sentence)));
+    }
     let losses = row["survivable_losses"].as_u64()?;
     Some(format!("safety    the videos {}", survival(losses, number(row, "videos_at_risk"))))
 }
@@ -161,19 +176,24 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
     }
     // In a small cluster, say so if each node holds a copy of everything.
     if let Ok(nodes @ 1..REPLICAS) = usize::try_from(number(row, "nodes"))
+        && number(row, "mirror_bytes") == 0
         && number(row, "stored_bytes")
             == number(row, "nodes") * (number(row, "original_bytes") + number(row, "track_bytes"))
     {
         stored += &format!(" · {}", copies_on_nodes(nodes));
     }
 
-    let parts = ["chunk_bytes", "metadata_bytes", "reserve_bytes"];
+    let parts = ["chunk_bytes", "mirror_bytes", "metadata_bytes", "reserve_bytes"];
     let used = human::bytes(style, parts.iter().map(|key| number(row, key)).sum());
-    let [chunks, metadata, reserves] = parts.map(size);
+    let [chunks, mirror, metadata, reserves] = parts.map(size);
+    let mirror =
+        if number(row, "mirror_bytes") > 0 { format!(" + {mirror} mirror") } else { String::new() };
     let mut lines = vec![
         format!("uploaded  {}", size("uploaded_bytes")),
         stored,
-        format!("on disk   {used} = {chunks} chunks + {metadata} metadata + {reserves} reserves"),
+        format!(
+            "on disk   {used} = {chunks} chunks{mirror} + {metadata} metadata + {reserves} reserves"
+        ),
         format!(
             "free      {} for chunks, on disks of {}",
             size("available_bytes"),

@@ -74,12 +74,7 @@ row! {
         name: String = sink.name.clone(),
         url: String = sink.url.clone(),
         types: Vec<String> = if sink.types.is_empty() { vec!["*".to_owned()] } else { sink.types.clone() },
-        state: &'static str = match sink.state() {
-            SinkState::Ok => "ok",
-            SinkState::Failing => "failing",
-            SinkState::Paused => "paused",
-            SinkState::NeedsSecret => "needs_secret",
-        },
+        state: &'static str = state_name(sink.state()),
         position: String = sink.position.to_string(),
         lag: u64 = sink.lag,
         lag_ms: u64 = sink.lag_ms,
@@ -92,6 +87,44 @@ row! {
         secret: Option<String> = new_secret,
     }
 }
+
+fn state_name(state: SinkState) -> &'static str {
+    match state {
+        SinkState::Ok => "ok",
+        SinkState::Failing => "failing",
+        SinkState::Paused => "paused",
+        SinkState::NeedsSecret => "needs_secret",
+    }
+}
+
+row! {
+    pub(crate) struct NotifierRow(sink: &v1::Sink, notifier: v1::NotifierInfo) {
+        name: String = sink.name.clone(),
+        kind: String = notifier.kind.clone(),
+        state: &'static str = state_name(sink.state()),
+        titles: bool = notifier.with_titles,
+        open_problems: u64 = notifier.open_problems,
+        delivered: u64 = sink.delivered,
+        failures: u64 = sink.failures,
+        failing_since: Option<Timestamp> = timestamp(sink.failing_since_ms),
+        error: Option<String> = non_empty(&sink.error),
+    }
+}
+
+pub(crate) static NOTIFIERS: Schema = Schema {
+    id: "name",
+    keys: keys::<NotifierRow>,
+    columns: &[
+        Column::text("name", "NAME"),
+        Column::text("kind", "KIND"),
+        Column::text("state", "STATE"),
+        Column::text("titles", "TITLES").wide(),
+        Column::number("open_problems", "OPEN"),
+        Column::number("delivered", "SENT"),
+        Column::number("failures", "FAILURES"),
+        Column::text("error", "ERROR"),
+    ],
+};
 
 pub(crate) static SINKS: Schema = Schema {
     id: "name",

@@ -5,6 +5,7 @@ pub(crate) mod access;
 pub(crate) mod chunk;
 pub(crate) mod clip;
 pub(crate) mod cluster;
+pub(crate) mod disk;
 pub(crate) mod events;
 pub(crate) mod job;
 pub(crate) mod layout;
@@ -14,6 +15,7 @@ pub(crate) mod maintenance;
 pub(crate) mod node;
 pub(crate) mod plan;
 pub(crate) mod redundancy;
+pub(crate) mod scheme;
 pub(crate) mod search;
 pub(crate) mod setting;
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
 use vs_json::{values::share, video::RedundancyRow};
 
-use super::video::show_id;
+use super::{scheme::scheme_text, video::show_id};
 use crate::output::{
     human::{self, text},
     schema::{Column, Schema, keys, row},
@@ -17,7 +17,7 @@ pub(crate) static REDUNDANCIES: Schema = Schema {
     columns: &[
         Column::custom("id", "ID", show_id),
         Column::text("title", "TITLE"),
-        Column::text("scheme", "SCHEME"),
+        Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)),
         Column::custom("wanted", "TARGET", show_target),
         Column::text("chosen", "REQUESTED").wide(),
         Column::number("views", "VIEWS").wide(),

@@ -10,7 +10,10 @@ use vs_json::{
 };
 use vs_wire::v1::{self, IndexState};
 
-use super::video::{show_id, show_status, show_tags};
+use super::{
+    scheme::scheme_text,
+    video::{show_id, show_status, show_tags},
+};
 use crate::output::{
     human::NOTHING,
     schema::{Column, Schema, keys, row},
@@ -41,7 +44,7 @@ pub(crate) static FOUND_VIDEOS: Schema = Schema {
         Column::custom("status", "STATUS", show_status).wide(),
         Column::duration("duration_ms", "LENGTH"),
         Column::number("views", "VIEWS").wide(),
-        Column::text("scheme", "SCHEME").wide(),
+        Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE").wide(),
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),

@@ -5,6 +5,7 @@ use vs_client::cli::OutputFormat;
 use vs_core::text::sanitize;
 use vs_json::video::{SessionRow, VideoRow, tag_text};
 
+use super::scheme::scheme_text;
 use crate::output::{
     human::{self, number, text},
     schema::{Column, Schema, keys},
@@ -30,7 +31,7 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::custom("status", "STATUS", show_status),
         Column::duration("duration_ms", "LENGTH"),
         Column::number("views", "VIEWS"),
-        Column::text("scheme", "SCHEME").wide(),
+        Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE"),
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),

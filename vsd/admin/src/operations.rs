@@ -16,7 +16,8 @@ use vsd_core_state::meta::{Command, LibraryCommand};
 
 use crate::{
     doctor::{
-        check::Check, cluster_checks, disk_checks, health::Health, node_checks, safety::Safety,
+        check::Check, cluster_checks, disk_checks, health::Health, node_checks, read_check,
+        safety::Safety,
     },
     node::Node,
     nodes::upgrade::UpgradeTimer,
@@ -70,6 +71,15 @@ impl OperationsService {
 
         checks.extend(node_checks::run(&self.config, &self.node, call, fix).await);
         checks.into_iter().map(Check::into_wire).collect()
+    }
+
+    /// The checks of this node and a read from each disk, which wakes those that sleep.
+    #[boxed]
+    pub(crate) async fn check_with_reads(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
+        let (read, mut checks) =
+            tokio::join!(read_check::run(&self.node.store), self.check_this_node(call, fix));
+        checks.push(read.into_wire());
+        checks
     }
 
     /// The checks of the cluster. With `fix` it resumes work that is paused.

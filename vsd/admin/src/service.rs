@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 use vs_core::id::NodeId;
-use vsd_cluster::repair::service::RepairService;
+use vsd_cluster::{disks::keeper::DiskKeeper, repair::service::RepairService};
 use vsd_library::{Library, library::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
@@ -19,6 +19,7 @@ pub struct AdminService {
     pub shutdown: watch::Receiver<bool>,
     pub meta: Meta,
     pub store: Arc<ChunkStore>,
+    pub disks: Arc<DiskKeeper>,
     pub maintenance: MaintenanceService,
     pub repair: RepairService,
     pub library: Library,

@@ -3,6 +3,7 @@
 //! [`DaemonHost`] gives the pure code that decides those things its clock, disks and network.
 
 pub mod cluster;
+pub mod disks;
 pub mod gc;
 pub mod join;
 pub mod journal;

@@ -30,6 +30,11 @@ impl Events for EventService {
         reply(self.add_sink(&call, settings).await)
     }
 
+    async fn add_notifier(&self, request: Request<v1::NotifierSettings>) -> Reply<v1::Sink> {
+        let (call, settings) = split(request)?;
+        reply(self.add_notifier(&call, settings).await)
+    }
+
     async fn set_sink(&self, request: Request<v1::SinkSettings>) -> Reply<v1::Sink> {
         let (call, settings) = split(request)?;
         reply(self.set_sink(&call, settings).await)

@@ -42,7 +42,7 @@ use crate::{
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, uploads, videos, watching,
-    web::{self, parts::errors::problems_as_pages},
+    web::{self, banner::add_banner, parts::errors::problems_as_pages},
 };
 
 // Besides these there are `Need::Play`, which is the scope `read` or a link to the video,
@@ -413,6 +413,7 @@ fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
     let names = AllowedNames::new(&gateway.operations.config, cluster);
     router
         .layer(from_fn(problems_as_pages))
+        .layer(from_fn_with_state(gateway.clone(), add_banner))
         .layer(from_fn_with_state(Arc::new(names), guard))
         .with_state(gateway)
 }

@@ -44,14 +44,15 @@ const SMALL_CACHE_DIVISOR: u64 = 8;
 /// How long the results of this node's checks are kept. The checks of a node write to its disks, so
 /// the status page does not repeat them each second.
 const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
+const BANNER_TTL: Duration = Duration::from_secs(5);
 const EVENT_STREAMS_MAX: usize = 64;
 const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
 /// The key of an opened video in the cache. Besides the version, it has the number of tracks and
 /// the size of an unfinished video, because both grow within one version. So do the chapters
-/// that are added from a file beside the video.
-type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>, usize);
+/// that are added from a file beside the video. The last part says whether it is damaged.
+type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>, usize, bool);
 
 /// The gateway, as a handler takes it.
 pub(crate) type Shared = State<Arc<Gateway>>;
@@ -65,6 +66,7 @@ pub struct Gateway {
 
     /// The last checks of this node, and when they were made.
     node_checks: tokio::sync::Mutex<Option<(Instant, Vec<v1::Check>)>>,
+    banner: tokio::sync::Mutex<Option<(Instant, String)>>,
     media: Cache<MediaKey, Arc<Media>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
     pub(crate) served_bytes: ServedBytes,
@@ -100,6 +102,7 @@ impl Gateway {
             access,
             operations,
             node_checks: Default::default(),
+            banner: Default::default(),
             media: media.build(),
             served_bytes: ServedBytes::default(),
             all_served_bytes: Arc::default(),
@@ -132,6 +135,26 @@ impl Gateway {
         let checks = self.operations.check_this_node(call, false).await;
         *last = Some((Instant::now(), checks.clone()));
         checks
+    }
+
+    /// The line about the library's problems, at most [`BANNER_TTL`] old. It is the same for all admins.
+    #[boxed]
+    pub(crate) async fn banner(&self, admin: &Caller) -> String {
+        let mut last = self.banner.lock().await;
+        if let Some((made, text)) = &*last
+            && made.elapsed() < BANNER_TTL
+        {
+            return text.clone();
+        }
+
+        let text = self
+            .node
+            .admin
+            .survey(admin)
+            .await
+            .map_or_else(|failure| failure.what, |survey| survey.status.banner);
+        *last = Some((Instant::now(), text.clone()));
+        text
     }
 
     /// Opens a video for playing, if the caller may see it. `name` is its id, a unique prefix of
@@ -189,6 +212,7 @@ impl Gateway {
             asset.tracks.len(),
             (!asset.is_finished()).then(|| asset.track_bytes()),
             found.video.facts.chapters.len(),
+            asset.damaged,
         );
         let load = async {
             tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, &found))

@@ -7,7 +7,7 @@ use axum::{
     http::{HeaderMap, header},
     response::{IntoResponse, Response},
 };
-use futures::StreamExt;
+use futures::{StreamExt, TryStreamExt, future};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
@@ -256,6 +256,15 @@ impl TrackRequest<'_> {
             (TrackFile::Piece(number), Some(stream)) => {
                 let range =
                     &stream.pieces.get(number as usize).ok_or_else(|| self.no_file())?.bytes;
+
+                // A player skips a piece that is refused as lost, but asks again if its connection breaks.
+                if media.manifest().damaged {
+                    media
+                        .read_fragments(track, range.clone())
+                        .try_for_each(|_| future::ok(()))
+                        .await?;
+                }
+
                 let bytes = media.read_fragments(track, range.clone());
                 typed(
                     mp4_type(track),

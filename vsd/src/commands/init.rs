@@ -1,18 +1,21 @@
 //! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd serve` needs no flags for
 //! them.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use clap::Args;
 use vs_client::cli::complete_hint;
 use vs_core::error::{ErrorCode, Failure};
-use vsd_base::system::print;
+use vsd_admin::status::disk_copies::mirror_advice;
+use vsd_base::{config::Config, system::print};
 use vsd_cluster::join::{
     data_dir::{self, DataDir, InitMode},
     first_start::{StartMode, open_data_dir, owner_of_chunks},
     marker::MarkerFile,
     request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster},
 };
+use vsd_core_engine::{copies::dirs::Copies, storage::Disk};
+use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 
 use super::{
     config_flags::{ConfigFlags, host_port},
@@ -85,10 +88,26 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     if let Some(marker) = &marker {
         marker.write(cluster, node, args.join.clone());
     }
-    report(
-        &format!("✓ {} is {node} of cluster {}", root.display(), cluster.short()),
-        owner.is_some(),
-    )
+    let mut done = format!("✓ {} is {node} of cluster {}", root.display(), cluster.short());
+    if let Some(advice) = suggest_mirror(&config).filter(|_| args.join.is_empty()) {
+        done += &format!("\n  a dead disk would cost its videos: {advice}");
+    }
+    report(&done, owner.is_some())
+}
+
+/// Returns the advice for several disks whose owner has not chosen the number of copies.
+fn suggest_mirror(config: &Config) -> Option<String> {
+    let dirs = config.chunk_dirs();
+    let topology = Topology::detect(&config.storage, &dirs).ok()?;
+
+    let mut rooms = BTreeMap::new();
+    for (dir, place) in dirs.iter().zip(topology.places) {
+        let space = ReadOnlyDisk::new(dir).space().ok()?;
+        rooms.insert(place.disk, space.available_bytes(config.storage.full_percent));
+    }
+    let rooms: Vec<_> = rooms.into_values().collect();
+    let has_chosen = topology.copies != Copies::Unset || !config.storage.ssd_dirs.is_empty();
+    (!has_chosen && rooms.len() > 1).then(|| mirror_advice(&rooms))
 }
 
 /// Runs `vsd rejoin`: asks the cluster to take a stopped node back with its chunks.

@@ -9,6 +9,7 @@ pub(crate) mod init;
 pub(crate) mod inspect;
 pub(crate) mod lost_key;
 pub(crate) mod new_key;
+mod node_info;
 pub(crate) mod recover;
 pub(crate) mod routers;
 pub(crate) mod serve;

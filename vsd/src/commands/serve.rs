@@ -10,12 +10,10 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_client::{
-    cli::file_system::file_system_of,
     connect::chunk::ChunkClient,
     trace::{Traces, collector_url},
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
-use vs_wire::v1;
 use vsd_access::{logins::Logins, switch};
 use vsd_admin::{node::Node, nodes::upgrade::UpgradeTimer};
 use vsd_base::{
@@ -26,6 +24,7 @@ use vsd_base::{
 use vsd_cluster::{
     DaemonHost,
     cluster::buckets::Buckets,
+    disks::keeper::DiskKeeper,
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -47,24 +46,23 @@ use vsd_cluster::{
 };
 use vsd_core_cluster::journal::{format::JournalOwner, reader::ScanDepth};
 use vsd_core_engine::storage::cipher::KeyRing;
-use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::{
     meta::{Command, table::Role},
     timing::Timing,
 };
-use vsd_events::{alarms, sinks::supervisor};
+use vsd_events::{
+    alarms,
+    sinks::{notify::ProblemList, supervisor},
+};
 use vsd_jellyfin::discovery;
 use vsd_library::{
-    encode::{EncodeTasks, whisper::Whisper},
+    encode::EncodeTasks,
     upload::sessions::{Uploader, UploaderOptions},
 };
 use vsd_live::presence::Presence;
 use vsd_meta::{
     Meta,
-    meta::{
-        cluster_view::NodeInfoSource,
-        meta_node::{MetaOptions, OpenMode},
-    },
+    meta::meta_node::{MetaOptions, OpenMode},
     sealing::SealingKeys,
     tls::node::NodeTls,
 };
@@ -78,16 +76,13 @@ use vsd_store::{
         worker::{MaintenanceWorker, maintenance_config},
     },
     storage::{
-        disk::RealDisk,
-        key_file::{key_file, load_keys},
-        reserve::MetaReserve,
-        sorting,
-        store::ChunkStore,
+        disk::RealDisk, key_file::load_keys, reserve::MetaReserve, sorting, store::ChunkStore,
     },
 };
 
 use super::{
     file_owner::FileOwner,
+    node_info::local_node_info,
     routers::{NodeCounters, routers},
     services::{Parts, start_services},
     timing::{heartbeat_interval, timing_from_environment},
@@ -322,7 +317,14 @@ impl RunningNode {
         let journal =
             JournalKeeper::start(config, meta.clone(), store.clone(), keys.clone(), journaled);
         let presence = Arc::new(Presence::default());
-        meta.set_node_info_source(local_node_info(&store, reserve, presence.clone(), config));
+        let disks = DiskKeeper::new(meta.clone(), store.clone(), config.storage.clone());
+        meta.set_node_info_source(local_node_info(
+            &store,
+            disks.clone(),
+            reserve,
+            presence.clone(),
+            config,
+        ));
 
         let buckets = Arc::new(Buckets::new(meta.clone()));
         let new_client = || ChunkClient::with_local_address(meta.connector(), source_ip(config));
@@ -358,6 +360,7 @@ impl RunningNode {
             key,
             repairer,
             presence,
+            disks,
         };
         let (node, encoding) = start_services(config, parts)?;
 
@@ -454,15 +457,19 @@ fn spawn_background(
     upgrade: Arc<UpgradeTimer>,
 ) -> Vec<AbortOnDropHandle<()>> {
     let meta = node.meta.clone();
+    let (problems, problem_lists) = watch::channel(ProblemList::default());
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(node.admin.disks.clone().keep_counting()),
+        tokio::spawn(node.admin.disks.clone().keep_reconciling()),
         tokio::spawn(node.admin.clone().keep_comparing_replicas()),
         tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
         tokio::spawn(node.search.clone().run()),
         tokio::spawn(node.live.clone().run()),
         tokio::spawn(alarms::keep_watching(meta.clone(), node.admin.repair.repairer.clone())),
-        tokio::spawn(supervisor::keep_delivering(meta.clone())),
+        tokio::spawn(node.admin.clone().keep_publishing_problems(problems)),
+        tokio::spawn(supervisor::keep_delivering(meta.clone(), problem_lists)),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
         tokio::spawn(node.tiers.clone().keep_applying_policy()),
         tokio::spawn(node.tiers.clone().keep_snapshots()),
@@ -508,61 +515,6 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
             }
         }
     }
-}
-
-/// What this node reports of its disks and roles.
-fn local_node_info(
-    store: &Arc<ChunkStore>,
-    reserve: &Arc<MetaReserve>,
-    presence: Arc<Presence>,
-    config: &Config,
-) -> NodeInfoSource {
-    let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
-    let encrypts = key_file(&config.storage).is_some();
-    let gateway_url = config.gateway.url.clone();
-    let is_worker = config.node.roles.contains(&Role::Worker);
-    let whisper = Whisper::new(config);
-    let store = store.clone();
-    let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
-    let file_systems: Vec<_> = folders.filter_map(|folder| file_system_of(&folder)).collect();
-    let reserve = reserve.clone();
-
-    Box::new(move || {
-        let (total, free) = store.space();
-        let stats = store.stats();
-        let report = v1::NodeReport {
-            unusable_dirs: store
-                .unusable_dirs()
-                .iter()
-                .map(|dir| dir.path.display().to_string())
-                .collect(),
-            storage_faults: store.faults(),
-            storage_warnings: store.warnings(),
-            encrypts,
-            gateway_url: gateway_url.clone(),
-            filling_percent: store.filling_percent(),
-            transcribes: is_worker && whisper.is_installed(),
-            rtmp_server: presence.rtmp_server(),
-            viewers: presence.viewers(),
-            file_systems: file_systems.clone(),
-            ..v1::NodeReport::default()
-        };
-        v1::NodeInfo {
-            report: Some(report),
-            chunks: stats.iter().map(|(_, stats)| stats.chunks).sum(),
-            chunk_bytes: stats.iter().map(|(_, stats)| stats.chunk_bytes).sum(),
-            damaged: stats.iter().map(|(_, stats)| stats.damaged).sum(),
-            roles: roles.clone(),
-            dirs_changed: store.dirs_fingerprint(),
-            disk_total_bytes: total,
-            disk_used_bytes: total.saturating_sub(free),
-            disk_room_bytes: store.room_bytes(),
-            reserve_bytes: reserve.held_bytes()
-                + stats.iter().map(|(_, stats)| stats.reserve_bytes).sum::<u64>(),
-            metadata_bytes: reserve.metadata_bytes(),
-            ..v1::NodeInfo::default()
-        }
-    })
 }
 
 fn uploader_options(

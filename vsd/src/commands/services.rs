@@ -9,6 +9,7 @@ use vsd_admin::{backup::nightly::BackupScheduler, node::Node, service::AdminServ
 use vsd_base::{config::Config, system::wall_ms};
 use vsd_cluster::{
     DaemonHost,
+    disks::keeper::DiskKeeper,
     repair::{executor::RepairerHandle, service::RepairService},
     tier::{reader::TierReader, service::TierService},
 };
@@ -32,6 +33,7 @@ use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkS
 pub(super) struct Parts {
     pub(super) meta: Meta,
     pub(super) store: Arc<ChunkStore>,
+    pub(super) disks: Arc<DiskKeeper>,
     pub(super) maintenance: MaintenanceService,
     pub(super) host: Arc<DaemonHost>,
     /// Reads chunks from other nodes.
@@ -53,6 +55,7 @@ pub(super) fn start_services(
     let Parts {
         meta,
         store,
+        disks,
         maintenance,
         host,
         chunks,
@@ -86,6 +89,7 @@ pub(super) fn start_services(
         meta: meta.clone(),
         store: store.clone(),
         maintenance,
+        disks,
         repair: RepairService { meta: meta.clone(), node: id, repairer },
         library: library.clone(),
         unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
@@ -98,7 +102,7 @@ pub(super) fn start_services(
         meta: meta.clone(),
         store,
         admin,
-        backups: BackupScheduler::new(tiers.clone()),
+        backups: BackupScheduler::new(tiers.clone(), library.clone()),
         clipper: Clipper::new(library.clone(), reader.clone(), uploader.clone()),
         events: EventService { meta: meta.clone() },
         live: LiveService::new(config, meta.clone(), host, presence),

@@ -266,6 +266,7 @@ pub enum EndReason {
 /// A line of the playback log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LogMessage {
+    GapSkipped { from: Duration, to: Duration },
     Started { after: Duration },
     Rebuffering { at: Duration },
     Resumed { stalled: Duration },
@@ -299,6 +300,9 @@ impl fmt::Display for LogMessage {
                 write!(f, "{slow} is too slow for a chunk, rebuilding it from its stripe")
             }
             Self::Switch { track, from } => write!(f, "quality {track} from {}", format_hms(*from)),
+            Self::GapSkipped { from, to } => {
+                write!(f, "skipped {} to {}, which is damaged", format_hms(*from), format_hms(*to))
+            }
             Self::PartRetry { track, no } => {
                 write!(f, "part {no} of {track} failed to load, retrying")
             }

@@ -188,7 +188,7 @@ impl Player {
         });
     }
 
-    fn seek(&mut self, now: Duration, to: Duration, effects: &mut Vec<Effect>) {
+    pub(crate) fn seek(&mut self, now: Duration, to: Duration, effects: &mut Vec<Effect>) {
         self.clock.seek(to.min(self.last_start()));
         self.last_progress = now;
         self.restart(effects);

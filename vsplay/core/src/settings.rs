@@ -34,6 +34,8 @@ pub struct PlayerSettings {
     pub hedge: bool,
     /// Whether the rendition follows the network.
     pub adapts_quality: bool,
+    /// Whether a segment that is lost on every node is skipped. Otherwise it ends the playback.
+    pub skips_gaps: bool,
     /// The zone of the player.
     pub zone: Option<String>,
     /// By the name of a node or a zone; the last that matches counts.
@@ -65,6 +67,7 @@ impl Default for PlayerSettings {
             seed: 0,
             hedge: true,
             adapts_quality: false,
+            skips_gaps: false,
             zone: None,
             costs_per_gib: Vec::new(),
         }

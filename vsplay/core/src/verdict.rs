@@ -40,8 +40,10 @@ impl Player {
                 LogMessage::Resumed { stalled }
             };
             effects.push(Effect::Log(message));
-        } else if let Some(ending) = self.permanent_failure() {
-            self.end_after_reload(ending, effects);
+        } else if let Some(ending) = self.permanent_failure()
+            && self.is_reached(&ending)
+        {
+            self.end_after_reload(now, ending, effects);
         } else {
             self.check_progress_timeout(now, effects);
         }
@@ -59,17 +61,27 @@ impl Player {
         }
 
         match self.blocked_on().filter(|_| self.clock.has_started()) {
-            Some(ending) => self.end_after_reload(ending, effects),
+            Some(ending) => self.end_after_reload(now, ending, effects),
             None => self.finish(EndReason::StartTimedOut, effects),
         }
     }
 
     /// Ends the playback once a reload found no newer placement: chunks may have moved.
-    fn end_after_reload(&mut self, ending: EndReason, effects: &mut Vec<Effect>) {
+    fn end_after_reload(&mut self, now: Duration, ending: EndReason, effects: &mut Vec<Effect>) {
         match self.placement_reload {
             PlacementReload::Requested => {}
             PlacementReload::NothingNewer(at) if self.last_progress <= at => {
-                self.finish(ending, effects)
+                match self.end_of_gap() {
+                    Some(to) => {
+                        effects.push(Effect::Log(LogMessage::GapSkipped {
+                            from: self.position(),
+                            to,
+                        }));
+                        self.placement_reload = PlacementReload::Due;
+                        self.seek(now, to, effects);
+                    }
+                    None => self.finish(ending, effects),
+                }
             }
             PlacementReload::Due | PlacementReload::NothingNewer(_) => {
                 self.placement_reload = PlacementReload::Requested;
@@ -179,7 +191,22 @@ impl Player {
                 self.parts.permanent_failure.filter(|part| self.is_blocked_by_part(*part))?;
             Some(EndReason::PartLost { track, no })
         };
-        self.tracks.iter().enumerate().find_map(lost_chunk).or_else(lost_part)
+        let mut tracks: Vec<_> = self.tracks.iter().enumerate().collect();
+        tracks.sort_by_key(|(_, buffer)| buffer.buffered_to());
+        tracks.into_iter().find_map(lost_chunk).or_else(lost_part)
+    }
+
+    /// A gap is skipped only once no other track is still loading what comes before it.
+    fn is_reached(&self, ending: &EndReason) -> bool {
+        !self.settings.skips_gaps || self.blocked_on().is_none_or(|next| next == *ending)
+    }
+
+    /// Returns where the playback goes on, if it stands before a lost segment that may be skipped.
+    fn end_of_gap(&self) -> Option<Duration> {
+        let Some(EndReason::ChunkLost { at, .. }) = self.permanent_failure() else { return None };
+        let end =
+            self.tracks[at.track].timeline.finite_segment_end(at.segment).min(self.last_start());
+        (self.settings.skips_gaps && end > self.position()).then_some(end)
     }
 
     /// Whether a track needs this part next.

@@ -203,6 +203,17 @@ fn lost_chunk_ends_playback_only_when_reached() {
 }
 
 #[test]
+fn lost_segments_are_skipped_for_a_viewer() {
+    let settings = PlayerSettings { skips_gaps: true, ..PlayerSettings::default() };
+    let mut sim = with_audio(settings, vec![SimNode::new(40_000_000, 5); 2]);
+    sim.run(s(2));
+    sim.nodes.values_mut().for_each(|node| node.mode = NodeMode::Empty);
+    sim.run(s(400));
+    assert_eq!(sim.ended, Some(EndReason::Completed));
+    assert!(sim.report().played_ms > 5_000, "the buffer is played");
+}
+
+#[test]
 fn lost_first_chunk_fails_at_once() {
     let mut nodes = fast(2);
     nodes.iter_mut().for_each(|node| node.mode = NodeMode::Corrupting);

@@ -148,6 +148,12 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
         facts.push(Span::styled(position, theme.dim()));
     }
     Line::from(facts).right_aligned().render(area, cells);
+
+    // The banner lies on the rule below the title, so the list does not move when it appears.
+    if let Some(rule) = area.rows().nth(1).filter(|_| !state.banner.is_empty()) {
+        Span::styled(format!(" ! see `vsctl status`: {} ", sanitize(&state.banner)), theme.warn())
+            .render(rule, cells);
+    }
 }
 
 fn draw_list(cells: &mut Buffer, state: &State, pictures: &mut ScreenPictures<'_>, theme: Theme) {

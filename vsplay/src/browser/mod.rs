@@ -5,6 +5,7 @@
 //! fast one types.
 
 mod arrangement;
+mod banner;
 mod change;
 mod details;
 mod draw;
@@ -26,7 +27,7 @@ mod undo;
 use std::time::{Duration, Instant};
 
 use futures::{
-    FutureExt,
+    FutureExt, StreamExt,
     future::{BoxFuture, OptionFuture},
 };
 use tokio::time::sleep_until;
@@ -134,6 +135,7 @@ impl Browser {
 
     /// Shows the library until the user picks a video or quits.
     pub(crate) async fn choose(&mut self, terminal: &mut Dashboard) -> Choice {
+        let mut banners = banner::watch(self.library.clone());
         loop {
             self.state.fit(terminal.screen(), terminal.still_mode().is_some());
             self.request_missing_rows();
@@ -157,6 +159,7 @@ impl Browser {
                     self.preview = self.loading_preview.take().map(|(row, _)| (row, preview));
                 }
                 () = self.posters.next_loaded() => {}
+                Some(banner) = banners.next() => self.state.banner = banner,
                 () = sleep_until(refresh_at.into()), if is_idle => self.load_rows(Need::Refresh),
             }
         }

@@ -123,6 +123,8 @@ pub(super) struct State {
     pub(super) mode: Mode,
     /// Shown until the next key.
     pub(super) message: Option<String>,
+    /// The library's most urgent problem, or nothing.
+    pub(super) banner: String,
     /// In the order in which they were selected, from any lists.
     pub(super) selected: Vec<v1::Video>,
     /// The user prefers lines to posters.
@@ -138,6 +140,7 @@ impl State {
             trail: Vec::new(),
             mode: Mode::Browsing,
             message: None,
+            banner: String::new(),
             selected: Vec::new(),
             avoids_wall: false,
             allows_wall: false,

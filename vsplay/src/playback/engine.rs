@@ -37,7 +37,7 @@ use vs_wire::v1::NodeInfo;
 use vsplay_core::{
     event::{
         BufferKey, ChunkIndex, Effect, EndReason, Event, FetchFailure, FetchId, Generation,
-        MediaSource,
+        LogMessage, MediaSource,
     },
     placement::Placement,
     player::Player,
@@ -450,6 +450,9 @@ impl Engine {
                 self.manifest.id.to_string(),
                 self.timeout,
             ),
+            Effect::Log(message @ LogMessage::GapSkipped { .. }) => {
+                self.notify(&message.to_string())
+            }
             Effect::Log(message) => self.add_log_line(&message.to_string()),
             Effect::Finish(ending) => self.ending = Some(ending),
         }

@@ -4,15 +4,21 @@ use std::{fs, os::unix::fs::MetadataExt, path::Path};
 
 use vs_core::hash::Hash;
 
+use super::block_device::disks_of;
+
 /// It differs between machines, and is the same in the containers of one.
 const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 
-/// The name of the file system that has this path, or would have it. It reveals nothing of the
-/// machine, and lasts until that restarts.
+/// Names the file system that has this path or would have it, and the disks beneath. The names reveal
+/// nothing of the machine, and last until that restarts.
 #[must_use]
-pub fn file_system_of(path: &Path) -> Option<String> {
-    let boot = fs::read_to_string(BOOT_ID).ok()?;
-    let path = std::path::absolute(path).ok()?;
-    let device = path.ancestors().find_map(|folder| fs::metadata(folder).ok())?.dev();
-    Some(Hash::of(format!("{boot}{device}").as_bytes()).short())
+pub fn failure_domains_of(path: &Path) -> Vec<String> {
+    let path = std::path::absolute(path).unwrap_or_default();
+    let existing = path.ancestors().find_map(|folder| Some((folder, fs::metadata(folder).ok()?)));
+    let (Ok(boot), Some((folder, metadata))) = (fs::read_to_string(BOOT_ID), existing) else {
+        return Vec::new();
+    };
+
+    let names = std::iter::once(metadata.dev().to_string()).chain(disks_of(folder));
+    names.map(|name| Hash::of(format!("{boot}{name}").as_bytes()).short()).collect()
 }

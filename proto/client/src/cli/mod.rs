@@ -1,5 +1,6 @@
 //! What the command lines of all programs share: flags, configuration file, exit codes, man pages.
 
+pub mod block_device;
 pub(crate) mod choice;
 pub mod config_file;
 pub mod docs;

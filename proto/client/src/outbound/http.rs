@@ -186,6 +186,23 @@ impl HttpClient {
     }
 }
 
+/// Chooses an allowed address of a server, for a library that connects by itself.
+///
+/// # Errors
+/// When the name has no such address, or none of several answers.
+pub async fn find_reachable_addr(host: &str, port: u16) -> Result<SocketAddr, Failure> {
+    let unreachable = |error| {
+        Failure::new(ErrorCode::OtherServer, format!("cannot connect to {host} port {port}"))
+            .because(error)
+    };
+    match &allowed_addrs(lookup_host((host, port)).await.map_err(unreachable)?.collect())?[..] {
+        [only] => Ok(*only),
+        several => {
+            connect_to_any(several).await.and_then(|tcp| tcp.peer_addr()).map_err(unreachable)
+        }
+    }
+}
+
 /// An address that drops packets, as broken IPv6 does, must leave time for the next one.
 async fn connect_to_any(addrs: &[SocketAddr]) -> io::Result<TcpStream> {
     let (last, earlier) = addrs.split_last().ok_or(io::ErrorKind::AddrNotAvailable)?;

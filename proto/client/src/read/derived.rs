@@ -9,7 +9,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     manifest::{ChunkRef, Track},
-    read::{cache::ChunkCache, chunk_list::ChunkList},
+    read::{cache::ChunkCache, chunk_list::ChunkList, salvage::SalvagedChunk},
 };
 
 use crate::connect::chunk::ChunkCheck;
@@ -56,5 +56,14 @@ impl OriginalRebuilder {
 
         let verified = spawn_blocking(move || rebuilt.verify(&chunk)).await;
         verified.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
+    }
+
+    pub(super) async fn salvage(
+        &self,
+        chunk: &ChunkRef,
+        stored: &impl StoredChunks,
+        is_gap: fn(&Failure) -> bool,
+    ) -> Result<SalvagedChunk, Failure> {
+        self.original.salvage(chunk, &Cached { cache: &self.hashed, stored }, is_gap).await
     }
 }

@@ -24,6 +24,7 @@ use vs_core::{
     read::{
         ReadContext, ReadPlan,
         chunk_list::{ChunkList, ListedChunk},
+        salvage::SalvagedChunk,
     },
     state::NodeState,
     sync::lock,
@@ -365,6 +366,33 @@ impl VideoManifest {
                 self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
             let stored = FromNodes { manifest: self, chunks };
             rebuilder.chunk(*chunk, &stored, chunks.check).boxed().await
+        })
+    }
+
+    /// Returns what is left of a chunk that cannot be read. `chunks` has to check each chunk.
+    ///
+    /// # Errors
+    /// When a read fails in a way that `is_gap` does not accept.
+    #[inline(never)]
+    pub fn salvage<'a>(
+        &'a self,
+        chunks: &'a ChunkClient,
+        part: &'a Part,
+        chunk: &'a ChunkRef,
+        is_gap: fn(&Failure) -> bool,
+    ) -> BoxFuture<'a, Result<SalvagedChunk, Failure>> {
+        Box::pin(async move {
+            if !part.is_derived() {
+                return Ok(SalvagedChunk::lost(part, chunk));
+            }
+
+            let rebuilder =
+                self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
+            let stored = FromNodes { manifest: self, chunks };
+            match rebuilder.salvage(chunk, &stored, is_gap).boxed().await {
+                Err(failure) if is_gap(&failure) => Ok(SalvagedChunk::lost(part, chunk)),
+                salvaged => salvaged,
+            }
         })
     }
 

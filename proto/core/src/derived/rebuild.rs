@@ -17,6 +17,7 @@ use crate::{
     read::{
         cache::ChunkCache,
         chunk_list::{ChunkList, ListedChunk},
+        salvage::{Gap, SalvagedChunk, playing_time_us},
     },
 };
 
@@ -95,6 +96,17 @@ impl Ingredients {
         chunk_bytes: u32,
         stored: &impl StoredChunks,
     ) -> Result<Rebuilt, Failure> {
+        Ok(Rebuilt(self.assemble(recipe, chunk_bytes, stored, |_| false).await?.bytes))
+    }
+
+    /// Follows a recipe. A source chunk whose failure `is_gap` accepts leaves zeros.
+    async fn assemble(
+        &self,
+        recipe: Range<u64>,
+        chunk_bytes: u32,
+        stored: &impl StoredChunks,
+        is_gap: fn(&Failure) -> bool,
+    ) -> Result<SalvagedChunk, Failure> {
         let encoded = self.read_recipe(recipe, stored).await?;
         let source_bytes: Vec<_> = self.sources.iter().map(ChunkList::bytes).collect();
         let Recipe { mut frame, copies } =
@@ -104,20 +116,31 @@ impl Ingredients {
         // Each source chunk is read once, and dropped when its bytes are copied.
         let read = |((source, position), copies): ((usize, usize), Vec<CopiedRange>)| async move {
             let listed = &self.sources[source].chunks()[position];
-            Ok::<_, Failure>((listed, stored.read(listed).await?, copies))
+            match stored.read(listed).await {
+                Err(failure) if !is_gap(&failure) => Err(failure),
+                read => Ok((listed, read.ok(), copies)),
+            }
         };
         let mut reads =
             stream::iter(self.by_source_chunk(&copies)).map(read).buffered(READS_AT_ONCE);
 
+        let mut gaps = Vec::new();
         while let Some((listed, bytes, copies)) = reads.try_next().await? {
             for copy in copies {
-                let from = slice(&bytes, listed.overlap(&copy.in_source()))?;
+                let overlap = listed.overlap(&copy.in_source());
                 let in_earlier_chunks = listed.bytes.start.saturating_sub(copy.offset);
                 let at = copy.at + usize::try_from(in_earlier_chunks).unwrap_or(0);
-                frame[at..at + from.len()].copy_from_slice(from);
+                let to = at..at + overlap.len();
+                match &bytes {
+                    Some(bytes) => frame[to].copy_from_slice(slice(bytes, overlap)?),
+                    None => gaps.push(Gap {
+                        bytes: to.start as u64..to.end as u64,
+                        time_us: playing_time_us(&listed.part, &listed.chunk),
+                    }),
+                }
             }
         }
-        Ok(Rebuilt(frame.into()))
+        Ok(SalvagedChunk { bytes: frame.into(), gaps })
     }
 
     /// The size of a cache with which reading the original in order reads each stored chunk once.
@@ -224,10 +247,29 @@ impl DerivedOriginal {
         chunk: &ChunkRef,
         stored: &impl StoredChunks,
     ) -> Result<Rebuilt, Failure> {
-        let Some(recipe) = self.recipes.get(&chunk.hash) else {
-            return Err(not_rebuilt(format!("chunk {} has no recipe", chunk.hash.short())));
-        };
+        let recipe = self.recipes.get(&chunk.hash).ok_or_else(|| no_recipe(chunk))?;
         self.ingredients.rebuild(recipe.in_rest.clone(), recipe.chunk_bytes, stored).await
+    }
+
+    /// Rebuilds as much of a chunk as its sources still give.
+    ///
+    /// # Errors
+    /// When its recipe cannot be read, or a source fails in a way that `is_gap` does not accept.
+    pub async fn salvage(
+        &self,
+        chunk: &ChunkRef,
+        stored: &impl StoredChunks,
+        is_gap: fn(&Failure) -> bool,
+    ) -> Result<SalvagedChunk, Failure> {
+        let recipe = self.recipes.get(&chunk.hash).ok_or_else(|| no_recipe(chunk))?;
+        let salvaged = self
+            .ingredients
+            .assemble(recipe.in_rest.clone(), recipe.chunk_bytes, stored, is_gap)
+            .await?;
+        if salvaged.gaps.is_empty() {
+            Rebuilt(salvaged.bytes.clone()).verify(chunk)?;
+        }
+        Ok(salvaged)
     }
 }
 
@@ -249,6 +291,10 @@ fn recipes_of(part: &Part) -> Vec<(ChunkHash, RecipePlace)> {
 
 fn slice(chunk: &[u8], range: Range<usize>) -> Result<&[u8], Failure> {
     chunk.get(range).ok_or_else(|| not_rebuilt("a stored chunk is shorter than its manifest says"))
+}
+
+fn no_recipe(chunk: &ChunkRef) -> Failure {
+    not_rebuilt(format!("chunk {} has no recipe", chunk.hash.short()))
 }
 
 fn not_rebuilt(why: impl Into<String>) -> Failure {

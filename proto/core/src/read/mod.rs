@@ -5,6 +5,7 @@ pub mod chunk_list;
 pub mod gather;
 mod group_read;
 mod plan;
+pub mod salvage;
 #[cfg(test)]
 mod tests;
 

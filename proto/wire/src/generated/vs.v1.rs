@@ -129,7 +129,8 @@ pub struct BeginRequest {
     /// Ignored before cluster version 10.
     #[prost(message, optional, tag = "17")]
     pub facts: ::core::option::Option<VideoFacts>,
-    /// For operators: the id of a damaged video whose content this file replaces. Needs cluster version 15.
+    /// The id of a damaged video whose content this file replaces. Needs cluster version 15.
+    /// Its owner may send the same file again, and an operator any file.
     #[prost(string, tag = "18")]
     pub repairs: ::prost::alloc::string::String,
     /// For operators: the accounts that see a private video from the start. Unknown names are left out.
@@ -2211,6 +2212,63 @@ pub struct NodeReport {
     /// Of the leader: the nodes whose metadata differed from its own when they were last compared.
     #[prost(uint64, repeated, tag = "12")]
     pub diverged_nodes: ::prost::alloc::vec::Vec<u64>,
+    #[prost(message, optional, tag = "13")]
+    pub disks: ::core::option::Option<DisksReport>,
+}
+/// The chunk directories of a node, and the copies that it has counted on them.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DisksReport {
+    #[prost(message, repeated, tag = "1")]
+    pub dirs: ::prost::alloc::vec::Vec<DirReport>,
+    /// Its `storage.copies`, if that is set.
+    #[prost(uint64, optional, tag = "2")]
+    pub copies: ::core::option::Option<u64>,
+    /// False just after a start. The counts are 0 until then.
+    #[prost(bool, tag = "3")]
+    pub is_counted: bool,
+    /// Videos with fewer reliable copies here than `copies`.
+    #[prost(uint64, tag = "4")]
+    pub degraded_videos: u64,
+    /// Videos that only this node has, and that need several of its disks.
+    #[prost(uint64, tag = "5")]
+    pub scattered_videos: u64,
+    /// The bytes of second copies, estimated from their number. `chunk_bytes` of the node leaves them out.
+    #[prost(uint64, tag = "6")]
+    pub mirror_bytes: u64,
+    /// Its `storage.gather`.
+    #[prost(bool, tag = "7")]
+    pub gathers: bool,
+}
+/// Of a directory that is absent, only the path is known.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DirReport {
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    #[prost(string, tag = "2")]
+    pub path: ::prost::alloc::string::String,
+    /// The name of its device, or that in `storage.disk_names`.
+    #[prost(string, tag = "3")]
+    pub disk: ::prost::alloc::string::String,
+    /// Directories of one node with the same number fail together.
+    #[prost(uint64, tag = "4")]
+    pub failure_domain: u64,
+    #[prost(enumeration = "DiskState", tag = "5")]
+    pub state: i32,
+    #[prost(uint64, tag = "6")]
+    pub total_bytes: u64,
+    /// Space left below `storage.full_percent`.
+    #[prost(uint64, tag = "7")]
+    pub room_bytes: u64,
+    #[prost(uint64, tag = "8")]
+    pub chunk_bytes: u64,
+    #[prost(uint64, tag = "9")]
+    pub damaged_chunks: u64,
+    /// Damaged copies that were ever rewritten from another disk.
+    #[prost(uint64, tag = "10")]
+    pub healed_chunks: u64,
+    /// Videos that would be damaged without its disk. Absent if they cannot be counted.
+    #[prost(uint64, optional, tag = "11")]
+    pub sole_videos: ::core::option::Option<u64>,
 }
 /// The copy of the metadata that a node keeps in its chunk directories.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2270,6 +2328,56 @@ impl VideoStatus {
             "VIDEO_STATUS_READY" => Some(Self::Ready),
             "VIDEO_STATUS_FAILED" => Some(Self::Failed),
             "VIDEO_STATUS_TRASHED" => Some(Self::Trashed),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DiskState {
+    Unspecified = 0,
+    Ok = 1,
+    Full = 2,
+    Slow = 3,
+    Draining = 4,
+    /// It is empty, and can be taken out of the configuration.
+    Drained = 5,
+    ReadOnly = 6,
+    /// It was opened, and cannot be read now.
+    Failed = 7,
+    /// It could not be opened.
+    Absent = 8,
+}
+impl DiskState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DISK_STATE_UNSPECIFIED",
+            Self::Ok => "DISK_STATE_OK",
+            Self::Full => "DISK_STATE_FULL",
+            Self::Slow => "DISK_STATE_SLOW",
+            Self::Draining => "DISK_STATE_DRAINING",
+            Self::Drained => "DISK_STATE_DRAINED",
+            Self::ReadOnly => "DISK_STATE_READ_ONLY",
+            Self::Failed => "DISK_STATE_FAILED",
+            Self::Absent => "DISK_STATE_ABSENT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DISK_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "DISK_STATE_OK" => Some(Self::Ok),
+            "DISK_STATE_FULL" => Some(Self::Full),
+            "DISK_STATE_SLOW" => Some(Self::Slow),
+            "DISK_STATE_DRAINING" => Some(Self::Draining),
+            "DISK_STATE_DRAINED" => Some(Self::Drained),
+            "DISK_STATE_READ_ONLY" => Some(Self::ReadOnly),
+            "DISK_STATE_FAILED" => Some(Self::Failed),
+            "DISK_STATE_ABSENT" => Some(Self::Absent),
             _ => None,
         }
     }
@@ -7117,6 +7225,12 @@ pub struct StatusResponse {
     /// Videos that survive fewer than their scheme promises. Those that share their bytes count once.
     #[prost(uint64, tag = "16")]
     pub videos_at_risk: u64,
+    /// Of a library with one storage node: the loss of which disks it survives, as a sentence.
+    #[prost(string, tag = "17")]
+    pub disk_survival: ::prost::alloc::string::String,
+    /// For an admin: the most urgent problem and the number of the others, in one line. Empty if all is well.
+    #[prost(string, tag = "18")]
+    pub banner: ::prost::alloc::string::String,
 }
 /// Bytes that videos share count once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11069,6 +11183,33 @@ pub struct FindLostUploadsResponse {
     #[prost(message, repeated, tag = "3")]
     pub restored: ::prost::alloc::vec::Vec<StoredUpload>,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListHealableVideosRequest {
+    /// `next` of the page before.
+    #[prost(uint64, tag = "1")]
+    pub after: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HealableVideos {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<HealableVideo>,
+    /// Absent on the last page.
+    #[prost(uint64, optional, tag = "2")]
+    pub next: ::core::option::Option<u64>,
+    /// A node or a disk that is away, and may bring the chunks back. No video is listed then.
+    #[prost(string, tag = "3")]
+    pub waits_for: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HealableVideo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub asset: u64,
+    /// The hash of the uploaded file, in hex.
+    #[prost(string, tag = "3")]
+    pub sha256: ::prost::alloc::string::String,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Shelf {
@@ -11637,6 +11778,28 @@ pub mod library_client {
                 .insert(GrpcMethod::new("vs.v1.Library", "GetThumbnail"));
             self.inner.unary(req, path, codec).await
         }
+        /// The damaged videos that should be uploaded again now.
+        pub async fn list_healable_videos(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListHealableVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::HealableVideos>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ListHealableVideos",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "ListHealableVideos"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -11742,6 +11905,11 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::GetThumbnailRequest>,
         ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status>;
+        /// The damaged videos that should be uploaded again now.
+        async fn list_healable_videos(
+            &self,
+            request: tonic::Request<super::ListHealableVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::HealableVideos>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct LibraryServer<T> {
@@ -12443,6 +12611,51 @@ pub mod library_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Library/ListHealableVideos" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListHealableVideosSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ListHealableVideosRequest>
+                    for ListHealableVideosSvc<T> {
+                        type Response = super::HealableVideos;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListHealableVideosRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::list_healable_videos(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListHealableVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -12872,6 +13085,9 @@ pub struct KnownBackup {
     /// As in Tier.
     #[prost(bool, tag = "5")]
     pub keeps_versions: bool,
+    /// Its folder lies on a disk of the library.
+    #[prost(bool, tag = "6")]
+    pub is_on_own_disk: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NoteBackupResponse {}
@@ -14990,6 +15206,9 @@ pub struct ListSinksRequest {}
 pub struct Sinks {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Sink>,
+    /// The sinks that get problems and no events.
+    #[prost(message, repeated, tag = "2")]
+    pub notifiers: ::prost::alloc::vec::Vec<Sink>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Sink {
@@ -15029,6 +15248,8 @@ pub struct Sink {
     /// When it last skipped events; 0 if never.
     #[prost(uint64, tag = "15")]
     pub skipped_at_ms: u64,
+    #[prost(message, optional, tag = "16")]
+    pub notifier: ::core::option::Option<NotifierInfo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SinkSettings {
@@ -15072,6 +15293,39 @@ pub struct TestSinkRequest {
     pub forwarded: bool,
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NotifierSettings {
+    /// Empty for the name of its kind.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// It is sealed, and never sent back.
+    #[prost(string, tag = "2")]
+    pub url: ::prost::alloc::string::String,
+    /// The token for ntfy, or the password for a mail server.
+    #[prost(string, optional, tag = "3")]
+    pub secret: ::core::option::Option<::prost::alloc::string::String>,
+    /// As in SinkSettings.
+    #[prost(string, tag = "4")]
+    pub authorities_pem: ::prost::alloc::string::String,
+    /// It gets no messages, and is called regularly while all is well.
+    #[prost(bool, tag = "5")]
+    pub is_heartbeat: bool,
+    #[prost(bool, tag = "6")]
+    pub with_titles: bool,
+    #[prost(bool, tag = "7")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NotifierInfo {
+    /// ntfy, mail or heartbeat.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub with_titles: bool,
+    /// Problems whose beginning it has announced, and that have not ended.
+    #[prost(uint64, tag = "3")]
+    pub open_problems: u64,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -15343,6 +15597,25 @@ pub mod events_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "TestSink"));
             self.inner.unary(req, path, codec).await
         }
+        /// Sends a test, and adds the notifier if that arrives. TestSink and ControlSink take its name.
+        pub async fn add_notifier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::NotifierSettings>,
+        ) -> std::result::Result<tonic::Response<super::Sink>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Events/AddNotifier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Events", "AddNotifier"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -15384,6 +15657,11 @@ pub mod events_server {
         async fn test_sink(
             &self,
             request: tonic::Request<super::TestSinkRequest>,
+        ) -> std::result::Result<tonic::Response<super::Sink>, tonic::Status>;
+        /// Sends a test, and adds the notifier if that arrives. TestSink and ControlSink take its name.
+        async fn add_notifier(
+            &self,
+            request: tonic::Request<super::NotifierSettings>,
         ) -> std::result::Result<tonic::Response<super::Sink>, tonic::Status>;
     }
     #[derive(Debug)]
@@ -15707,6 +15985,49 @@ pub mod events_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TestSinkSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Events/AddNotifier" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddNotifierSvc<T: Events>(pub Arc<T>);
+                    impl<T: Events> tonic::server::UnaryService<super::NotifierSettings>
+                    for AddNotifierSvc<T> {
+                        type Response = super::Sink;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::NotifierSettings>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Events>::add_notifier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddNotifierSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -18584,6 +18905,32 @@ pub struct AcceptClusterSizeResponse {
     #[prost(string, tag = "2")]
     pub outlook: ::prost::alloc::string::String,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDiskVideosRequest {
+    /// The id of a chunk directory on that disk.
+    #[prost(uint64, tag = "1")]
+    pub dir: u64,
+    /// `next` of the page before.
+    #[prost(uint64, tag = "2")]
+    pub after: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DiskVideos {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<DiskVideo>,
+    /// Absent on the last page.
+    #[prost(uint64, optional, tag = "2")]
+    pub next: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiskVideo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub logical_bytes: u64,
+}
 /// Generated client implementations.
 pub mod operations_client {
     #![allow(
@@ -18896,6 +19243,28 @@ pub mod operations_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Operations", "HideNode"));
             self.inner.unary(req, path, codec).await
         }
+        /// The videos that would be damaged without one disk of the node that answers.
+        pub async fn list_disk_videos(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDiskVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskVideos>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Operations/ListDiskVideos",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Operations", "ListDiskVideos"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -18970,6 +19339,11 @@ pub mod operations_server {
             &self,
             request: tonic::Request<super::HideNodeRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// The videos that would be damaged without one disk of the node that answers.
+        async fn list_disk_videos(
+            &self,
+            request: tonic::Request<super::ListDiskVideosRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiskVideos>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct OperationsServer<T> {
@@ -19476,6 +19850,51 @@ pub mod operations_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HideNodeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Operations/ListDiskVideos" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDiskVideosSvc<T: Operations>(pub Arc<T>);
+                    impl<
+                        T: Operations,
+                    > tonic::server::UnaryService<super::ListDiskVideosRequest>
+                    for ListDiskVideosSvc<T> {
+                        type Response = super::DiskVideos;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDiskVideosRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Operations>::list_disk_videos(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDiskVideosSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

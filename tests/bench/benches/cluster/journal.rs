@@ -2,15 +2,18 @@
 
 use std::{fs, path::Path, time::Instant};
 
+use nix::sys::signal::Signal;
+
 use crate::{
     BenchContext,
     common::{
         BenchResult,
-        server::Server,
+        server::{Server, metric},
         table::{Row, Samples, Target, run_alternating},
-        tools::{Tools, make_video, output_of},
+        tools::{Tools, make_video, output_of, wait_until},
     },
     library,
+    lone_node::LoneNode,
     videos::{Content, ORIGINAL_CHUNKS, chunk_bytes_max},
 };
 
@@ -26,6 +29,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 
     let dir = lab.root.join("journal-library");
     library::fill(lab, &dir, lab.effort.videos, Content::Absent)?;
+    complete_journal(&dir)?;
     space(lab, &dir.join("data/chunks"))?;
     recovery(lab, &dir)
 }
@@ -33,8 +37,8 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 /// Uploads in turns to a node with a journal and to one without.
 fn uploads(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let video = make_video(lab.root, VIDEO_MBIT_S, VIDEO_SECONDS)?;
-    let with = LoneNode::start(lab.root, "auto")?;
-    let without = LoneNode::start(lab.root, "off")?;
+    let with = LoneNode::start(&lab.root.join("journal-on"), &[])?;
+    let without = LoneNode::start(&lab.root.join("journal-off"), &["metadata.journal=off"])?;
 
     let (ours, peer) = run_alternating(
         lab.effort.rounds,
@@ -49,6 +53,17 @@ fn uploads(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         target: Some(Target::AtMost(UPLOAD_RATIO_MAX)),
     });
     Ok(())
+}
+
+/// Runs the node until its journal has caught up. Unlike an upload, the fill does not wait for it.
+fn complete_journal(dir: &Path) -> BenchResult<()> {
+    let mut server = Server::vsd(dir, &["--set", library::WITHOUT_WORKER])?;
+    server.start()?;
+    server.await_ready()?;
+    wait_until("the journal", || Ok(metric(server.addr, "vsd_journal_copies")? > 0.0))?;
+
+    server.signal(Signal::SIGTERM)?;
+    server.await_end()
 }
 
 /// Compares one directory's journal with the originals that the library's manifests describe.
@@ -93,35 +108,4 @@ fn recovery(lab: &mut BenchContext<'_>, dir: &Path) -> BenchResult<()> {
         target: Some(Target::OursAtMost(RECOVERY_S_MAX)),
     });
     Ok(())
-}
-
-struct LoneNode {
-    tools: Tools,
-    _server: Server,
-}
-
-impl LoneNode {
-    /// Starts a node whose `metadata.journal` is `mode`. It has no worker, whose jobs would run on
-    /// into the other node's turn.
-    fn start(root: &Path, mode: &str) -> BenchResult<Self> {
-        let dir = root.join(format!("journal-{mode}"));
-        let journal = format!("metadata.journal={mode}");
-        let args = ["--bootstrap", "--set", &journal, "--set", library::WITHOUT_WORKER];
-        let mut server = Server::vsd(&dir, &args)?;
-        server.start()?;
-        server.await_ready()?;
-
-        let tools = Tools::new(&dir, server.addr.to_string())?;
-        tools.vsctl(&["settings", "set", "originals.derive", "off"])?;
-        Ok(Self { tools, _server: server })
-    }
-
-    fn upload_ms(&self, video: &Path) -> BenchResult<f64> {
-        let began = Instant::now();
-        self.tools.upload(video, "auto")?;
-        let took_ms = began.elapsed().as_secs_f64() * 1e3;
-
-        self.tools.await_uploads()?;
-        Ok(took_ms)
-    }
 }

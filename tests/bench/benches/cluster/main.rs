@@ -4,7 +4,7 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `people`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
+//! `mirror`, `people`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
 //! OpenSearch.
 //!
 //! # Compared operations
@@ -40,6 +40,8 @@ mod failover;
 mod journal;
 mod library;
 mod load;
+mod lone_node;
+mod mirror;
 mod parts;
 mod people;
 mod search;
@@ -85,8 +87,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 9] =
-    ["calls", "parts", "death", "library", "journal", "people", "apps", "events", "search"];
+const PARTS: [&str; 10] = [
+    "calls", "parts", "death", "library", "journal", "mirror", "people", "apps", "events", "search",
+];
 
 fn main() -> ExitCode {
     common::exit(Options::parse(&common::args(), &PARTS).and_then(|options| measure(&options)))
@@ -113,6 +116,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("journal") {
         journal::measure(&mut lab)?;
+    }
+    if options.wants("mirror") {
+        mirror::measure(&mut lab)?;
     }
     if options.wants("people") {
         people::measure(&mut lab)?;

@@ -14,6 +14,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{
+    dsk2,
     replicas::{Replicas, groups, live, with_view},
     sweep1, tier1,
 };
@@ -85,6 +86,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 
     left.extend(with_view(truth, |view| open_jobs(&view)));
     left.extend(with_view(truth, |view| live_streams(&view)));
+    left.extend(dsk2::unsettled(world));
     left.extend(sweep1::garbage(world, truth));
     left.extend(tier1::garbage(world, truth));
     left

@@ -13,6 +13,7 @@ pub mod con1;
 pub mod con2;
 pub mod con3;
 pub mod dsk1;
+pub mod dsk2;
 pub mod dur1;
 pub mod dur2;
 pub mod end;

@@ -172,8 +172,11 @@ impl Node {
 
         self.say(|| "serves".to_owned());
         for dir in &store.dirs {
-            self.world.begin(self.process, Arc::clone(&store).write(Arc::clone(dir)));
+            self.world.begin(self.process, Arc::clone(&store).run_writer(Arc::clone(dir)));
             self.world.begin(self.process, Arc::clone(&store).maintain(Arc::clone(dir)));
+        }
+        if self.world.shape().is_mirrored {
+            self.world.begin(self.process, Arc::clone(&store).keep_reconciling());
         }
         self.world.begin(self.process, Arc::clone(&self).run_gc());
         self.world.begin(self.process, Arc::clone(&self).keep_finishing_uploads());
@@ -193,7 +196,7 @@ impl Node {
     /// Opens a disk, if possible.
     fn open(&self, at: usize, id: DirId, failed_fsync: bool) -> Option<Dir> {
         let mut drives = self.machine.drives();
-        let drive = &mut drives[at];
+        let drive = drives.get_mut(at).filter(|drive| !drive.is_away)?;
         (drive.dir, drive.repaired) = (Some(id), false);
         drive.opened += 1;
 

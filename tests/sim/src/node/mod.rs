@@ -2,6 +2,7 @@
 //! disks, and makes no decisions of its own.
 
 pub(crate) mod boot;
+mod copies;
 mod gc;
 pub(crate) mod host;
 mod leader_tasks;

@@ -27,18 +27,22 @@ use vsd_core_cluster::{
     gc::fence::{DeleteDecision, GcFence},
 };
 use vsd_core_engine::{
+    copies::{
+        dirs::LocalDirs,
+        room::{mirrored_bytes, rooms_of_disks},
+        write::ChunkWriter,
+    },
     maintenance::MaintenanceState,
     storage::{
         ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, Engine, EngineReader, Put,
         ReadOnlyReason, RetireError, VerifiedChunk, WriteError, WriteOp, WriteOutcome,
-        directories::{DirCandidate, WritePreference, rank_dirs},
         replica_state,
     },
     testing::disk::SimDisk,
 };
 
 use crate::{
-    invariant::{int1, mig2, sweep2},
+    invariant::{dsk2, int1, mig2, sweep2},
     kernel::Watched,
     machine::Machine,
     message::Refused,
@@ -92,7 +96,10 @@ pub struct Dir {
 pub struct Store {
     pub(super) world: Arc<World>,
     pub(super) machine: Arc<Machine>,
-    node: NodeId,
+    pub(super) node: NodeId,
+    writer: ChunkWriter,
+    /// Held by garbage collection, and while a surplus copy is deleted.
+    pub(super) deleting: futures::lock::Mutex<()>,
     pub dirs: Vec<Arc<Dir>>,
     guard: Mutex<GcFence>,
     ended: Watched<u64>,
@@ -180,7 +187,17 @@ impl Store {
         let dirs = dirs.into_iter().map(Arc::new).collect();
         let guard = Mutex::default();
         let ended = Watched::new(0);
-        Self { world, machine, node, dirs, guard, ended, rng: Mutex::new(rng) }
+        Self {
+            world,
+            machine,
+            node,
+            writer: ChunkWriter::default(),
+            deleting: futures::lock::Mutex::new(()),
+            dirs,
+            guard,
+            ended,
+            rng: Mutex::new(rng),
+        }
     }
 
     pub(super) async fn take_half(&self, drive: usize, most: Duration) {
@@ -213,7 +230,7 @@ impl Store {
     }
 
     /// The writer of a directory, which handles requests in order.
-    pub(super) async fn write(self: Arc<Self>, dir: Arc<Dir>) {
+    pub(super) async fn run_writer(self: Arc<Self>, dir: Arc<Dir>) {
         loop {
             let arrived = dir.arrived.get();
             let next = lock(&dir.asked).pop_front();
@@ -375,41 +392,23 @@ impl Store {
         };
         let put = Put { asset, chunk, frees_space };
         let key = put.key();
-        let mut refused = Refused::Failed;
-        for dir in self.candidates(&key) {
-            match dir.change(WriteOp::from(put.clone())).await {
-                Ok(outcome) => return Ok(outcome),
-                Err(WriteError::Full) => refused = Refused::Full,
-                Err(_) => {}
-            }
+        let outcome = self.writer.put(self, put).await.map_err(|error| match error {
+            WriteError::Full => Refused::Full,
+            WriteError::ReadOnly(_) | WriteError::Io(_) => Refused::Failed,
+        })?;
+
+        if self.world.shape().is_mirrored && !self.writer.has_fallen_short(asset) {
+            dsk2::acknowledged(&self.world, &self.machine, &key);
         }
-        Err(refused)
+        Ok(outcome)
     }
 
-    fn condition(&self, dir: &Dir) -> DirHealth {
+    pub(super) fn condition(&self, dir: &Dir) -> DirHealth {
         let drives = self.machine.drives();
         let drive = &drives[dir.drive];
         let is_slow = drive.slow >= SLOW_AFTER;
         let is_read_only = dir.read_only_reason().is_some();
         DirHealth { is_slow, is_read_only, space: drive.disk.space().ok() }
-    }
-
-    /// The directories in the order in which they are tried for a new chunk.
-    fn candidates(&self, key: &ChunkKey) -> Vec<&Arc<Dir>> {
-        let candidate = |dir: &Arc<Dir>| {
-            let condition = self.condition(dir);
-            let preference = condition.write_preference(DISK_FULL_PERCENT);
-            let holds =
-                preference != WritePreference::Slow && dir.reader.chunk_bytes(key).is_some();
-            let capacity_bytes = condition.space.map_or(0, |space| space.total);
-            DirCandidate {
-                dir: dir.id,
-                preference: if holds { WritePreference::HasChunk } else { preference },
-                capacity_bytes,
-            }
-        };
-        let candidates: Vec<_> = self.dirs.iter().map(candidate).collect();
-        rank_dirs(key, &candidates).into_iter().map(|at| &self.dirs[at]).collect()
     }
 
     pub(super) async fn get(&self, asset: AssetId, chunk: ChunkHash) -> Result<Bytes, Refused> {
@@ -503,6 +502,7 @@ impl Store {
         keys: &[ChunkKey],
         decided_at: u64,
     ) -> Vec<(ChunkKey, Result<DeleteOutcome, WriteError>)> {
+        let _deleting = self.deleting.lock().await;
         let copies =
             keys.iter().flat_map(|key| self.holders(key).into_iter().map(move |dir| (*key, dir)));
         let asked: Vec<_> = copies
@@ -533,6 +533,9 @@ impl Store {
 
     /// How many more bytes of chunks fit; `None` if a disk does not report that.
     pub(super) fn room_bytes(&self) -> Option<u64> {
+        if self.world.shape().is_mirrored {
+            return Some(mirrored_bytes(&rooms_of_disks(&self.views())));
+        }
         self.dirs.iter().map(|dir| self.condition(dir).available_bytes(DISK_FULL_PERCENT)).sum()
     }
 

@@ -157,6 +157,9 @@ pub(super) struct Record {
     /// The tracks of a damaged video that could not be read, and that no earlier run had copied.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) unsaved_tracks: Vec<String>,
+    /// What could be read of those tracks. Only `extract` uses it, and earlier releases ignore it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) salvaged: Vec<SalvagedTrack>,
     /// The video's revision when its record last changed. 0 if unknown.
     #[serde(default)]
     pub(super) revision: u64,
@@ -298,6 +301,11 @@ impl Record {
         self.missing_tracks().iter().all(|name| is_subtitles_or_poster(name))
     }
 
+    /// Lists the whole files and the salvaged ones.
+    pub(super) fn all_files(&self) -> impl Iterator<Item = &TrackFile> {
+        self.files.iter().chain(self.salvaged.iter().map(|salvaged| &salvaged.file))
+    }
+
     /// Takes the video and audio of an earlier record in place of its own.
     pub(super) fn keep_media_of(&mut self, earlier: &Self) {
         let media = earlier.files.iter().filter(|file| !is_subtitles_or_poster(&file.track));
@@ -311,7 +319,7 @@ impl Record {
 
     /// Fails if a path leaves the backup, since its files are read, written and deleted.
     pub(super) fn check_paths(&self, source: &Path) -> Result<(), Failure> {
-        let mut parts = self.files.iter().flat_map(|file| file.path.components());
+        let mut parts = self.all_files().flat_map(|file| file.path.components());
         if parts.all(|part| matches!(part, Component::Normal(_))) {
             return Ok(());
         }
@@ -336,6 +344,16 @@ pub(super) struct SavedSource {
     pub(super) chapters: Vec<Chapter>,
     /// 0 if unknown.
     pub(super) recorded_at_ms: u64,
+}
+
+/// A track with zeros in place of the bytes that were lost.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct SalvagedTrack {
+    /// Its hash is that of the file with the zeros.
+    pub(super) file: TrackFile,
+    /// The hash of the intact track.
+    pub(super) whole_sha256: String,
+    pub(super) missing_bytes: u64,
 }
 
 /// The file that holds one track of a video.

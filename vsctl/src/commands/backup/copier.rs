@@ -29,6 +29,7 @@ use super::{
     last_run::MissingVideo,
     media_centre,
     report::{Outcome, Report, Status},
+    salvage::Salvager,
     sidecars,
 };
 use crate::{
@@ -240,6 +241,16 @@ impl<'a> Copier<'a> {
             copy.keep_whole_media(earlier);
         }
 
+        if !self.app.dry_run {
+            let salvager = Salvager {
+                backup: &self.backup,
+                reader: &copy.reader,
+                retries: self.to_read.contains(&id),
+                app: self.app,
+            };
+            copy.record.salvaged = Box::pin(salvager.save(&copy.record, known.as_ref())).await;
+        }
+
         let detail = std::mem::take(&mut copy.detail);
         let outcome = self.write_record(copy, known).await?;
         if let Some(record) = self.backup.records.get(&id).filter(|_| !self.app.dry_run) {
@@ -447,6 +458,7 @@ impl<'a> Copier<'a> {
             file_modified_ms: video.file_modified_ms,
             source: None,
             unsaved_tracks: Vec::new(),
+            salvaged: Vec::new(),
             revision: video.revision,
             first_run_ms: self.run_ms,
         })

@@ -18,7 +18,7 @@ use super::{
     access, channels,
     contents::Backup,
     copier::Copier,
-    guards,
+    guards, heal,
     history::History,
     known::{self, Knowledge},
     last_run::{AccessOutcome, LastRun, MissingVideo},
@@ -28,7 +28,7 @@ use super::{
     reading::Reading,
     report::Report,
     runs::Run,
-    sinks, sources, supervised, watching,
+    salvage, sinks, sources, supervised, watching,
 };
 use crate::{
     app::{App, millis},
@@ -60,6 +60,9 @@ pub(crate) struct CreateArgs {
     /// Read every file, and replace damaged ones
     #[arg(long)]
     verify: bool,
+    /// First repair damaged videos from the backup
+    #[arg(long)]
+    heal: bool,
     /// Delete what has left the library; asks first
     #[arg(long)]
     prune: bool,
@@ -87,11 +90,8 @@ async fn run_locked(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
 
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     let settings = fetch_settings(app).await?;
-    if let Some(folder) = args.place.as_folder() {
-        if !args.new {
-            guards::check_not_gone(&folder, &Knowledge::fetch(&folder.place, app).await?)?;
-        }
-        guards::warn_if_on_own_disk(&folder, app).await?;
+    if let Some(folder) = args.place.as_folder().filter(|_| !args.new) {
+        guards::check_not_gone(&folder, &Knowledge::fetch(&folder.place, app).await?)?;
     }
 
     let mut orphaned = pin!(supervised::orphaned());
@@ -126,7 +126,7 @@ async fn update(
         if Backup::exists(&medium) { Backup::open(medium)? } else { Backup::empty(medium) };
 
     guards::check_claimed(&backup, &cluster, &library)?;
-    guards::check_same_library(&backup, &cluster, &listed)?;
+    guards::check_same_library(&backup, &cluster, &listed, app).await?;
     guards::check_keeps_list_of_missing(&backup, &cluster, &listed)?;
     guards::check_restore_finished(&backup, &cluster, &videos, app).await?;
     guards::check_same_naming(&backup, args.as_files)?;
@@ -145,7 +145,16 @@ async fn update(
         tiers.map(|tier| (tier.name, tier.bucket.unwrap_or_default().place)).collect();
 
     let has_quorum = has_quorum(app).await;
+    let unhealed =
+        if args.heal && has_quorum { Box::pin(heal::run(&backup, app)).await? } else { Vec::new() };
+    if !app.dry_run {
+        salvage::remove_unfinished(&backup);
+    }
+
+    let is_on_own_disk =
+        !backup.medium.is_bucket() && guards::warn_if_on_own_disk(&backup.root, app).await?;
     let mut update = Update::begin(backup, library, has_quorum, args, app)?;
+    update.known.is_on_own_disk = is_on_own_disk;
     update.copy_library(&videos, &mut report).await.map_err(|failure| match failure.code {
         ErrorCode::NoSpace => failure.hint("free some space, then run the same command"),
         _ => failure,
@@ -178,7 +187,7 @@ async fn update(
     if supervised::is_supervised() {
         return supervised::outcome(report.print("copied", true)?);
     }
-    report.finish("copied", Vec::new())
+    report.finish("copied", unhealed)
 }
 
 /// Without `--stale`, the run has got this far only because there is a quorum.

@@ -25,7 +25,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    contents::{Backup, Record, TrackFile, lower_case},
+    contents::{Backup, Record, SalvagedTrack, TrackFile, lower_case},
     joined::join_tracks_of,
     medium::{folder::check_parent_exists, place::BackupPlace, scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
@@ -34,7 +34,9 @@ use super::{
 };
 use crate::{
     app::App,
-    commands::download::{file::has_content, names::paths_by_title, sink::file_error},
+    commands::download::{
+        file::has_content, names::paths_by_title, salvage::salvaged_name, sink::file_error,
+    },
 };
 
 const AFTER_HELP: &str = "\
@@ -106,7 +108,7 @@ impl Extractor<'_> {
     /// Writes every file of a video that can be read. Fails afterwards if one cannot.
     async fn extract(&mut self, record: &Record) -> Result<Outcome, Failure> {
         self.written_bytes = 0;
-        let mut failure = None;
+        let mut failure = self.extract_salvaged(record).await.err();
         let main_path = match self.extract_media(record).await {
             Ok(path) => path,
             Err(failed) if failed.code != ErrorCode::Integrity => return Err(failed),
@@ -125,6 +127,21 @@ impl Extractor<'_> {
         failure.map_or_else(|| check_whole(record), Err)?;
         let status = if self.written_bytes > 0 { Status::Extracted } else { Status::Present };
         Ok(Outcome { status, bytes: self.written_bytes })
+    }
+
+    /// Writes what was left of a damaged video, under names that say so.
+    async fn extract_salvaged(&mut self, record: &Record) -> Result<(), Failure> {
+        for SalvagedTrack { file, missing_bytes, .. } in &record.salvaged {
+            let paths = self
+                .paths_for(record, &record.file_name, &file.track)
+                .map(|path| salvaged_name(&path));
+            let path = self.write(record, Origin::Backup(file), paths).await?;
+            self.app.print_message(&sanitize(&format!(
+                "! {} has zeros in place of {missing_bytes} bytes",
+                path.display()
+            )));
+        }
+        Ok(())
     }
 
     /// Writes the original, or else the joined tracks. Returns the path of the file.

@@ -1,13 +1,14 @@
 //! The checks that keep a run of `create` from harming a backup, or from making one in vain.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, path::Path};
 
-use vs_client::{cli::file_system::file_system_of, rpc};
+use vs_client::{cli::file_system::failure_domains_of, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, VideoId},
     text::{counted, sanitize},
 };
+use vs_json::filter::Filter;
 use vs_wire::v1;
 
 use super::{
@@ -16,7 +17,7 @@ use super::{
     known::Knowledge,
     medium::files::Medium,
 };
-use crate::app::App;
+use crate::{app::App, commands::ls::all_videos};
 
 /// An empty folder where the library had a backup is most likely a disk that is not mounted.
 pub(super) fn check_not_gone(folder: &Medium, library: &Knowledge) -> Result<(), Failure> {
@@ -29,21 +30,23 @@ pub(super) fn check_not_gone(folder: &Medium, library: &Knowledge) -> Result<(),
         .hint("mount its disk, or add `--new` to begin another backup there"))
 }
 
-/// Warns of a folder that would be lost together with a disk of the library.
-pub(super) async fn warn_if_on_own_disk(folder: &Medium, app: &App) -> Result<(), Failure> {
-    let Some(file_system) = file_system_of(&folder.root) else { return Ok(()) };
-    let is_there = |node: &&v1::NodeInfo| {
-        node.report.as_ref().is_some_and(|report| report.file_systems.contains(&file_system))
+/// Warns of a folder that would be lost together with a disk of the library. Returns whether it would.
+pub(super) async fn warn_if_on_own_disk(folder: &Path, app: &App) -> Result<bool, Failure> {
+    let domains = failure_domains_of(folder);
+    let is_there = |node: &v1::NodeInfo| {
+        node.report
+            .iter()
+            .flat_map(|report| &report.file_systems)
+            .any(|name| domains.contains(name))
     };
+    let Some(node) = app.status().await?.nodes.into_iter().find(is_there) else { return Ok(false) };
 
-    if let Some(node) = app.status().await?.nodes.iter().find(is_there) {
-        app.print_message(&sanitize(&format!(
-            "! {} is on the same file system as the data of {}, so one failed disk loses both",
-            folder.place,
-            NodeId(node.id)
-        )));
-    }
-    Ok(())
+    app.print_message(&sanitize(&format!(
+        "! {} is on the same disk as the data of {}, so one failed disk loses both",
+        folder.display(),
+        NodeId(node.id)
+    )));
+    Ok(true)
 }
 
 /// A recovered library may be older than its backup, and would replace newer details by its own.
@@ -92,11 +95,21 @@ pub(super) async fn check_not_rolled_back(
 
 /// Another cluster may continue a backup only if it has the videos of that backup, as it does after
 /// a restore.
-pub(super) fn check_same_library(
+pub(super) async fn check_same_library(
     backup: &Backup,
     cluster: &str,
     listed: &BTreeSet<VideoId>,
+    app: &App,
 ) -> Result<(), Failure> {
+    if backup.header.cluster == cluster {
+        return Ok(());
+    }
+
+    // A restored video may have been trashed since, and another restore would leave it there.
+    let trashed = all_videos(&Filter::parse("status=trashed")?, app).await?;
+    let mut listed = listed.clone();
+    listed.extend(trashed.iter().flat_map(|video| video.id.parse::<VideoId>()));
+
     // A restore leaves out the removed videos, so they are not expected of a library that has at
     // least one video of the backup.
     let is_related = backup.ids().any(|id| listed.contains(&id));
@@ -104,7 +117,7 @@ pub(super) fn check_same_library(
         !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed)
     };
     let missing = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
-    if backup.header.cluster == cluster || missing == 0 {
+    if missing == 0 {
         return Ok(());
     }
 

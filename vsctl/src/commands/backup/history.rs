@@ -272,7 +272,7 @@ impl History {
     /// The paths of the files of all runs.
     pub(super) fn used_files(&self, backup: &Backup) -> BTreeSet<PathBuf> {
         let earlier = self.earlier.values().flatten().map(|it| &it.record);
-        let files = backup.records.values().chain(earlier).flat_map(|record| &record.files);
+        let files = backup.records.values().chain(earlier).flat_map(Record::all_files);
         files.map(|file| backup.root.join(&file.path)).collect()
     }
 

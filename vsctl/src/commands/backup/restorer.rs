@@ -70,8 +70,7 @@ impl Restorer<'_> {
             return Ok(Outcome::without_bytes(Status::Trashed));
         }
 
-        let replaced_ms =
-            video.settings.as_ref().and_then(|settings| settings.video_facts().replaced_ms);
+        let replaced_ms = replaced_ms_of(&video);
         if replaced_ms != record.own.facts.replaced_ms && self.version >= CHANNELS_VERSION {
             self.keep_other_content(record, &video, replaced_ms).await?;
             return Ok(Outcome::without_bytes(Status::Present));
@@ -94,6 +93,22 @@ impl Restorer<'_> {
             Status::Present
         };
         Ok(Outcome::without_bytes(status))
+    }
+
+    /// Repairs a video if it is still damaged, and the record has all of its present content. Returns
+    /// whether it has.
+    pub(super) async fn heal(&self, record: &Record) -> Result<bool, Failure> {
+        let Some(detail) = self.find(record).await? else { return Ok(false) };
+        let video = detail.video.clone().unwrap_or_default();
+        let is_wanted = video.damaged && video.status() != v1::VideoStatus::Trashed;
+        let is_same_content = replaced_ms_of(&video) == record.own.facts.replaced_ms;
+
+        // A repair from a partial record would drop tracks that the library may still get back.
+        let can_heal = is_wanted && is_same_content && check_whole(record).is_ok();
+        if can_heal {
+            self.repair(record, &detail).await?;
+        }
+        Ok(can_heal)
     }
 
     async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
@@ -209,4 +224,9 @@ impl Restorer<'_> {
         }
         has
     }
+}
+
+/// Returns when the video was last trimmed or given another file.
+fn replaced_ms_of(video: &v1::Video) -> Option<u64> {
+    video.settings.as_ref().and_then(|settings| settings.video_facts().replaced_ms)
 }

@@ -12,7 +12,10 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::medium::{folder::place_of, place::is_in_bucket};
+use super::{
+    guards::warn_if_on_own_disk,
+    medium::{folder::place_of, place::is_in_bucket},
+};
 use crate::{
     app::App,
     commands::tier::options::NewBucketOptions,
@@ -146,6 +149,7 @@ async fn prepare_folder(
         }
     };
 
+    warn_if_on_own_disk(Path::new(path), app).await?;
     Ok(v1::SetBackupScheduleRequest {
         bucket: Some(v1::BucketSettings { place: place_of(Path::new(path)), ..Default::default() }),
         minute_of_day: args.at,

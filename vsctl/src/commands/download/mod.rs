@@ -5,6 +5,7 @@ pub(crate) mod join;
 pub(crate) mod names;
 pub(crate) mod nfo;
 mod recording;
+pub(crate) mod salvage;
 pub(crate) mod sink;
 mod source;
 
@@ -16,7 +17,11 @@ use std::{
     sync::Arc,
 };
 
-use self::source::{Source, with_file_name};
+use self::{
+    file::{TrackSource, put_in_place},
+    salvage::{SalvagedFile, salvaged_name},
+    source::{Source, with_file_name},
+};
 use clap::Args;
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use vs_client::{
@@ -86,6 +91,9 @@ pub(crate) struct DownloadArgs {
     /// Replace the one file if it exists
     #[arg(long)]
     force: bool,
+    /// Of a damaged video, write what is left to NAME.salvaged.EXT
+    #[arg(long, conflicts_with_all = ["all", "resume"])]
+    salvage: bool,
 }
 
 row! {
@@ -114,6 +122,14 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
         ([id], to) if to.is_none_or(is_file) => return download_one(id, to, &args, app).await,
         ([id, second], None) if !is_other_video(id, second, app).await? => {
             return download_one(id, Some(&args.words[1]), &args, app).await;
+        }
+        ([id], Some(folder)) if args.salvage => {
+            return download_one(id, Some(&folder.join("")), &args, app).await;
+        }
+        _ if args.salvage => {
+            return Err(Failure::new(ErrorCode::Invalid, "`--salvage` is for one video")
+                .hint("vsctl ls --filter status=damaged")
+                .into());
         }
         (_, Some(to)) if is_stdout(to) || to.is_file() => {
             return Err(Failure::new(ErrorCode::Invalid, "several videos do not go into one file")
@@ -187,6 +203,103 @@ async fn open_video(typed: &str, app: &App) -> Result<Arc<VideoReader>, Failure>
 }
 
 async fn download_one(
+    id: &str,
+    dest: Option<&Path>,
+    args: &DownloadArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    if args.salvage {
+        return salvage_one(id, dest, args, app).await;
+    }
+
+    let downloaded = Box::pin(download_verified(id, dest, args, app)).await;
+    downloaded.map_err(|error| with_salvage_hint(error, id, &args.track))
+}
+
+/// Adds the way on to the error for a video that is damaged.
+fn with_salvage_hint(error: anyhow::Error, id: &str, track: &str) -> anyhow::Error {
+    let failure =
+        error.downcast_ref::<Failure>().filter(|failure| failure.code == ErrorCode::Integrity);
+    let Some(failure) = failure.filter(|failure| failure.hint.is_none()) else { return error };
+
+    let mut command = format!("vsctl download {} --salvage", human::shell_quote(id));
+    if track != ORIGINAL_TRACK {
+        command += &format!(" --track {}", human::shell_quote(track));
+    }
+    failure
+        .clone()
+        .hint(format!("`vsctl status` says how to repair it; get what is left with `{command}`"))
+        .into()
+}
+
+/// Writes what can be read. It succeeds, and uses the usual name, only if that is everything.
+async fn salvage_one(
+    id: &str,
+    dest: Option<&Path>,
+    args: &DownloadArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    if dest.is_some_and(is_stdout) {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "`--salvage` needs a file, whose name marks it",
+        )
+        .hint("name one, or leave `-` out")
+        .into());
+    }
+    let reader = &open_video(id, app).await?;
+    let manifest = reader.manifest();
+    let track = source::find_track(&manifest, &args.track)?;
+    let whole = destination(dest, &manifest, track)?;
+    let partial = salvaged_name(&whole);
+    check_free(&partial, args.force)?;
+    if app.dry_run {
+        app.print_plan(&sanitize(&format!(
+            "plan: write what can be read to {}",
+            partial.display()
+        )));
+        return Ok(Exit::Ok);
+    }
+
+    let salvaged = {
+        let task = &app.progress_reporter().task(&partial.display().to_string());
+        SalvagedFile::fetch(
+            TrackSource { connector: app.connector(), reader, track, task },
+            &scratch_folder(dest),
+            app,
+        )
+        .await?
+    };
+    if salvaged.sha256 == track.sha256 {
+        check_free(&whole, args.force)?;
+        put_in_place(salvaged.file.path(), &whole, args.force)?;
+        let row = FileRow::new(&whole, &manifest, track);
+        output::item(&app.style, &FILES, &row, |_, _| summary(&manifest, &row, "verified", app))?;
+        return Ok(Exit::Ok);
+    }
+
+    let remedy = "`vsctl status` says how to repair the video";
+    if salvaged.missing_bytes() + track.init.len() as u64 == track.bytes {
+        return Err(Failure::new(
+            ErrorCode::Integrity,
+            format!("nothing of track {} can be read", track.name),
+        )
+        .hint(format!("{remedy}; `--track v0` may have the picture"))
+        .into());
+    }
+    put_in_place(salvaged.file.path(), &partial, args.force)?;
+    let what = format!(
+        "{} has zeros in place of {} of {}",
+        partial.display(),
+        human::bytes(&app.style, salvaged.missing_bytes()),
+        human::bytes(&app.style, track.bytes)
+    );
+    let gaps =
+        salvaged.gaps.iter().map(|gap| gap.describe(track.bytes, manifest.video.duration_ms));
+    Err(gaps.fold(Failure::new(ErrorCode::Integrity, what), Failure::because).hint(remedy).into())
+}
+
+async fn download_verified(
     id: &str,
     dest: Option<&Path>,
     args: &DownloadArgs,
@@ -316,6 +429,7 @@ async fn download_into_folder(
         match download_by_title(id, args, &mut taken, app).await {
             Ok(row) => rows.push(row),
             Err(error) => {
+                let error = with_salvage_hint(error, id, &args.track);
                 match failure_from_chain(error.chain())
                     .filter(|failure| failure.code != ErrorCode::NoSpace)
                 {

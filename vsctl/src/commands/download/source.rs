@@ -88,7 +88,10 @@ pub(super) fn with_file_name(manifest: &VideoManifest) -> v1::Video {
     video
 }
 
-fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, Failure> {
+pub(super) fn find_track<'a>(
+    manifest: &'a VideoManifest,
+    name: &str,
+) -> Result<&'a Track, Failure> {
     if let Some(track) = manifest.track(name) {
         return Ok(track);
     }

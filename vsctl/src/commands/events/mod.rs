@@ -1,4 +1,5 @@
-//! `vsctl events` and `vsctl sink …`.
+//! `vsctl events`, `vsctl notify …` and `vsctl sink …`.
 
+pub(crate) mod notify;
 pub(crate) mod sink;
 pub(crate) mod stream;

@@ -15,6 +15,7 @@ mod duplicate;
 pub(crate) mod files;
 mod fill_in;
 mod forecast;
+pub(crate) mod healable;
 pub(crate) mod limits;
 mod live_photo;
 pub(crate) mod naming;

@@ -41,7 +41,7 @@ const STDIN_NAME: &str = "stdin";
 pub(crate) const DUPLICATE: &str = "the library had the same bytes already";
 
 /// Options that all files of a command share.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct TransferOptions {
     pub(crate) options: VideoOptions,
     pub(crate) wait: WaitUntil,
@@ -140,7 +140,8 @@ pub(crate) async fn upload_file(
     }
 
     // Its subtitles or its description may have been removed on purpose.
-    let is_left = session.deduplicated && transfer.options.on_duplicate == OnDuplicate::Leave;
+    let is_known = session.deduplicated || !transfer.options.restored.repairs.is_empty();
+    let is_left = is_known && transfer.options.on_duplicate == OnDuplicate::Leave;
     if is_left || session.is_of_another {
         outcome.session = Some(session);
         return outcome;

@@ -20,6 +20,7 @@ pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
         all_read_at_ms: backup.all_read_ms.unwrap_or(0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
+        is_on_own_disk: backup.is_on_own_disk,
     };
     Ok(v1::BackupList {
         items: notes.backups.into_iter().map(to_wire).collect(),
@@ -33,7 +34,8 @@ pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
 /// it.
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
-    if !meta.read().await?.view().upgrade()?.has_recovery() {
+    let upgrade = meta.read().await?.view().upgrade()?;
+    if !upgrade.has_recovery() {
         return Ok(());
     }
 
@@ -43,6 +45,7 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
+        is_on_own_disk: backup.is_on_own_disk && upgrade.has_backup_disk_note(),
     };
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
 }

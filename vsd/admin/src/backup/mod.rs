@@ -6,6 +6,7 @@
 //! before the last backup that it has restored.
 
 pub(crate) mod channels;
+mod damage_watch;
 mod folders;
 pub(crate) mod known;
 pub mod nightly;

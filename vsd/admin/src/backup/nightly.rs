@@ -14,17 +14,22 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, config::Config, system::wall_ms};
-use vsd_cluster::tier::{service::TierService, status::bucket_info};
+use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::{
-    AccessCommand, Command, TierCommand, View,
+    AccessCommand, Command, TierCommand,
     table::{
         AccountRole, Grant, LeaderTerm, Scope, TokenRecord,
         tiers::{BackupSchedule, BucketAccess, NodeFolder},
     },
 };
+use vsd_library::Library;
 use vsd_meta::Meta;
 
-use super::nightly_child::{HOME_FOLDER, run_child};
+use super::{
+    damage_watch::DamageWatch,
+    nightly_child::{HOME_FOLDER, run_child},
+};
+use crate::status::backup_schedule::describe;
 
 const MINUTES_PER_DAY: u32 = 24 * 60;
 const TOKEN_LABEL: &str = "nightly backup";
@@ -43,30 +48,18 @@ enum Duty {
     BackUp(Box<BackupSchedule>, Option<LeaderTerm>),
 }
 
-pub(crate) fn describe(view: &View<'_>) -> Result<v1::BackupSchedule, Failure> {
-    let Some(schedule) = view.backup_schedule()? else { return Ok(v1::BackupSchedule::default()) };
-    Ok(v1::BackupSchedule {
-        next_run_ms: schedule.next_run_ms(wall_ms()),
-        node: schedule.folder.as_ref().map(|folder| folder.node.0),
-        bucket: Some(v1::BucketInfo { place: schedule.place(), ..bucket_info(schedule.access) }),
-        minute_of_day: schedule.minute_of_day,
-        set_ms: schedule.set_ms,
-        last_run_ms: schedule.last_run.as_ref().map_or(0, |run| run.ended_ms),
-        error: schedule.last_run.and_then(|run| run.failure).unwrap_or_default(),
-    })
-}
-
 /// Keeps the schedule, and makes the backup when it is due. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct BackupScheduler {
     meta: Meta,
     /// A bucket for backups is tried, sealed and opened as that of a tier is.
     tiers: TierService,
+    library: Library,
 }
 
 impl BackupScheduler {
-    pub fn new(tiers: TierService) -> Self {
-        Self { meta: tiers.meta.clone(), tiers }
+    pub fn new(tiers: TierService, library: Library) -> Self {
+        Self { meta: tiers.meta.clone(), tiers, library }
     }
 
     #[boxed]
@@ -154,9 +147,10 @@ impl BackupScheduler {
         let _ = fs::remove_dir_all(config.node.data_dir.join(HOME_FOLDER));
 
         let mut known = Duty::None;
+        let mut damage = DamageWatch::default();
         loop {
             self.meta.poller().sleep(self.meta.timing().migration_scan).await;
-            if let Err(failure) = self.do_duty(&mut known, &config).await {
+            if let Err(failure) = self.do_duty(&mut known, &mut damage, &config).await {
                 tracing::warn!(%failure, "cannot run or record the nightly backup; will retry");
                 known = Duty::None;
                 sleep(self.meta.timing().migration_retry).await;
@@ -185,20 +179,24 @@ impl BackupScheduler {
     }
 
     /// Does one round of what this node is on duty for. `known` is the duty of the last round.
-    async fn do_duty(&self, known: &mut Duty, config: &Config) -> Result<(), Failure> {
+    async fn do_duty(
+        &self,
+        known: &mut Duty,
+        damage: &mut DamageWatch,
+        config: &Config,
+    ) -> Result<(), Failure> {
         let duty = self.duty()?;
         if duty != *known && duty != Duty::None {
             self.revoke_tokens().await?;
         }
         known.clone_from(&duty);
 
+        let Duty::BackUp(schedule, _) = &duty else { return Ok(()) };
         let now_ms = wall_ms();
-        match &duty {
-            Duty::BackUp(schedule, _) if schedule.next_run_ms(now_ms) <= now_ms => {
-                self.back_up(schedule, &duty, config).await
-            }
-            _ => Ok(()),
+        if damage.has_new(&self.library).await? || schedule.next_run_ms(now_ms) <= now_ms {
+            self.back_up(schedule, &duty, config).await?;
         }
+        Ok(())
     }
 
     /// Makes one backup, and records its result. A run that is superseded records nothing, so the
@@ -281,7 +279,7 @@ impl BackupScheduler {
 }
 
 fn grant_of_a_run() -> Grant {
-    Grant::Api { scopes: [Scope::Read, Scope::Operate, Scope::Admin].into() }
+    Grant::Api { scopes: [Scope::Read, Scope::Upload, Scope::Operate, Scope::Admin].into() }
 }
 
 /// Whether this is an open token that [`BackupScheduler::issue_token`] has made. An admin may have made

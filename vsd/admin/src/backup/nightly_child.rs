@@ -47,12 +47,14 @@ pub(crate) async fn run_child(
     token: Option<&Token>,
 ) -> Result<(), Failure> {
     let home = std::path::absolute(config.node.data_dir.join(HOME_FOLDER));
-    let inherited = ["PATH", "SSL_CERT_FILE", "SSL_CERT_DIR"];
+    let inherited = ["PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "TMPDIR"];
     let mut command = Command::new(program());
     command
-        .args(["backup", "create", &schedule.place(), "--quiet"])
+        .args(["backup", "create", &schedule.place(), "--heal", "--quiet"])
         .arg(format!("--endpoint={}", config.node.local_addr()))
         .env_clear()
+        // A video from a bucket passes through this folder, and /tmp is often in memory.
+        .env("TMPDIR", "/var/tmp")
         .envs(inherited.into_iter().filter_map(|name| Some((name, env::var_os(name)?))))
         .env("HOME", home.map_err(|error| not_started(&error))?)
         .env(SUPERVISOR_VARIABLE, tiers.meta.cluster_id().to_string());

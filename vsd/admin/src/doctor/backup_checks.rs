@@ -1,22 +1,18 @@
 //! The checks of the ways back: whether backups are intact, whether tiers have snapshots, and
 //! whether buckets free what is deleted.
 
-use std::time::Duration;
-
 use vs_client::s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS};
 use vs_core::{
     limit::RECOVERY_VERSION,
     text::{counted, shell_quote},
-    unit::{DAY_MS, human_ago},
+    unit::DAY_MS,
 };
 use vs_wire::v1;
 use vsd_core_state::meta::table::notes::KnownBackup;
 
 use super::check::Check;
+use crate::status::backup_problems::{ago, in_use};
 
-/// How long a place may go without a run before it counts as given up, unless it is the last one
-/// that was used.
-const IN_USE_MS: u64 = 60 * DAY_MS;
 /// How long ago all of a backup may last have been read. Nightly runs read everything within a
 /// month, so this leaves room for some that fail.
 const ALL_READ_AGE_MAX_MS: u64 = 90 * DAY_MS;
@@ -29,22 +25,13 @@ pub(crate) fn run(
     cluster_version: u32,
     now_ms: u64,
 ) -> Vec<Check> {
-    let is_in_use = |backup: &&KnownBackup| {
-        let is_recent = |run_ms: u64| now_ms.saturating_sub(run_ms) < IN_USE_MS;
-        backup.run_ms.is_some_and(|run_ms| is_recent(run_ms) || Some(*backup) == backups.last())
-    };
-    let in_use: Vec<_> = backups.iter().filter(is_in_use).collect();
-
+    let in_use = in_use(backups, now_ms);
     let checks = [
         backup_files(&in_use, now_ms),
         tier_snapshots(tiers, cluster_version, now_ms),
         bucket_versions(tiers, &in_use),
     ];
     checks.into_iter().flatten().collect()
-}
-
-fn ago(at_ms: u64, now_ms: u64) -> String {
-    human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)))
 }
 
 fn backup_files(backups: &[&KnownBackup], now_ms: u64) -> Option<Check> {
@@ -130,7 +117,7 @@ mod tests {
             run_ms: Some(NOW_MS - run_days_ago * DAY_MS),
             all_read_ms: Some(NOW_MS - read_days_ago * DAY_MS),
             damaged_videos: damaged,
-            keeps_versions: false,
+            ..KnownBackup::default()
         }
     }
 

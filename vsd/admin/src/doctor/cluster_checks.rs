@@ -19,12 +19,14 @@ use super::{
     health::Health,
     sink_check,
 };
-use crate::{node::Node, status::problems::Subject};
+use crate::{
+    node::Node,
+    status::{backup_problems::ago, problems::Subject},
+};
 
 const DAY: Duration = Duration::from_secs(86_400);
 const DISK_DAYS_WARN: u32 = 30;
 const DISK_DAYS_FAIL: u32 = 7;
-const BACKUP_DAYS_MAX: u32 = 8;
 /// Entries that a member may be behind the leader.
 const LAG_MAX: u64 = 1_000;
 /// How many voters, storage nodes and zones a cluster should have. With fewer, one failure stops
@@ -79,7 +81,8 @@ pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) ->
         .chain(data(health))
         .chain(resumable)
         .chain(production(health))
-        .chain([snapshot(health), sink_check::run(&health.sinks, wall_ms())])
+        .chain(precautions(health))
+        .chain([snapshot(health), sink_check::run(&health.sinks.items, wall_ms())])
         .chain(tiers(health))
         .chain(nightly_backup(health))
         .chain(backup_checks::run(&health.status.tiers, &health.backups, health.version, wall_ms()))
@@ -92,21 +95,28 @@ fn tiers(health: &Health) -> Option<Check> {
         .then(|| health.check(Subject::Tiers, format!("{} can be used", counted(count, "tier"))))
 }
 
-/// Checks the nightly backup, if there is one. A backup that somebody has made by hand does not
-/// hide that this one fails.
 fn nightly_backup(health: &Health) -> Option<Check> {
-    let v1::BackupSchedule { bucket, last_run_ms, error, .. } = &health.nightly_backup;
+    let v1::BackupSchedule { bucket, last_run_ms, .. } = &health.nightly_backup;
     let place = &bucket.as_ref()?.place;
-    let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(*last_run_ms)));
-    let detail = match (last_run_ms, error.as_str()) {
-        (0, _) => format!("the first to {place} has not ended yet"),
-        (_, "") => format!("the last to {place} was completed {ago}"),
-        _ => format!("the last to {place} has failed {ago}: {error}"),
+    let detail = match last_run_ms {
+        0 => format!("the first to {place} has not ended yet"),
+        _ => format!("the last to {place} was completed {}", ago(*last_run_ms, wall_ms())),
     };
-    Some(
-        Check::new("nightly-backup", detail)
-            .warn_if(!error.is_empty() || health.is_nightly_backup_old(), "vsctl backup schedule"),
-    )
+    Some(health.check(Subject::NightlyBackup, detail))
+}
+
+/// Whether a dead disk costs no more than it must, and whether the owner would hear of it.
+fn precautions(health: &Health) -> [Check; 3] {
+    let notifiers: Vec<_> =
+        health.sinks.notifiers.iter().map(|notifier| notifier.name.clone()).collect();
+    [
+        health.check(Subject::Scattered, "no video with one copy needs several disks"),
+        health.check(Subject::BackupDisk, "the library does not rely on a backup on its own disks"),
+        health.check(
+            Subject::Notifiers,
+            list_or(&notifiers, "there are none; `vsctl notify add URL` sends problems to you"),
+        ),
+    ]
 }
 
 /// Whether the cluster has a leader, and whether its members keep up.
@@ -141,7 +151,7 @@ fn availability(health: &Health) -> [Check; 3] {
 }
 
 /// Whether the videos are intact, and whether there is room for more.
-fn data(health: &Health) -> [Check; 8] {
+fn data(health: &Health) -> [Check; 9] {
     let chunks = match health.moves {
         Some(_) => health.check(Subject::Redundancy, "every chunk has all its replicas"),
         None => Check::new("redundancy", "not known: no leader answers")
@@ -161,6 +171,9 @@ fn data(health: &Health) -> [Check; 8] {
                 counted(left.as_secs() / DAY.as_secs(), "day")
             )
         });
+    let mirror = Some(health.status.disk_survival.as_str())
+        .filter(|it| !it.is_empty())
+        .unwrap_or("no mirror is degraded");
     let more_room = "add a disk or a node, or empty the trash: `vsctl df`";
 
     [
@@ -169,6 +182,7 @@ fn data(health: &Health) -> [Check; 8] {
         health.check(Subject::Videos, "no video is damaged"),
         health.check(Subject::Uploads, "none depends on a node that is down or removed"),
         health.check(Subject::Disks, "all chunk directories take writes"),
+        health.check(Subject::Mirror, mirror),
         health.check(Subject::Metadata, "no replica is known to differ, and no journal fails"),
         health.check(Subject::Encryption, "it is the same on all nodes"),
         Check::new("disk-days", left)
@@ -215,11 +229,13 @@ fn production(health: &Health) -> [Check; 6] {
         .iter()
         .filter(|job| job.state == JobState::Failed && job.ended_ms.is_some_and(is_recent));
     let failed: Vec<_> = failed.map(|job| format!("{} failed", job.id)).collect();
+    // One machine is a choice, and the checks of its disks and its backup say what it needs.
+    let is_cluster = nodes.len() > 1;
     let add = "add machines: `vsctl node add --help`";
 
     [
         health.check(Subject::Voters, counted(health.cluster.voters, "voter")).warn_if(
-            (health.cluster.voters as usize) < REDUNDANT_COUNT,
+            is_cluster && (health.cluster.voters as usize) < REDUNDANT_COUNT,
             format!("three go on when one fails; {add}"),
         ),
         health
@@ -235,7 +251,10 @@ fn production(health: &Health) -> [Check; 6] {
                 zones.len() == 2,
                 "with two zones, one holds two of three copies: `vsctl node set NODE --zone Z`",
             )
-            .warn_if(storing.len() < REDUNDANT_COUNT, format!("keep a backup, or {add}")),
+            .warn_if(
+                is_cluster && storing.len() < REDUNDANT_COUNT,
+                format!("keep a backup, or {add}"),
+            ),
         health
             .check(Subject::Versions, Vec::from_iter(versions.iter().cloned()).join(", "))
             .warn_if(
@@ -248,13 +267,14 @@ fn production(health: &Health) -> [Check; 6] {
                 health.version < COMMAND_VERSION,
                 "new features wait for it: `vsctl cluster upgrade status`",
             ),
-        Check::new(
-            "backup",
-            age.map_or("none was made".to_owned(), |age| {
-                format!("the last was completed {}", human_ago(age))
-            }),
-        )
-        .warn_if(age.is_none_or(|age| age > DAY * BACKUP_DAYS_MAX), "vsctl backup create DIR"),
+        health
+            .check(
+                Subject::Backup,
+                age.map_or("none was made".to_owned(), |age| {
+                    format!("the last was completed {}", human_ago(age))
+                }),
+            )
+            .warn_if(age.is_none(), "vsctl backup create DIR"),
         Check::new(
             "jobs",
             list_or(&failed, &format!("none failed within {}", human_duration(DAY))),

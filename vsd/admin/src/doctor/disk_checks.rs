@@ -3,16 +3,13 @@
 use std::{
     fs,
     io::Write,
-    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     process::Command,
     time::{Duration, Instant},
 };
 
-use nix::sys::{
-    stat::{major, minor},
-    statvfs::statvfs,
-};
+use nix::sys::statvfs::statvfs;
+use vs_client::cli::block_device::{Mount, disks_of};
 use vs_core::unit::{human_bytes, human_duration};
 use vsd_base::config::Config;
 
@@ -33,8 +30,10 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
     let dirs: Vec<_> =
         std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
 
-    let kinds: Vec<_> =
-        dirs.iter().map(|dir| (dir, file_system(dir).unwrap_or_default())).collect();
+    let kinds: Vec<_> = dirs
+        .iter()
+        .map(|dir| (dir, Mount::of(dir).map(|mount| mount.kind).unwrap_or_default()))
+        .collect();
     let on = |wanted: &[&str]| -> Vec<_> {
         kinds
             .iter()
@@ -52,8 +51,8 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
     let few_inodes: Vec<_> =
         few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
 
-    let spins = block_device(root).and_then(|device| {
-        Some(fs::read_to_string(device.join("queue/rotational")).ok()?.trim() == "1")
+    let spins = disks_of(root).first().and_then(|disk| {
+        Some(fs::read_to_string(format!("/sys/block/{disk}/queue/rotational")).ok()?.trim() == "1")
     });
     let (sync, is_slow) = sync_check(config);
     let kind = match spins {
@@ -127,30 +126,6 @@ fn space(config: &Config, dirs: &[&PathBuf]) -> Check {
         .warn_if(percent >= u64::from(config.storage.warn_percent), remedy)
 }
 
-/// The type of the innermost mount that holds a path.
-fn file_system(path: &Path) -> Option<String> {
-    let path = path.canonicalize().ok()?;
-    let mounts = fs::read_to_string("/proc/self/mounts").ok()?;
-
-    let holding = mounts.lines().filter_map(|line| {
-        let mut fields = line.split(' ').skip(1);
-        let point = fields.next()?.replace("\\040", " ");
-        Some((point.len(), fields.next()?)).filter(|_| path.starts_with(point))
-    });
-    holding.max_by_key(|(length, _)| *length).map(|(_, kind)| kind.to_owned())
-}
-
-/// The whole disk in `/sys`, also for a partition.
-fn block_device(path: &Path) -> Option<PathBuf> {
-    let id = fs::metadata(path).ok()?.dev();
-    let device = fs::canonicalize(format!("/sys/dev/block/{}:{}", major(id), minor(id))).ok()?;
-    if device.join("partition").exists() {
-        device.parent().map(Path::to_owned)
-    } else {
-        Some(device)
-    }
-}
-
 /// The median time of a few small writes with a sync each.
 fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     let path = dir.join("doctor.tmp");
@@ -172,7 +147,8 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
 fn smart(dirs: &[&PathBuf]) -> Check {
     let mut devices: Vec<_> = dirs
         .iter()
-        .filter_map(|dir| Some(Path::new("/dev").join(block_device(dir)?.file_name()?)))
+        .flat_map(|dir| disks_of(dir))
+        .map(|disk| Path::new("/dev").join(disk))
         .collect();
     devices.sort();
     devices.dedup();
@@ -201,6 +177,6 @@ fn smart(dirs: &[&PathBuf]) -> Check {
     )
     .fail_if(
         known.iter().any(|(_, passed)| !passed),
-        "replace the disk, or move its videos away: `vsctl node drain NODE`",
+        "move its videos to other disks with storage.drain_dirs, or to other nodes with `vsctl node drain NODE`",
     )
 }

@@ -19,15 +19,15 @@ use vsd_events::sinks;
 
 use super::check::Check;
 use crate::{
-    backup::nightly,
     node::Node,
     status::{
+        backup_problems::of_nightly,
+        backup_schedule,
         problems::{Problem, REPLICAS, Subject},
         report::Survey,
     },
 };
 
-const NIGHTLY_BACKUP_AGE_MAX: Duration = Duration::from_secs(2 * 86_400);
 /// The period whose uploads tell how fast the disks fill.
 const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
 /// The shortest such period. A younger library counts its own age, but no less than this, because
@@ -51,7 +51,7 @@ pub struct Health {
     pub version: u32,
     /// The newest ones.
     pub jobs: Vec<JobRecord>,
-    pub(crate) sinks: Vec<v1::Sink>,
+    pub(crate) sinks: v1::Sinks,
     pub(crate) nightly_backup: v1::BackupSchedule,
     events: u64,
 }
@@ -97,7 +97,7 @@ impl Health {
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
             sinks: sinks::status::describe_all(&view)?,
-            nightly_backup: nightly::describe(&view)?,
+            nightly_backup: backup_schedule::describe(&view)?,
             events: view.journal_bounds()?.last.number,
             status,
             cluster,
@@ -109,12 +109,6 @@ impl Health {
     /// The check of one subject. `detail` is for when the subject has no problem.
     pub fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
         Check::of(subject, &self.problems, detail)
-    }
-
-    pub(crate) fn is_nightly_backup_old(&self) -> bool {
-        let v1::BackupSchedule { bucket, last_run_ms, set_ms, .. } = &self.nightly_backup;
-        let age = Duration::from_millis(wall_ms().saturating_sub(*last_run_ms.max(set_ms)));
-        bucket.is_some() && age > NIGHTLY_BACKUP_AGE_MAX
     }
 
     /// The members that are in this state.
@@ -189,13 +183,14 @@ impl Health {
         );
 
         to.total("cluster_events_total", "Events of the stream.", self.events);
-        sinks::status::metrics(&self.sinks, to);
+        sinks::status::metrics(&self.sinks.items, to);
+        sinks::status::metrics(&self.sinks.notifiers, to);
+        disk_metrics(&self.status.nodes, to);
         tier::status::metrics(&self.status.tiers, to);
-        let nightly = &self.nightly_backup;
         to.total(
             "cluster_nightly_backup_late",
             "1 if the nightly backup has failed, or none has ended for two days.",
-            (!nightly.error.is_empty() || self.is_nightly_backup_old()).into(),
+            of_nightly(&self.nightly_backup, wall_ms()).is_some().into(),
         );
 
         if let Some((repair, rebalance)) = &self.moves {
@@ -219,6 +214,20 @@ impl Health {
             to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
         }
     }
+}
+
+fn disk_metrics(nodes: &[v1::NodeInfo], to: &mut Metrics) {
+    let reports = || nodes.iter().filter_map(|node| node.report.as_ref()?.disks.as_ref());
+    to.total(
+        "cluster_unmirrored_videos",
+        "Videos that a mirror has on only one disk.",
+        reports().filter(|disks| disks.copies == Some(2)).map(|disks| disks.degraded_videos).sum(),
+    );
+    to.total(
+        "cluster_scattered_videos",
+        "Videos with one copy that need several disks.",
+        reports().map(|disks| disks.scattered_videos).sum(),
+    );
 }
 
 /// The room that replicas can fill, given that of each node. No node takes two replicas of a chunk.

@@ -9,6 +9,7 @@ pub mod health;
 mod journal_checks;
 pub(crate) mod node_checks;
 pub mod probes;
+pub(crate) mod read_check;
 pub mod safety;
 mod search_checks;
 mod sign_on_check;

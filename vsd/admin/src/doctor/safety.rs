@@ -10,6 +10,7 @@ use vsd_core_cluster::catalog::Catalog;
 use vsd_core_state::meta::table::Role;
 
 use super::health::Health;
+use crate::status::disk_copies::DiskSurvival;
 
 #[derive(Debug)]
 pub struct Safety {
@@ -36,6 +37,8 @@ enum Copies {
     OnOneMachine {
         nodes: usize,
     },
+    /// The only node has every video on two disks.
+    Mirrored(DiskSurvival),
     /// Every video outlasts the loss of any so many machines.
     Survive {
         machines: usize,
@@ -85,6 +88,14 @@ fn copies_of(health: &Health, catalog: &Catalog) -> Copies {
     let machines = nodes_by_machine(nodes);
     if let videos @ 1.. = health.status.videos_at_risk {
         return Copies::AtRisk { videos };
+    }
+    if let Some(
+        survival @ (DiskSurvival::AnyDisk
+        | DiskSurvival::AnyDiskWithKey
+        | DiskSurvival::WithoutJournal),
+    ) = DiskSurvival::of(nodes)
+    {
+        return Copies::Mirrored(survival);
     }
     if let [nodes] = machines[..] {
         return Copies::OnOneMachine { nodes };
@@ -149,6 +160,7 @@ impl fmt::Display for Safety {
                 write!(to, "Too few machines answer to tell if your videos are safe")
             }
             Copies::Incomplete => write!(to, "Some videos may not have all their copies right now"),
+            Copies::Mirrored(survival) => write!(to, "Your videos {survival}"),
             Copies::OnOneMachine { nodes: 1 } => {
                 write!(to, "Your videos exist once, on one machine")
             }

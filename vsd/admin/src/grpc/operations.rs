@@ -36,7 +36,7 @@ impl Operations for OperationsService {
 
     async fn check_node(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
         let (call, request) = split(request)?;
-        let items = self.check_this_node(&call, request.fix).await;
+        let items = self.check_with_reads(&call, request.fix).await;
         reply(Ok(v1::Checks { items, now_ms: wall_ms() }))
     }
 
@@ -44,6 +44,14 @@ impl Operations for OperationsService {
         let (call, request) = split(request)?;
         let items = self.check_whole_cluster(&call, request.fix).await;
         reply(items.map(|items| v1::Checks { items, now_ms: wall_ms() }))
+    }
+
+    async fn list_disk_videos(
+        &self,
+        request: Request<v1::ListDiskVideosRequest>,
+    ) -> Reply<v1::DiskVideos> {
+        let (call, request) = split(request)?;
+        reply(self.node.admin.list_disk_videos(&call.caller, request).await)
     }
 
     async fn get_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {

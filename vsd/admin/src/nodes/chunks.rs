@@ -222,7 +222,9 @@ impl AdminService {
         };
         info.set_state(ChunkState::Missing);
 
-        let holders = self.store.dirs_with(&key);
+        // Of two copies, a damaged one is shown.
+        let mut holders = self.store.dirs_with(&key);
+        holders.sort_by_key(|dir| !dir.reader().is_known_damaged(&key));
         if let Some((dir, location)) =
             holders.first().and_then(|dir| Some((dir, dir.reader().locate(&key)?)))
         {

@@ -2,6 +2,7 @@
 //! release they run.
 
 pub(crate) mod chunks;
+mod disk_videos;
 pub(crate) mod layout;
 pub(crate) mod loss;
 pub(crate) mod membership;

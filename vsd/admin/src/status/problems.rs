@@ -1,25 +1,29 @@
 //! What is wrong with the cluster now. This is the one source of the notes of `vsctl status`,
-//! `vsctl top` and the status page, of the cluster's checks in `vsctl doctor`, and of `/healthz`
-//! and `/health`.
+//! `vsctl top` and the status page, of the cluster's checks in `vsctl doctor`, of `/healthz`
+//! and `/health`, of the banners, and of the messages of notifiers.
 //!
 //! Invariants:
 //! - A problem goes away with its cause. Nothing here remembers one.
-//! - Every account may read them, so they name no file of an upload.
+//! - Every account may read them, so they name no file of an upload. Those of backups and notifiers
+//!   are only for admins.
 
-use std::time::Duration;
+use std::{fmt::Display, time::Duration};
 
 use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration};
 use vs_wire::{WorkStatus, v1};
 use vsd_core_state::meta::{
     TableError, View,
-    table::{COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord},
+    table::{
+        COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord,
+        sinks::SinkRecord,
+    },
 };
 
 /// Replicas of a frequently watched video.
 pub(crate) const REPLICAS: usize = 3;
 
-pub(crate) const STORAGE_FAULT_REMEDY: &str =
-    "mount or replace the disk; after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
+pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or take it out of storage.dirs; \
+     after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
 
 /// The check of `vsctl doctor` that a problem belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,6 +33,13 @@ pub enum Subject {
     Voters,
     Metadata,
     Disks,
+    Mirror,
+    Scattered,
+    Backup,
+    NightlyBackup,
+    BackupFiles,
+    BackupDisk,
+    Notifiers,
     Encryption,
     Copies,
     Redundancy,
@@ -50,6 +61,13 @@ impl Subject {
             Self::Voters => "voters",
             Self::Metadata => "metadata",
             Self::Disks => "disks",
+            Self::Mirror => "mirror",
+            Self::Scattered => "scattered",
+            Self::Backup => "backup",
+            Self::NightlyBackup => "nightly-backup",
+            Self::BackupFiles => "backup-files",
+            Self::BackupDisk => "backup-disk",
+            Self::Notifiers => "notifiers",
             Self::Encryption => "encryption-at-rest",
             Self::Copies => "copies",
             Self::Redundancy => "redundancy",
@@ -80,6 +98,10 @@ pub struct Problem {
     pub severity: Severity,
     pub what: String,
     pub remedy: String,
+    /// Tells it from the other problems of its subject, and stays the same while it lasts.
+    pub(crate) about: String,
+    /// The beginning of `what`, without the part that may name videos.
+    pub(crate) summary: String,
 }
 
 impl Problem {
@@ -88,16 +110,44 @@ impl Problem {
         what: impl Into<String>,
         remedy: impl Into<String>,
     ) -> Self {
-        Self { subject, severity: Severity::Warning, what: what.into(), remedy: remedy.into() }
+        let what = what.into();
+        Self {
+            subject,
+            severity: Severity::Warning,
+            summary: what.clone(),
+            what,
+            remedy: remedy.into(),
+            about: String::new(),
+        }
     }
 
     pub fn failure(subject: Subject, what: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self { severity: Severity::Failure, ..Self::warning(subject, what, remedy) }
     }
 
+    pub(crate) fn about(self, about: impl Display) -> Self {
+        Self { about: about.to_string(), ..self }
+    }
+
+    /// Appends a text that may name videos.
+    pub(crate) fn with_detail(self, detail: &str) -> Self {
+        Self { what: format!("{}: {detail}", self.what), ..self }
+    }
+
     /// The problem as a line of `vsctl status`.
     pub fn note(&self) -> String {
         format!("{}: {}", self.what, self.remedy)
+    }
+}
+
+/// Returns the line that admins see on every page and in `vsplay`. `problems` has the worst first.
+pub(crate) fn banner(problems: &[Problem]) -> String {
+    match problems {
+        [] => String::new(),
+        [only] => only.summary.clone(),
+        [worst, others @ ..] => {
+            format!("{}, and {}", worst.summary, counted(others.len(), "more problem"))
+        }
     }
 }
 
@@ -108,12 +158,6 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
         let what = format!("no leader: {} of {} voters are needed", cluster.quorum, cluster.voters);
         let remedy = "start the nodes that are down; if most are lost: `vsd recover --help`";
         problems.push(Problem::failure(Subject::Quorum, what, remedy));
-    } else if cluster.voters == 1 && cluster.members.len() == 2 {
-        problems.push(Problem::warning(
-            Subject::Voters,
-            "only 1 node votes",
-            "add a third node to survive a failure",
-        ));
     }
 
     for node in members {
@@ -134,13 +178,12 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
                     if node.heard_ms.is_none() { " (with --join after a recovery)" } else { "" };
                 let remedy =
                     format!("start it{how}, or give it up with `vsctl node rm {id} --lost`");
-                problems.push(Problem::failure(Subject::Nodes, what, remedy));
+                problems.push(Problem::failure(Subject::Nodes, what, remedy).about(id));
             }
-            NodeState::Suspect => problems.push(Problem::warning(
-                Subject::Nodes,
-                what,
-                "look at its load and its network",
-            )),
+            NodeState::Suspect => problems.push(
+                Problem::warning(Subject::Nodes, what, "look at its load and its network")
+                    .about(id),
+            ),
             _ => {}
         }
     }
@@ -183,8 +226,14 @@ pub(crate) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Optio
 pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> {
     let id = NodeId(node.id);
     let dirs: Vec<_> = dirs.iter().filter(|dir| dir.node == id).collect();
+    // Each sentence has the path of its directory.
+    let path_in = |what: &str| {
+        let paths = dirs.iter().map(|dir| dir.path.as_str()).filter(|path| what.contains(path));
+        paths.max_by_key(|path| path.len()).unwrap_or_default()
+    };
     let fault = |what: String| {
         Problem::failure(Subject::Disks, format!("{id}: {what}"), STORAGE_FAULT_REMEDY)
+            .about(format!("{id} {}", path_in(&what)))
     };
     let mut problems = Vec::new();
 
@@ -212,12 +261,15 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
 
     if let Some(report) = &node.report {
         problems.extend(report.storage_faults.iter().cloned().map(fault));
-        let warning = |what| {
+        let warning = |what: &String| {
+            // A disk that stays nearly full must not hide the next warning, and only figures change.
+            let wording = what.replace(|it: char| it.is_ascii_digit(), "");
             Problem::warning(
                 Subject::Disks,
                 format!("{id}: {what}"),
-                "see `vsctl df` and `vsctl scrub status`",
+                "see `vsctl disk ls` and `vsctl scrub status`",
             )
+            .about(format!("{id} {} {wording}", path_in(what)))
         };
         problems.extend(report.storage_warnings.iter().map(warning));
     }
@@ -249,7 +301,8 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
             let what = format!("the metadata of {} differs from that of {id}", NodeId(other.id));
             let remedy =
                 "either may have videos that the other has not; see `vsctl cluster verify`";
-            problems.push(Problem::failure(Subject::Metadata, what, remedy));
+            problems
+                .push(Problem::failure(Subject::Metadata, what, remedy).about(NodeId(other.id)));
         }
     }
     problems
@@ -329,10 +382,12 @@ pub(crate) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
     let mut problems = Vec::new();
     if !tier.error.is_empty() {
         problems.push(Problem {
-            subject: Subject::Tiers,
             severity: if videos(tier.stored) > 0 { Severity::Failure } else { Severity::Warning },
-            what: format!("waiting for tier {name} ({}){waiting}", tier.error),
-            remedy: format!("see `vsctl tier check {name}`"),
+            ..Problem::warning(
+                Subject::Tiers,
+                format!("waiting for tier {name} ({}){waiting}", tier.error),
+                format!("see `vsctl tier check {name}`"),
+            )
         });
     }
     if !tier.is_claimed {
@@ -354,6 +409,21 @@ pub(crate) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
         );
         let remedy = format!("if you can put them back, run `vsctl tier check {name}` afterwards");
         problems.push(Problem::failure(Subject::Tiers, what, remedy));
+    }
+    problems.into_iter().map(|problem| problem.about(name)).collect()
+}
+
+/// Notifiers whose messages do not arrive.
+pub(crate) fn of_notifiers(sinks: &[SinkRecord]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for sink in sinks.iter().filter(|sink| sink.spec.notifier.is_some()) {
+        let Some(outage) = &sink.progress.outage else { continue };
+        let name = &sink.spec.name;
+        let what = format!("notifier {name} is failing ({})", outage.last_error);
+        problems.push(
+            Problem::warning(Subject::Notifiers, what, format!("`vsctl notify test {name}`"))
+                .about(name),
+        );
     }
     problems
 }
@@ -385,12 +455,15 @@ pub(crate) fn of_work(
         ));
     }
 
-    for (chunks, what) in
+    for (chunks, state) in
         [(repair.chunks_missing, "cannot be read now"), (repair.chunks_degraded, "lack a replica")]
     {
         if chunks > 0 {
-            let what = format!("{} {what}", counted(chunks, "chunk"));
-            problems.push(Problem::failure(Subject::Redundancy, what, "see `vsctl repair status`"));
+            let what = format!("{} {state}", counted(chunks, "chunk"));
+            problems.push(
+                Problem::failure(Subject::Redundancy, what, "see `vsctl repair status`")
+                    .about(state),
+            );
         }
     }
     problems

@@ -18,6 +18,8 @@ pub(crate) struct RedundancyIssues {
     pub(crate) damaged: usize,
     /// Of the first few damaged videos.
     pub(crate) damaged_titles: Vec<String>,
+    /// The ids of the first few damaged videos in the trash, whose chunks count as missing too.
+    pub(crate) damaged_in_trash: Vec<String>,
 }
 
 impl RedundancyIssues {
@@ -34,14 +36,25 @@ impl RedundancyIssues {
             if self.damaged > DAMAGED_TITLES_MAX {
                 titles.push("more in `vsctl ls --filter status=damaged`".to_owned());
             }
-            let what = format!(
-                "{} with chunks that cannot be rebuilt: {}",
-                counted(self.damaged, "video"),
-                titles.join(", ")
+            let what =
+                format!("{} with chunks that cannot be rebuilt", counted(self.damaged, "video"));
+            problems.push(
+                Problem::failure(Subject::Videos, what, DAMAGE_ADVICE)
+                    .with_detail(&titles.join(", ")),
             );
-            problems.push(Problem::failure(Subject::Videos, what, DAMAGE_ADVICE));
         }
 
+        if !self.damaged_in_trash.is_empty() {
+            let ids = self.damaged_in_trash.join(" ");
+            let remedy = format!(
+                "to repair them, first `vsctl restore {ids}`; if they are not wanted, purge them"
+            );
+            problems.push(Problem::warning(
+                Subject::Videos,
+                "the trash has damaged videos",
+                remedy,
+            ));
+        }
         if self.misplaced > 0 {
             let what = format!("{} not fully replicated yet", counted(self.misplaced, "video"));
             problems.push(Problem::warning(Subject::Redundancy, what, "see `vsctl repair status`"));

@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 use futures::future::try_join;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
-use vsd_base::{boxed, rpc::to_wall_ms};
+use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
 use vsd_core_cluster::{catalog::Catalog, derive::policy::is_deriving_on};
 use vsd_core_state::{
@@ -18,6 +18,8 @@ use vsd_core_state::{
 use vsd_library::library::describe::{stream_state, video_status};
 
 use super::{
+    backup_problems, backup_schedule,
+    disk_copies::{self, DiskSurvival},
     problems::{self, Problem},
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
     survival,
@@ -100,10 +102,23 @@ impl AdminService {
             status.survivable_losses = survival::survivable_losses(repair, &catalog);
             status.videos_at_risk = repair.videos_at_risk;
         }
+        if may_count_all {
+            problems.extend(disk_copies::problems(&status.nodes));
+            let survival = DiskSurvival::of(&status.nodes);
+            let has_damage = status.videos_by_status.contains_key(v1::Video::DAMAGED);
+            let videos = if has_damage { "the intact videos" } else { "the videos" };
+            status.disk_survival = survival.map(|it| format!("{videos} {it}")).unwrap_or_default();
+        }
+        if caller.has(Scope::Operate) {
+            problems.extend(problems_for_admins(&view, &catalog)?);
+        }
 
         // `vsctl top` has room for the first few only.
         problems.sort_by_key(|problem| Reverse(problem.severity));
         status.notes = problems.iter().map(Problem::note).collect();
+        if caller.has(Scope::Operate) {
+            status.banner = problems::banner(&problems);
+        }
         status.cluster = Some(cluster);
         Ok(Survey { status, work, problems })
     }
@@ -186,6 +201,15 @@ impl AdminService {
             issues.misplaced += u64::from(asset.is_misplaced);
             if usage.listed == 0 {
                 space.trash_bytes += asset.physical_bytes;
+                if asset.is_damaged && issues.damaged_in_trash.len() < DAMAGED_TITLES_MAX {
+                    let videos = view.videos_of(id, PAGE_ITEMS_MAX)?;
+                    issues.damaged_in_trash.extend(
+                        videos
+                            .iter()
+                            .filter(|video| visibility.sees(video))
+                            .map(|video| video.id.short()),
+                    );
+                }
             } else if asset.is_damaged {
                 if issues.damaged < DAMAGED_TITLES_MAX {
                     let videos = view.videos_of(id, PAGE_ITEMS_MAX)?;
@@ -213,6 +237,19 @@ impl AdminService {
         }
         Ok(issues.problems(&policy))
     }
+}
+
+/// Lists the problems that name places outside the library.
+fn problems_for_admins(view: &View<'_>, catalog: &Catalog) -> Result<Vec<Problem>, Failure> {
+    let added_until = |at_ms| catalog.added_after(0) - catalog.added_after(at_ms);
+    let mut problems = backup_problems::find(
+        &view.notes()?,
+        &backup_schedule::describe(view)?,
+        added_until,
+        wall_ms(),
+    );
+    problems.extend(problems::of_notifiers(&view.sinks()?));
+    Ok(problems)
 }
 
 /// Whether stored originals are being derived, or what that waits for.

@@ -26,6 +26,7 @@ use super::{
 /// Lowest rate of maintenance, in bytes per second: below it a single chunk takes longer than a
 /// minute.
 const MAINTENANCE_RATE_MIN: u64 = 64 << 10;
+const DISK_NAME_CHARS_MAX: usize = 64;
 /// Crates whose name alone is a log filter, beside those of the daemon that begin with `vsd_`.
 const LOG_TARGETS: &[&str] =
     &["vsd", "vs_client", "openraft", "tonic", "hyper", "hyper_util", "h2"];
@@ -321,6 +322,8 @@ impl Findings {
             ("storage.plain_dirs", &storage.plain_dirs),
             ("storage.ssd_dirs", &storage.ssd_dirs),
             ("storage.hdd_dirs", &storage.hdd_dirs),
+            ("storage.drain_dirs", &storage.drain_dirs),
+            ("storage.disk_names", &storage.disk_names.keys().cloned().collect()),
         ];
         for (key, dirs) in marked {
             for dir in dirs {
@@ -339,6 +342,7 @@ impl Findings {
             );
         }
 
+        self.check_copies(storage, chunk_dirs);
         self.check_percent("storage.full_percent", storage.full_percent);
         self.check_percent("storage.warn_percent", storage.warn_percent);
         self.check_percent("storage.compact_garbage_percent", storage.compact_garbage_percent);
@@ -353,5 +357,27 @@ impl Findings {
         let intervals = Duration::from_secs(60)..=Duration::from_millis(SCRUB_DEADLINE_MS);
         let why = "must be at least 1min and at most 30d";
         self.require(intervals.contains(&storage.scrub_interval.0), "storage.scrub_interval", why);
+    }
+
+    fn check_copies(&mut self, storage: &StorageConfig, chunk_dirs: &[PathBuf]) {
+        self.require(storage.copies <= 2, "storage.copies", "must be 0, 1 or 2");
+        self.require(
+            chunk_dirs.iter().any(|dir| !storage.drain_dirs.contains(dir)),
+            "storage.drain_dirs",
+            "at least one directory of storage.dirs has to stay",
+        );
+        for name in storage.disk_names.values() {
+            let is_valid = (1..=DISK_NAME_CHARS_MAX).contains(&name.chars().count())
+                && !name.contains(char::is_control);
+            let why = format!("a name has 1 to {DISK_NAME_CHARS_MAX} printable characters");
+            self.require(is_valid, "storage.disk_names", why);
+        }
+
+        let keeps_videos_whole = storage.copies == 2 || storage.gather;
+        self.require(
+            storage.ssd_dirs.is_empty() || !keeps_videos_whole,
+            "storage.ssd_dirs",
+            "it moves single chunks between disks, so it cannot be used with storage.copies = 2 or storage.gather",
+        );
     }
 }

@@ -1,6 +1,7 @@
 //! Every key of the configuration, with its default.
 
 use std::{
+    collections::BTreeMap,
     fmt,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
     path::PathBuf,
@@ -10,7 +11,7 @@ use std::{
 use axum::http::Uri;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use vsd_core_engine::maintenance::ScrubHours;
+use vsd_core_engine::{copies::dirs::Copies, maintenance::ScrubHours};
 use vsd_core_state::meta::table::{NodeSpec, Role};
 
 use super::units::{ByteRate, ByteSize, HumanDuration};
@@ -109,6 +110,10 @@ pub struct MetadataConfig {
 pub struct StorageConfig {
     /// Empty means `chunks` in `node.data_dir`.
     pub dirs: Vec<PathBuf>,
+    /// 0 means that it is not set.
+    pub copies: u8,
+    pub drain_dirs: Vec<PathBuf>,
+    pub gather: bool,
     pub warn_percent: u8,
     pub full_percent: u8,
     pub scrub_rate: ByteRate,
@@ -122,6 +127,17 @@ pub struct StorageConfig {
     pub ssd_dirs: Vec<PathBuf>,
     pub hdd_dirs: Vec<PathBuf>,
     pub tier_cache: ByteSize,
+    pub disk_names: BTreeMap<PathBuf, String>,
+}
+
+impl StorageConfig {
+    pub fn copies(&self) -> Copies {
+        match self.copies {
+            0 => Copies::Unset,
+            1 => Copies::One,
+            _ => Copies::Two,
+        }
+    }
 }
 
 /// The section `[upload]`.
@@ -446,6 +462,9 @@ impl Default for StorageConfig {
     fn default() -> Self {
         Self {
             dirs: Vec::new(),
+            copies: 0,
+            drain_dirs: Vec::new(),
+            gather: false,
             warn_percent: 85,
             full_percent: 95,
             scrub_rate: ByteRate(10 << 20),
@@ -458,6 +477,7 @@ impl Default for StorageConfig {
             ssd_dirs: Vec::new(),
             hdd_dirs: Vec::new(),
             tier_cache: ByteSize(2 << 30),
+            disk_names: BTreeMap::new(),
         }
     }
 }

@@ -65,15 +65,19 @@ impl Config {
     /// Replaces a leading `~` in paths, as a shell does.
     fn expand_home(&mut self) {
         let Some(home) = std::env::home_dir() else { return };
+        let mut named = Vec::from_iter(std::mem::take(&mut self.storage.disk_names));
         let paths = [
             &mut self.node.data_dir,
             &mut self.node.marker_dir,
             &mut self.media.ffmpeg,
             &mut self.media.ffprobe,
         ];
-        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, .. } = &mut self.storage;
-        let chunk_dirs = [dirs, plain_dirs, ssd_dirs, hdd_dirs].into_iter().flatten();
-        for path in paths.into_iter().chain(chunk_dirs) {
+        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, drain_dirs, .. } =
+            &mut self.storage;
+        let chunk_dirs = [dirs, plain_dirs, ssd_dirs, hdd_dirs, drain_dirs].into_iter().flatten();
+
+        for path in paths.into_iter().chain(chunk_dirs).chain(named.iter_mut().map(|(dir, _)| dir))
+        {
             // earlier builds made a folder named `~`, and a library in it stays in use
             if let Ok(below) = path.strip_prefix("~")
                 && !path.join("node.toml").exists()
@@ -81,6 +85,7 @@ impl Config {
                 *path = home.join(below);
             }
         }
+        self.storage.disk_names.extend(named);
     }
 }
 
@@ -189,8 +194,20 @@ fn parse_value(key: &str, text: &str) -> Result<Value, String> {
             .filter(|item| !item.is_empty())
             .collect::<Vec<_>>()
             .into(),
+        Value::Table(_) => parse_table(text)?.into(),
         _ => text.into(),
     })
+}
+
+/// Reads `KEY=VALUE,KEY=VALUE`.
+fn parse_table(text: &str) -> Result<Table, String> {
+    let mut table = Table::new();
+    for item in text.split(',').map(str::trim).filter(|item| !item.is_empty()) {
+        let (key, value) =
+            item.rsplit_once('=').ok_or_else(|| format!("`{item}` is not KEY=VALUE"))?;
+        table.insert(key.to_owned(), value.into());
+    }
+    Ok(table)
 }
 
 /// `VSD_NODE_DATA_DIR` for `node.data_dir`.

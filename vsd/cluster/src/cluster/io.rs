@@ -87,6 +87,10 @@ impl DaemonHost {
         &self.sender
     }
 
+    pub fn store(&self) -> &ChunkStore {
+        &self.store
+    }
+
     /// Logs a failure of background work. Repetitions, and failures that pass by themselves such as
     /// a change of leader, are logged only at the debug level. `what` follows "cannot".
     fn log_background_failure(&self, what: &'static str, failure: &Failure) {

@@ -43,9 +43,11 @@ use vsd_store::storage::{
     identity::{ClaimError, ClaimedDir, DirOwner},
     key_file::{LOST_KEY_HINT, keys_of_dir},
     store::{ChunkStore, UnusableDir},
+    topology::Topology,
 };
 
 use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten};
+use crate::disks::policy::MetaPolicy;
 
 /// How long a node that starts waits for a quorum before it serves without one what it has.
 const QUORUM_TIMEOUT: Duration = Duration::from_secs(10);
@@ -244,8 +246,20 @@ pub async fn open_storage_dirs(
             registration.register(meta).await?;
         }
     }
+    Ok((assemble_store(config, meta, dirs, unusable)?, registration))
+}
+
+fn assemble_store(
+    config: &Config,
+    meta: &Meta,
+    dirs: Vec<Directory>,
+    unusable: Vec<UnusableDir>,
+) -> Result<ChunkStore, Failure> {
+    let paths: Vec<_> = dirs.iter().map(|dir| dir.path().to_owned()).collect();
+    let topology = Topology::detect(&config.storage, &paths)?;
+
     let store = ChunkStore::new(dirs, unusable).map_err(|error| no_usable_dir().because(error))?;
-    Ok((store, registration))
+    Ok(store.with_placement(topology, Box::new(MetaPolicy(meta.clone()))))
 }
 
 /// Removes the directories that the cluster has not registered from `claimed`, and reports them.

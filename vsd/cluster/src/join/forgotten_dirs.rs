@@ -81,6 +81,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     )
     .because("videos may be unreadable without it; nothing was changed")
     .because(format!("to retire it, move its data: {how_to_move}"))
+    .because("to empty it onto the other disks, list it in storage.dirs and in storage.drain_dirs")
     .because(format!("to give its chunks up, where other nodes have copies: touch {retired}"))
     .hint(format!("to keep using it, write under [storage]: dirs = {line}")))
 }

@@ -12,9 +12,11 @@ use vsd_core_cluster::journal::{
     position::LogPosition,
     writer::JournalWriter,
 };
-use vsd_core_engine::storage::cipher::KeyRing;
+use vsd_core_engine::{copies::dirs::DiskId, storage::cipher::KeyRing};
 use vsd_meta::meta::journal::CommittedMetadata;
-use vsd_store::storage::{directory::Directory, disk::RealDisk, identity::IDENTITY};
+use vsd_store::storage::{
+    directory::Directory, disk::RealDisk, identity::IDENTITY, topology::DirPlace,
+};
 
 use super::stamp;
 
@@ -28,6 +30,7 @@ const FAILURE_BACKOFF: Duration = Duration::from_secs(60);
 /// The journal's part of one chunk directory.
 pub(super) struct Holder<'a> {
     pub(super) dir: &'a Directory,
+    place: &'a DirPlace,
     /// The lock is held during a call on the disk, which may outlast its timeout.
     writer: Arc<Mutex<JournalWriter<RealDisk>>>,
     /// The length of its journal files.
@@ -42,11 +45,17 @@ pub(super) struct Holder<'a> {
 }
 
 impl<'a> Holder<'a> {
-    pub(super) async fn open(dir: &'a Directory, owner: JournalOwner, keys: KeyRing) -> Self {
+    pub(super) async fn open(
+        dir: &'a Directory,
+        place: &'a DirPlace,
+        owner: JournalOwner,
+        keys: KeyRing,
+    ) -> Self {
         let writer =
             JournalWriter::new(RealDisk::new(dir.path(), None), owner, keys, rand::random());
         let mut holder = Self {
             dir,
+            place,
             writer: Arc::new(Mutex::new(writer)),
             stored_bytes: 0,
             verified_at: None,
@@ -71,6 +80,8 @@ impl<'a> Holder<'a> {
             has_failed: failed_at.is_some_and(|at| at.elapsed() < FAILURE_BACKOFF),
             has_journal: self.stored_bytes > 0,
             device: self.dir.device(),
+            disk: self.place.disk,
+            is_draining: self.place.is_draining,
         }
     }
 
@@ -164,10 +175,13 @@ pub(super) struct Candidate {
     takes_writes: bool,
     has_failed: bool,
     has_journal: bool,
+    /// Its file system.
     device: Option<u64>,
+    disk: DiskId,
+    pub(super) is_draining: bool,
 }
 
-/// Chooses two directories on different devices where there are such, and prefers those apart from
+/// Chooses two directories on different disks where there are such, and prefers those apart from
 /// the metadata. Among equals the journal stays where it is. Returns their indexes.
 pub(super) fn choose(candidates: &[Candidate], metadata_device: Option<u64>) -> Vec<usize> {
     let mut usable: Vec<_> =
@@ -177,9 +191,10 @@ pub(super) fn choose(candidates: &[Candidate], metadata_device: Option<u64>) -> 
     }
 
     usable.retain(|(_, it)| !it.has_failed);
-    usable.sort_by_key(|(_, it)| (it.device == metadata_device, !it.has_journal));
+    usable.sort_by_key(|(_, it)| (it.is_draining, it.device == metadata_device, !it.has_journal));
     let (first, first_candidate) = usable.remove(0);
-    let second = usable.into_iter().min_by_key(|(_, it)| it.device == first_candidate.device);
+    usable.retain(|(_, it)| !it.is_draining);
+    let second = usable.into_iter().min_by_key(|(_, it)| it.disk == first_candidate.disk);
     std::iter::once(first).chain(second.map(|(index, _)| index)).collect()
 }
 
@@ -195,6 +210,8 @@ mod tests {
             has_failed: false,
             has_journal: false,
             device: Some(device),
+            disk: DiskId(device.try_into().expect("it is small")),
+            is_draining: false,
         }
     }
 
@@ -206,6 +223,13 @@ mod tests {
     #[test]
     fn a_single_disk_gets_the_journal_too() {
         assert_eq!(choose(&[on(SYSTEM)], Some(SYSTEM)), [0]);
+    }
+
+    #[test]
+    fn the_journal_leaves_a_disk_that_is_drained() {
+        let draining = Candidate { is_draining: true, has_journal: true, ..on(1) };
+        assert_eq!(choose(&[draining, on(2), on(3)], Some(SYSTEM)), [1, 2]);
+        assert_eq!(choose(&[draining, on(2)], Some(SYSTEM)), [1]);
     }
 
     #[test]

@@ -70,7 +70,8 @@ impl JournalKeeper {
 
         let task = tokio::spawn(async move {
             let owner = JournalOwner { cluster: meta.cluster_id(), node: meta.node() };
-            let holders = store.dirs().iter().map(|dir| Holder::open(dir, owner, keys.clone()));
+            let placed = store.dirs().iter().zip(&store.topology().places);
+            let holders = placed.map(|(dir, place)| Holder::open(dir, place, owner, keys.clone()));
             let task = KeeperTask {
                 holders: join_all(holders).await,
                 context: NodeContext {
@@ -212,10 +213,12 @@ impl KeeperTask<'_> {
 
         let mut written = tried;
         written.retain(|index| self.holders[*index].failure.is_none());
-        if written.len() >= COPIES {
+        if !written.is_empty() {
             let others =
                 self.holders.iter_mut().enumerate().filter(|(at, _)| !written.contains(at));
-            join_all(others.map(|(_, holder)| holder.remove())).await;
+            let unneeded =
+                others.filter(|(_, it)| written.len() >= COPIES || it.candidate().is_draining);
+            join_all(unneeded.map(|(_, holder)| holder.remove())).await;
         }
 
         let report = self.report(&written);

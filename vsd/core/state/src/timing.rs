@@ -60,6 +60,10 @@ pub struct Timing {
     pub tier_snapshot: Duration,
     /// How often chunks move between the fast and the slow disks of a node.
     pub disk_sorting: Duration,
+    /// How often the leader looks for problems, while somebody is notified of them.
+    pub problem_check: Duration,
+    /// How often a heartbeat address is called.
+    pub heartbeat_call: Duration,
 }
 
 impl Timing {
@@ -86,6 +90,8 @@ impl Timing {
         tier_watch: Duration::from_secs(60),
         tier_snapshot: Duration::from_secs(600),
         disk_sorting: Duration::from_secs(10),
+        problem_check: Duration::from_secs(30),
+        heartbeat_call: Duration::from_secs(300),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -113,5 +119,7 @@ impl Timing {
         tier_watch: Duration::from_secs(1),
         tier_snapshot: Duration::from_secs(2),
         disk_sorting: Duration::from_millis(500),
+        problem_check: Duration::from_millis(500),
+        heartbeat_call: Duration::from_secs(1),
     };
 }

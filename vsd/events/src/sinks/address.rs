@@ -69,22 +69,17 @@ struct KafkaOptions {
 }
 
 /// The pieces of a URL. [`Uri`] cannot take them apart, because Kafka has several hosts.
-struct Pieces<'a> {
-    user: Option<String>,
-    hosts: &'a str,
+pub(super) struct Pieces<'a> {
+    pub(super) user: Option<String>,
+    pub(super) hosts: &'a str,
     /// Without its first slash.
-    path: &'a str,
-    query: &'a str,
+    pub(super) path: &'a str,
+    pub(super) query: &'a str,
 }
 
 impl Address {
     pub(super) fn parse(url: &str) -> Result<Self, Failure> {
-        if url.len() > SINK_URL_CHARS_MAX || !url.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(invalid(format!(
-                "it has at most {SINK_URL_CHARS_MAX} characters of ASCII; write a space as %20"
-            )));
-        }
-
+        check_is_plain(url)?;
         let (scheme, rest) = url.split_once("://").unwrap_or_default();
         let pieces = Pieces::split(rest)?;
         match scheme {
@@ -109,7 +104,7 @@ impl Address {
 }
 
 impl<'a> Pieces<'a> {
-    fn split(after_scheme: &'a str) -> Result<Self, Failure> {
+    pub(super) fn split(after_scheme: &'a str) -> Result<Self, Failure> {
         let (before_query, query) = after_scheme.split_once('?').unwrap_or((after_scheme, ""));
         let (authority, path) = before_query.split_once('/').unwrap_or((before_query, ""));
         let Some((user, hosts)) = authority.rsplit_once('@') else {
@@ -123,6 +118,16 @@ impl<'a> Pieces<'a> {
         }
         Ok(Self { user: Some(decoded(user)?), hosts, path, query })
     }
+}
+
+/// Checks the length and the characters of a URL.
+pub(super) fn check_is_plain(url: &str) -> Result<(), Failure> {
+    if url.len() > SINK_URL_CHARS_MAX || !url.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return Err(invalid(format!(
+            "it has at most {SINK_URL_CHARS_MAX} characters of ASCII; write a space as %20"
+        )));
+    }
+    Ok(())
 }
 
 fn webhook(url: &str, pieces: &Pieces<'_>) -> Result<Uri, Failure> {
@@ -162,7 +167,7 @@ fn kafka(pieces: Pieces<'_>) -> Result<KafkaAddress, Failure> {
     })
 }
 
-fn host_and_port(text: &str, default_port: u16) -> Result<(String, u16), Failure> {
+pub(super) fn host_and_port(text: &str, default_port: u16) -> Result<(String, u16), Failure> {
     let authority = text.parse::<Authority>().ok().filter(|it| !it.host().is_empty());
     let authority = authority.ok_or_else(|| invalid("it has no valid host"))?;
     let host = authority.host();
@@ -195,7 +200,7 @@ fn name_or_default(name: &str) -> Result<String, Failure> {
     Ok(if name.is_empty() { DEFAULT_NAME } else { name }.to_owned())
 }
 
-fn invalid(why: impl std::fmt::Display) -> Failure {
+pub(super) fn invalid(why: impl std::fmt::Display) -> Failure {
     Failure::new(ErrorCode::Invalid, "the URL of the sink is not valid")
         .because(why)
         .hint("vsctl sink add --help")

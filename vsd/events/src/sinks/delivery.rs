@@ -13,7 +13,7 @@ use vsd_core_state::meta::{
     EventsCommand,
     table::{
         journal::StreamPosition,
-        sinks::{DETAIL_CHARS_MAX, Outage, SinkProgress, SinkRecord},
+        sinks::{SinkProgress, SinkRecord},
     },
 };
 use vsd_meta::Meta;
@@ -184,13 +184,8 @@ impl Delivery {
 
     fn note_failure(&self, failure: &Failure) {
         tracing::warn!(sink = self.sink.spec.name, %failure, "cannot deliver events; will retry");
-        self.progress.send_modify(|progress| {
-            progress.failures += 1;
-            progress.outage = Some(Outage {
-                since_ms: progress.outage.as_ref().map_or_else(wall_ms, |outage| outage.since_ms),
-                last_error: failure.to_string().chars().take(DETAIL_CHARS_MAX).collect(),
-            });
-        });
+        self.progress
+            .send_modify(|progress| progress.note_failure(&failure.to_string(), wall_ms()));
     }
 
     fn interval_max(&self) -> Duration {

@@ -111,6 +111,10 @@ impl Link {
 
 /// Fails for a sink from a backup, until its secrets are entered again.
 pub(super) fn check_has_secrets(spec: &SinkSpec) -> Result<(), Failure> {
+    if spec.notifier.is_some() {
+        return Ok(());
+    }
+
     let needs_secret = Address::parse(&spec.url)?.uses_secret() && spec.secret.is_none();
     let needs_query = has_hidden_query(spec) && spec.query.is_none();
     if needs_secret || needs_query {

@@ -26,6 +26,7 @@ use vsd_core_state::meta::{
 use super::{
     address::{Address, HIDDEN_QUERY},
     link::{Link, check_has_secrets},
+    notify::channel::Channel,
     status::{describe, describe_all},
     webhook::signing_key,
 };
@@ -37,7 +38,7 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(8);
 impl EventService {
     #[boxed]
     pub(crate) async fn list_sinks(&self) -> Result<v1::Sinks, Failure> {
-        Ok(v1::Sinks { items: describe_all(&self.meta.freshest().await.view())? })
+        describe_all(&self.meta.freshest().await.view())
     }
 
     #[boxed]
@@ -66,6 +67,11 @@ impl EventService {
         settings: v1::SinkSettings,
     ) -> Result<v1::Sink, Failure> {
         let sink = find_sink(&self.meta.read().await?.view(), &settings.name)?;
+        if sink.spec.notifier.is_some() {
+            return Err(invalid(format!("{} is a notifier", settings.name))
+                .hint("add another one with `vsctl notify add URL --name NAME`"));
+        }
+
         let command =
             EventsCommand::SinkSet { spec: self.with_settings(sink.spec, &settings).await? };
         let changed =
@@ -125,6 +131,11 @@ impl EventService {
             return channel::call(2 * TEST_TIMEOUT, leader.events().test_sink(request)).await;
         }
 
+        if sink.spec.notifier.is_some() {
+            Channel::open(&self.meta, &sink.spec).await?.send_test(&self.meta).await?;
+            return describe(&state.view(), sink);
+        }
+
         let id = format!("test-{}", Uuid::new_v4());
         let report = Report::new(EventType::SinkTest, About::Cluster);
         let message = Message::new(id, &report, wall_ms(), self.meta.cluster_id());
@@ -140,7 +151,7 @@ impl EventService {
     }
 
     /// Returns the sink as it is afterwards, if it exists then.
-    async fn change_sink(
+    pub(super) async fn change_sink(
         &self,
         call: &Call,
         name: &str,
@@ -228,11 +239,19 @@ fn check_secret(
         Some(_) if !address.uses_secret() => {
             Err(invalid("a password needs a user").hint("write USER@HOST in the URL"))
         }
-        Some(secret) if !(1..=SECRET_BYTES_MAX).contains(&secret.len()) => {
-            Err(invalid(format!("a secret has 1 to {SECRET_BYTES_MAX} bytes")))
+        Some(secret) if matches!(address, Address::Webhook(_)) => {
+            check_secret_length(secret)?;
+            signing_key(secret).map(drop)
         }
-        Some(secret) if matches!(address, Address::Webhook(_)) => signing_key(secret).map(drop),
-        Some(_) => Ok(()),
+        Some(secret) => check_secret_length(secret),
+    }
+}
+
+pub(super) fn check_secret_length(secret: &str) -> Result<(), Failure> {
+    if (1..=SECRET_BYTES_MAX).contains(&secret.len()) {
+        Ok(())
+    } else {
+        Err(invalid(format!("a secret has 1 to {SECRET_BYTES_MAX} bytes")))
     }
 }
 

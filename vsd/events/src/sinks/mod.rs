@@ -6,12 +6,14 @@
 //! - A sink only reads the journal, so it holds up neither changes nor other sinks.
 //! - No secret is in a list, an error or the log.
 
+mod add_notifier;
 mod address;
 mod amqp;
 mod delivery;
 mod kafka;
 mod link;
 mod manage;
+pub mod notify;
 mod refusal;
 pub mod status;
 pub mod supervisor;

@@ -7,12 +7,15 @@ use vsd_core_state::meta::{View, table::sinks::SinkRecord};
 
 use super::{address::Address, link::check_has_secrets};
 
-pub fn describe_all(view: &View<'_>) -> Result<Vec<v1::Sink>, Failure> {
-    view.sinks()?.into_iter().map(|sink| describe(view, sink)).collect()
+pub fn describe_all(view: &View<'_>) -> Result<v1::Sinks, Failure> {
+    let all: Vec<_> =
+        view.sinks()?.into_iter().map(|sink| describe(view, sink)).collect::<Result<_, _>>()?;
+    let (notifiers, items) = all.into_iter().partition(|sink| sink.notifier.is_some());
+    Ok(v1::Sinks { items, notifiers })
 }
 
 pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Failure> {
-    let SinkRecord { spec, is_paused, progress, .. } = sink;
+    let SinkRecord { spec, is_paused, mut progress, .. } = sink;
     let state = if check_has_secrets(&spec).is_err() {
         SinkState::NeedsSecret
     } else if is_paused {
@@ -23,8 +26,13 @@ pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Fa
         SinkState::Ok
     };
 
-    // A sink that runs counts what it skips itself. Its recorded position is a little behind.
+    // A notifier reads no events, so it is never behind.
     let bounds = view.journal_bounds()?;
+    if spec.notifier.is_some() {
+        progress.position = bounds.last;
+    }
+
+    // A sink that runs counts what it skips itself. Its recorded position is a little behind.
     let overtaken = if is_paused { progress.position.events_until(bounds.dropped) } else { 0 };
     let oldest_waiting = view.journal(progress.position.id, 1)?.pop();
     let now = view.clock()?.estimate_at(wall_ms());
@@ -45,6 +53,11 @@ pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Fa
         name: spec.name,
         url: spec.url,
         authorities_pem: spec.authorities_pem,
+        notifier: spec.notifier.map(|notifier| v1::NotifierInfo {
+            kind: notifier.kind.as_str().to_owned(),
+            with_titles: notifier.with_titles,
+            open_problems: progress.announced.len() as u64,
+        }),
     })
 }
 

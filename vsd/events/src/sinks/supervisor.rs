@@ -2,6 +2,8 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
+use futures::FutureExt;
+use tokio::sync::watch;
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_core::error::Failure;
 use vsd_base::{
@@ -11,7 +13,10 @@ use vsd_base::{
 use vsd_core_state::meta::table::tiers::BucketAccess;
 use vsd_meta::Meta;
 
-use super::delivery;
+use super::{
+    delivery,
+    notify::{self, ProblemList},
+};
 
 const KEY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -21,19 +26,23 @@ struct RunningSink {
     task: AbortOnDropHandle<()>,
 }
 
-/// Runs for ever.
+/// Runs for ever. The notifiers act on each new value of `problems`.
 #[boxed]
-pub async fn keep_delivering(meta: Meta) {
+pub async fn keep_delivering(meta: Meta, problems: watch::Receiver<ProblemList>) {
     let mut running = BTreeMap::new();
     loop {
         meta.poller().next_poll(BEAT).await;
-        if let Err(failure) = reconcile(&meta, &mut running) {
+        if let Err(failure) = reconcile(&meta, &problems, &mut running) {
             tracing::warn!(%failure, "cannot read the sinks; will retry");
         }
     }
 }
 
-fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result<(), Failure> {
+fn reconcile(
+    meta: &Meta,
+    problems: &watch::Receiver<ProblemList>,
+    running: &mut BTreeMap<String, RunningSink>,
+) -> Result<(), Failure> {
     // This comes before the read, which then has the last position of a task that has ended.
     running.retain(|_, sink| !sink.task.is_finished());
 
@@ -50,7 +59,12 @@ fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result
         running.entry(sink.spec.name.clone()).or_insert_with(|| {
             let revision = sink.revision;
             let stop = CancellationToken::new();
-            let task = tokio::spawn(delivery::run(meta.clone(), sink, stop.clone()));
+            let task = if sink.spec.notifier.is_some() {
+                let notifying = notify::task::run(meta.clone(), sink, problems.clone());
+                tokio::spawn(stop.clone().run_until_cancelled_owned(notifying).map(drop))
+            } else {
+                tokio::spawn(delivery::run(meta.clone(), sink, stop.clone()))
+            };
             RunningSink { revision, stop, task: AbortOnDropHandle::new(task) }
         });
     }

@@ -2,6 +2,7 @@
 //! resumable uploads, live figures and a few conveniences.
 
 mod account;
+pub(crate) mod banner;
 mod browse;
 mod live;
 mod manage;

@@ -4,7 +4,11 @@
 use axum::extract::State;
 use maud::{Markup, html};
 use vs_core::{id::JobId, text::counted, unit::human_bytes};
-use vs_json::{cluster::fault_tolerance, values::node_name};
+use vs_json::{
+    cluster::fault_tolerance,
+    disks::{DiskRow, disk_rows},
+    values::node_name,
+};
 use vs_wire::{
     CheckStatus,
     v1::{self, VideoStatus},
@@ -16,6 +20,8 @@ use super::parts::{frame::Frame, words::with_code};
 use crate::state::Shared;
 
 const NODE_COLUMNS: [&str; 6] = ["Node", "State", "Disk", "Chunks", "Address", "Roles"];
+const DISK_COLUMNS: [&str; 7] =
+    ["Directory", "State", "Room", "Healed chunks", "Videos only here", "Disk", "Node"];
 const MEMBER_COLUMNS: [&str; 6] = ["Node", "State", "Term", "Committed", "Applied", "Lag"];
 const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description"];
 
@@ -51,11 +57,13 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             }
             div { @for note in waiting { p.note.sentence { (with_code(note)) } } }
             (table("Nodes", &NODE_COLUMNS, status.nodes.iter().map(node)))
+            (table("Disks", &DISK_COLUMNS, disk_rows(&status.nodes).iter().map(disk)))
             (table("Consensus", &MEMBER_COLUMNS, cluster.members.iter().map(member)))
             (table("Jobs", &JOB_COLUMNS, jobs.unwrap_or_default().iter().map(job)))
         }
     };
-    Ok(Frame { title: "Status", is_live: true, ..Frame::default() }.around(&call, content))
+    Ok(Frame { title: "Status", is_live: true, lists_problems: true, ..Frame::default() }
+        .around(&call, content))
 }
 
 /// What `vsctl doctor` finds in the cluster and on this node, failures first.
@@ -152,6 +160,17 @@ fn node(node: &v1::NodeInfo) -> Markup {
         td { (node.chunks) }
         td { (node.addr) }
         td { (node.roles.join(", ")) }
+    }
+}
+
+fn disk(row: &DiskRow) -> Markup {
+    let count = |count: Option<u64>| count.map(|count| count.to_string());
+    html! {
+        (name_and_state(row.path.clone(), row.state))
+        @for cell in [row.room_bytes.map(human_bytes), count(row.healed_chunks), count(row.sole_videos), row.disk.clone()] {
+            td { (cell.as_deref().unwrap_or("–")) }
+        }
+        td { (row.node) }
     }
 }
 

@@ -73,6 +73,14 @@ impl library_server::Library for Adapter {
         reply(self.library.find_lost_uploads(&call.caller, request.uploads).await)
     }
 
+    async fn list_healable_videos(
+        &self,
+        request: Request<v1::ListHealableVideosRequest>,
+    ) -> Reply<v1::HealableVideos> {
+        let (call, request) = split(request)?;
+        reply(self.library.list_healable_videos(&call.caller, request.after).await)
+    }
+
     async fn move_videos(
         &self,
         request: Request<v1::MoveVideosRequest>,

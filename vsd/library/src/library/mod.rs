@@ -17,6 +17,7 @@ pub mod files;
 pub mod find;
 mod folder_viewers;
 mod folders;
+mod healable;
 mod known_files;
 pub mod list;
 pub mod lookup;

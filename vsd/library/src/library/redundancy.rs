@@ -34,7 +34,8 @@ use crate::upload::begin::find_redundancy;
 /// What to do about a damaged video, in the order of what costs least.
 pub const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing disks and \
                                         take removed nodes back with `vsd rejoin`; only then \
-                                        `vsctl backup restore DIR`, or upload the same file again";
+                                        `vsctl backup restore DIR ID`, \
+                                        or upload the same file again";
 
 /// Bytes on disk under another scheme, with parity chunks as long as the mean chunk of their track.
 fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {

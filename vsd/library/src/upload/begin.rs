@@ -59,6 +59,8 @@ pub(super) fn begin_command(
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
 
     let repaired = repaired_asset(&state.view(), &request.repairs)?;
+    let repairs_original =
+        repaired.as_ref().is_some_and(|old| old.options.keep_original && old.bytes == request.size);
     let keeps_facts = state.view().upgrade()?.has_library_commands();
     let mut facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
     facts.check()?;
@@ -87,7 +89,7 @@ pub(super) fn begin_command(
             renditions: repaired
                 .as_ref()
                 .map_or(described.renditions, |old| old.options.renditions.clone()),
-            keep_original: !request.drop_original,
+            keep_original: !request.drop_original || repairs_original,
         },
         redundancy: described.redundancy,
         on_duplicate,
@@ -149,9 +151,11 @@ pub fn access_of(
     caller: &Caller,
     request: &v1::BeginRequest,
 ) -> Result<VideoAccess, Failure> {
-    let is_restored =
-        [&request.owner, &request.video, &request.repairs].iter().any(|it| !it.is_empty());
-    if is_restored || !request.viewers.is_empty() {
+    let repaired = request.repairs.parse().ok().map(|id| view.video(id)).transpose()?.flatten();
+    let may_repair =
+        request.repairs.is_empty() || repaired.is_some_and(|video| caller.controls(&video.access));
+    let is_restored = !request.owner.is_empty() || !request.video.is_empty();
+    if is_restored || !may_repair || !request.viewers.is_empty() {
         caller.require(Need::Scope(Scope::Operate))?;
     }
     if request.private && view.security()?.is_none() {

@@ -3,6 +3,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     sync::lock,
 };
 use vs_wire::v1::{self, SessionState};
@@ -63,6 +64,15 @@ impl Uploader {
             return Err(self.refuse(&record, ErrorCode::MediaRejected, "the file is empty").await);
         }
 
+        if self.is_forbidden_repair(&record, sha256)? {
+            let reason = "only an operator may repair a video with another file than its own";
+            return Err(self.refuse(&record, ErrorCode::Denied, reason).await);
+        }
+
+        if let Some(proof) = self.prove_duplicate(&sha256, &record.options).await? {
+            proof.wait().await?;
+        }
+
         // The sidecars are in the spool before the commit, since any later attempt needs them.
         let mut sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
         if !self.meta().local().view().upgrade()?.has_kinds() {
@@ -85,6 +95,15 @@ impl Uploader {
             self.spawn_processing(upload);
         }
         Ok(session)
+    }
+
+    /// Whether an uploader would give a damaged video other content, which other accounts may share.
+    fn is_forbidden_repair(&self, record: &UploadRecord, sha256: Hash) -> Result<bool, Failure> {
+        let Some(target) = record.repair.target.filter(|_| record.access.is_confined) else {
+            return Ok(false);
+        };
+        let damaged = self.meta().local().view().asset(target)?;
+        Ok(damaged.is_some_and(|damaged| damaged.sha256 != Some(sha256)))
     }
 
     /// Fails an upload whose bytes cannot be used. Returns what its client is told.

@@ -17,10 +17,12 @@
 mod append;
 mod arriving;
 pub mod begin;
+mod duplicate_proof;
 mod finish;
 pub mod handle;
 mod head_start;
 pub(crate) mod host;
+mod running_proofs;
 mod service;
 pub mod sessions;
 pub(crate) mod sidecar;

@@ -73,9 +73,20 @@ impl Uploader {
             }
         }
 
-        let begin = begin_command(self, request, access)?;
+        let mut begin = begin_command(self, request, access)?;
         let upload = begin.upload;
         check_programs(&self.options().media)?;
+        if let Some(offered) = begin.offered_sha256.filter(|_| !begin.access.is_confined)
+            && let Some(proof) = self.prove_duplicate(&offered, &begin.options).await?
+            && !proof.ends_soon().await?
+        {
+            begin.offered_sha256 = None;
+            check_can_begin(self, &begin).await.map_err(|no_room| {
+                Failure::new(ErrorCode::Busy, "the library is still reading its copy of this file")
+                    .because(no_room)
+                    .hint("try again in a few minutes")
+            })?;
+        }
         check_can_begin(self, &begin).await?;
 
         let command = Command::UploadBegin(Box::new(begin));
@@ -92,8 +103,10 @@ impl Uploader {
         call.audit(format!("{} {}", request.upload, request.file_name));
 
         // The other node sees this node's certificate, and not the caller's token.
+        let repairs_as_operator = !request.repairs.is_empty() && call.caller.has(Scope::Operate);
         if let Some(holder) = call.caller.holder()
             && request.owner.is_empty()
+            && !repairs_as_operator
         {
             request.owner.clone_from(&holder.account.name);
         }

@@ -52,7 +52,10 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-use super::spool::{Spool, SpoolFile};
+use super::{
+    running_proofs::DuplicateProofs,
+    spool::{Spool, SpoolFile},
+};
 use crate::ffmpeg::runner::FfmpegRunner;
 
 /// Memory for segments on their way to the nodes, over all uploads, and its granularity.
@@ -164,6 +167,7 @@ pub(super) struct Inner {
     pub(super) running: Mutex<HashMap<UploadId, CancellationToken>>,
     /// Uploads that this node has no room for.
     pub(super) declined: Mutex<DeclinedUploads>,
+    pub(super) duplicate_proofs: Mutex<DuplicateProofs>,
     pub(super) ffmpeg: FfmpegRunner,
     pub(super) processing_times: Mutex<Histogram>,
     upload_slots: Arc<Semaphore>,
@@ -184,6 +188,7 @@ impl Uploader {
             live: Mutex::default(),
             running: Mutex::default(),
             declined: Mutex::default(),
+            duplicate_proofs: Mutex::default(),
             processing_times: Histogram::new(&[1, 3, 10, 30, 100, 300, 1_000, 3_000]).into(),
             ffmpeg: FfmpegRunner::new(options.media.clone()),
             tasks: TaskTracker::new(),
@@ -304,6 +309,13 @@ impl Uploader {
                 session.durable_offset = *bytes;
             }
             UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, view)?,
+        }
+
+        let is_only_here = session.stored && view.storage_node_count()? == 1;
+        if is_only_here && self.host().store().may_be_unmirrored(record.asset) {
+            session
+                .warnings
+                .push("it is stored on only one disk so far; see `vsctl disk ls`".to_owned());
         }
         Ok(session)
     }

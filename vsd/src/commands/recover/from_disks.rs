@@ -338,6 +338,9 @@ fn save_config(survey: &DiskSurvey, config: &Config) -> Result<Option<PathBuf>, 
     for subset in [&mut storage.plain_dirs, &mut storage.ssd_dirs, &mut storage.hdd_dirs] {
         subset.retain(|dir| storage.dirs.contains(dir));
     }
+    storage.disk_names.retain(|dir, _| storage.dirs.contains(dir));
+    // The disks that a drain was to fill may be gone.
+    storage.drain_dirs.clear();
 
     write_secret(&root, CONFIG_FILE, &saved.to_string()).map_err(|error| {
         Failure::new(ErrorCode::DataDir, format!("cannot write {CONFIG_FILE}")).because(error).hint(

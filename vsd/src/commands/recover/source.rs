@@ -36,7 +36,7 @@ pub(super) enum Loss {
     #[error("the node has run on older metadata, and only one of its two histories is recovered")]
     Fork,
     #[error(
-        "the chunk directory that was at {0} is absent, with its videos and perhaps a newer journal"
+        "the chunk directory that was at {0} is absent, with its unmirrored videos and perhaps a newer journal"
     )]
     AbsentDir(String),
     #[error("other nodes vote, and may have newer changes")]

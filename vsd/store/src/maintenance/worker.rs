@@ -106,8 +106,10 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         config: MaintenanceConfig,
     ) -> io::Result<Self> {
         let saved = load_saved(&dirs[dir_index]);
-        let damaged =
+        let damaged: Vec<_> =
             saved.iter().flat_map(|saved| &saved.damaged).map(|position| position.0).collect();
+        dirs[dir_index].reader().recall_damaged(&damaged);
+
         let state = Mutex::new(MaintenanceState::restore(
             config,
             saved.map(|saved| saved.checkpoint),

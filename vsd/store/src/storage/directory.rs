@@ -26,16 +26,21 @@ use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use vs_core::{id::DirId, sync::lock, text::counted};
 use vsd_base::boxed;
-use vsd_core_engine::storage::{
-    ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig,
-    EngineReader, OpenError, ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
-    directories::WritePreference,
+use vsd_core_engine::{
+    copies::dirs::DirView,
+    storage::{
+        ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig,
+        EngineReader, OpenError, ReadOnlyReason, RetireError, Stats, WriteError, WriteOp,
+        WriteOutcome, directories::WritePreference,
+    },
 };
 
 use super::{
     disk::RealDisk,
     disk_health::{InFlightCall, InFlightCalls, LossDetector, SpinUp},
     queue::{DeleteOutcome, QueueClosed, UnneededChunk, WriteQueue, WriteRequest, WriterJob},
+    read_backoff::ReadBackoff,
+    topology::DirPlace,
 };
 
 /// A disk that takes longer than this for a call is slow: new chunks go to other directories.
@@ -96,6 +101,8 @@ pub struct Counters {
     pub groups: AtomicU64,
     pub(crate) grouped: AtomicU64,
     pub(crate) stalls: AtomicU64,
+    /// Damaged copies that were rewritten from another disk.
+    pub healed: AtomicU64,
     /// Superblocks that were removed from outside: those that were written again, and the others.
     files_rescued: AtomicU64,
     files_lost: AtomicU64,
@@ -134,6 +141,7 @@ pub struct Directory<D: Disk = RealDisk> {
     writer: Mutex<Option<JoinHandle<()>>>,
     calls: Arc<InFlightCalls>,
     loss_detector: LossDetector,
+    read_backoff: Mutex<ReadBackoff>,
     read_slots: Arc<Semaphore>,
     reads_max: usize,
     full_percent: u8,
@@ -207,6 +215,7 @@ impl<D: Disk + 'static> Directory<D> {
             writer: Mutex::new(Some(writer)),
             calls,
             loss_detector: LossDetector::new(limits.lost_after),
+            read_backoff: Mutex::default(),
             read_slots: Arc::new(Semaphore::new(limits.reads_max)),
             reads_max: limits.reads_max,
             full_percent,
@@ -318,6 +327,12 @@ impl<D: Disk + 'static> Directory<D> {
     /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
     #[boxed]
     pub async fn get(&self, slot: ReadPermit, key: ChunkKey) -> Result<Bytes, ChunkReadError> {
+        if self.reader.is_known_damaged(&key) {
+            lock(&self.read_backoff).check(&key, Instant::now())?;
+        } else {
+            lock(&self.read_backoff).forget(&key);
+        }
+
         let outcome = self.read(slot, move |reader| reader.get(&key)).await;
         match &outcome {
             Ok(bytes) => {
@@ -325,8 +340,9 @@ impl<D: Disk + 'static> Directory<D> {
                 self.counters.get_bytes.fetch_add(bytes.len() as u64, Relaxed);
             }
             Err(ChunkReadError::NotFound) => {}
-            Err(_) => {
+            Err(error) => {
                 self.counters.gets_failed.fetch_add(1, Relaxed);
+                lock(&self.read_backoff).record_failure(key, error, Instant::now());
             }
         }
         outcome
@@ -382,6 +398,16 @@ impl<D: Disk + 'static> Directory<D> {
         }
     }
 
+    /// Returns once the directory is lost, with the reason.
+    pub(crate) async fn wait_for_loss(&self) -> &'static str {
+        loop {
+            tokio::time::sleep(STALL_POLL).await;
+            if let Some(why) = self.loss_detector.loss_reason(&self.calls) {
+                return why;
+            }
+        }
+    }
+
     /// The number of requests that wait for the writer.
     pub(crate) fn queued(&self) -> usize {
         self.queue.len()
@@ -413,6 +439,18 @@ impl<D: Disk + 'static> Directory<D> {
     pub(crate) fn write_preference(&self) -> (WritePreference, u64) {
         let health = self.health_from(&self.last_stats());
         (health.write_preference(self.full_percent), health.space.map_or(0, |space| space.total))
+    }
+
+    /// Describes the directory for the rules on copies. Does not call the disk.
+    pub(super) fn view(&self, place: &DirPlace) -> DirView {
+        let mut health = self.health_from(&self.last_stats());
+        health.is_read_only |= self.reader.is_read_only();
+
+        DirView {
+            is_lost: self.is_lost(),
+            is_draining: place.is_draining,
+            ..DirView::new(self.id, place.disk, health, self.full_percent)
+        }
     }
 
     /// Whether the directory is slow or read-only, and its disk space. Does not call the disk.

@@ -71,6 +71,9 @@ const DIR_COUNTERS: &[DirCounter] = &[
     ("puts_given_up_total", "PUTs that went elsewhere because the disk stalled.", |counters| {
         &counters.puts_given_up
     }),
+    ("healed_chunks_total", "Damaged copies rewritten from another disk.", |counters| {
+        &counters.healed
+    }),
     ("stalls_total", "Times that the disk did not answer in time.", |counters| &counters.stalls),
     ("groups_total", "Groups of changes that shared an fsync.", |counters| &counters.groups),
     ("grouped_total", "Changes in those groups.", |counters| &counters.grouped),

@@ -9,6 +9,8 @@
 //!   replica that a sender with newer metadata may count on.
 
 pub mod conditional;
+mod copies;
+pub mod copy_policy;
 pub mod directory;
 pub mod disk;
 pub(crate) mod disk_health;
@@ -19,8 +21,10 @@ pub mod identity;
 pub mod key_file;
 pub(crate) mod metrics;
 pub(crate) mod queue;
+mod read_backoff;
 pub mod reserve;
 pub mod sorting;
 pub mod store;
 #[cfg(test)]
 mod tests;
+pub mod topology;

@@ -61,7 +61,7 @@ pub async fn keep_sorting(store: Arc<ChunkStore>, config: Arc<Config>, interval:
         paths.iter().any(|path| absolute(path).ok() == absolute(dir.path()).ok())
     };
     let (fast, mut slow): (Vec<_>, Vec<_>) =
-        store.dirs().iter().partition(|dir| is_among(dir, &storage.ssd_dirs));
+        store.dirs_that_stay().partition(|dir| is_among(dir, &storage.ssd_dirs));
     slow.retain(|dir| storage.hdd_dirs.is_empty() || is_among(dir, &storage.hdd_dirs));
     if fast.is_empty() || slow.is_empty() {
         return;
@@ -102,6 +102,7 @@ impl<'a> Sorter<'a> {
         let hot = lock(self.heat).hot_chunks();
         let misplaced: Vec<_> = hot
             .into_iter()
+            .filter(|key| self.fast.holder(key).is_none())
             .filter_map(|key| Some((key, self.slow.holder(&key)?)))
             .take(MOVES_PER_ROUND)
             .collect();
@@ -143,9 +144,9 @@ impl<'a> Disks<'a> {
         if health.is_slow || health.is_read_only || from.reader().is_known_damaged(&key) {
             return None;
         }
-        // A restart has interrupted this move.
-        if let Some(to) = self.holder(&key) {
-            return Some(Move { key, from, to });
+        // The other copy may be that of a mirror whose configuration got lost.
+        if self.holder(&key).is_some() {
+            return None;
         }
 
         let (to, room_bytes) =

@@ -1,13 +1,14 @@
 //! The node's chunks: its chunk directories as one.
 //!
-//! A chunk is in one directory. If that directory fails, another one may get the chunk too: reads
-//! take any good copy, and deletes remove all.
+//! [`vsd_core_engine::copies`] decides which directories get a chunk. Reads take any good copy, and
+//! deletes remove all.
 //!
 //! Invariants:
 //! - A directory that is full, read-only, failed or slow does not affect the others.
-//! - An acknowledged put is durable in one of them; a refused one was refused by all.
+//! - An acknowledged put is durable in one of them, and in a mirror on two disks that work.
 
 use std::{
+    cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
     fs, io,
     ops::RangeInclusive,
@@ -32,19 +33,25 @@ use vs_core::{
     sync::lock,
 };
 use vsd_base::{boxed, system::wall_ms};
-use vsd_core_engine::storage::{
-    ChunkKey, ChunkReadError, ChunkTally, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp,
-    WriteOutcome,
-    directories::{DirCandidate, WritePreference, rank_dirs},
-    heat::Heat,
-    replica_state,
+use vsd_core_engine::{
+    copies::{
+        dirs::{Copies, LocalDirs},
+        room::{mirrored_bytes, rooms_of_disks},
+        write::ChunkWriter,
+    },
+    storage::{
+        ChunkKey, ChunkReadError, ChunkTally, Disk, Put, ReadOnlyReason, Stats, WriteError,
+        WriteOutcome, heat::Heat, replica_state,
+    },
 };
 
 use super::{
+    copy_policy::{AssetPolicy, Throttle},
     directory::{Directory, ReadPermit},
     disk::RealDisk,
     gc_fence::{AssetWatch, SharedGcFence},
     queue::{DeleteOutcome, UnneededChunk},
+    topology::Topology,
 };
 
 /// How often a directory is checked for slowness, and after how many checks its disk space is read.
@@ -69,6 +76,10 @@ pub struct UnusableDir {
 pub struct ChunkStore<D: Disk = RealDisk> {
     dirs: Arc<[Directory<D>]>,
     unusable: Vec<UnusableDir>,
+    topology: Topology,
+    pub(super) policy: Option<Box<dyn AssetPolicy>>,
+    writer: ChunkWriter,
+    pub(super) throttle: Throttle,
     opened_ms: u64,
     gc_fence: Arc<SharedGcFence>,
     checks: Semaphore,
@@ -101,8 +112,7 @@ pub(crate) struct PendingRead<'a, D: Disk> {
     bytes: u32,
     dir: &'a Directory<D>,
     slot: ReadPermit,
-    /// Other directories that have it.
-    others: Vec<&'a Directory<D>>,
+    store: &'a ChunkStore<D>,
 }
 
 impl<D: Disk + 'static> ChunkStore<D> {
@@ -121,6 +131,10 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
 
         Ok(Self {
+            topology: Topology::separate(dirs.len()),
+            policy: None,
+            writer: ChunkWriter::default(),
+            throttle: Throttle::default(),
             dirs,
             unusable,
             opened_ms: wall_ms(),
@@ -132,6 +146,18 @@ impl<D: Disk + 'static> ChunkStore<D> {
             deleting: tokio::sync::RwLock::default(),
             monitors: Mutex::new(monitors),
         })
+    }
+
+    /// Says which directories share a disk, and which assets stay together.
+    #[must_use]
+    pub fn with_placement(mut self, topology: Topology, policy: Box<dyn AssetPolicy>) -> Self {
+        self.topology = topology;
+        self.policy = Some(policy);
+        self
+    }
+
+    pub fn topology(&self) -> &Topology {
+        &self.topology
     }
 
     pub fn dirs(&self) -> &[Directory<D>] {
@@ -150,58 +176,34 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Stores a chunk; durable when this returns.
     #[boxed]
     pub async fn put(&self, put: Put) -> Result<WriteOutcome, WriteError> {
-        let mut order = self.put_candidates(&put.key());
-        order.retain(|dir| !dir.is_lost());
-
-        // A write that stalls is left running while the next directory is tried.
-        let mut failure = None;
-        let mut slow = Vec::new();
-        for (nth, dir) in order.iter().enumerate() {
-            let mut writing = Box::pin(dir.write(WriteOp::from(put.clone())));
-            let elsewhere = order[nth + 1..].iter().any(|other| !other.is_slow());
-            tokio::select! {
-                outcome = &mut writing => match outcome {
-                    Ok(outcome) => return Ok(outcome),
-                    Err(error) => failure = Some(more_specific(failure, error)),
-                },
-                () = dir.wait_for_stall(), if elsewhere => {
-                    dir.counters.puts_given_up.fetch_add(1, Relaxed);
-                    slow.push(writing);
-                }
+        self.writer.put(self, put).await.map_err(|error| match error {
+            // No directory was tried, so one of them has the reason.
+            WriteError::ReadOnly(ReadOnlyReason::Stopped) => {
+                let reason = self.stats().into_iter().find_map(|(_, stats)| stats.read_only_reason);
+                WriteError::ReadOnly(reason.unwrap_or(ReadOnlyReason::Stopped))
             }
-        }
-
-        // All other directories have refused the chunk, but a slow disk may still store it.
-        for writing in slow {
-            match writing.await {
-                Ok(outcome) => return Ok(outcome),
-                Err(error) => failure = Some(more_specific(failure, error)),
-            }
-        }
-
-        let refusal = || {
-            self.stats()
-                .into_iter()
-                .find_map(|(_, stats)| stats.read_only_reason)
-                .unwrap_or(ReadOnlyReason::Stopped)
-        };
-        Err(failure.unwrap_or_else(|| WriteError::ReadOnly(refusal())))
+            error => error,
+        })
     }
 
-    /// The directories in the order in which they are tried for a new chunk.
-    fn put_candidates(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
-        let candidate = |dir: &Directory<D>| {
-            let (preference, capacity_bytes) = dir.write_preference();
-            let holds =
-                preference != WritePreference::Slow && dir.reader().chunk_bytes(key).is_some();
-            DirCandidate {
-                dir: dir.id(),
-                preference: if holds { WritePreference::HasChunk } else { preference },
-                capacity_bytes,
-            }
-        };
-        let candidates: Vec<_> = self.dirs.iter().map(candidate).collect();
-        rank_dirs(key, &candidates).into_iter().map(|at| &self.dirs[at]).collect()
+    /// Whether a mirror may hold a chunk of this recent asset on only one disk.
+    pub fn may_be_unmirrored(&self, asset: AssetId) -> bool {
+        if self.topology.copies != Copies::Two {
+            return false;
+        }
+
+        let views = self.views();
+        let has_fault = !self.unusable.is_empty() || views.iter().any(|view| !view.is_reliable());
+        let tallies = self.dirs.iter().map(|dir| dir.reader().asset_tally(asset));
+        let held: Vec<_> = tallies
+            .zip(views)
+            .filter(|(tally, view)| tally.chunks > 0 && view.is_reliable())
+            .collect();
+
+        let is_whole_twice = matches!(held[..], [(first, on), (second, other)] if first == second && on.disk != other.disk);
+        !held.is_empty()
+            && !is_whole_twice
+            && (has_fault || held.len() < 2 || self.writer.has_fallen_short(asset))
     }
 
     /// For garbage collection: from now on indexes of the assets added to it are recorded.
@@ -253,13 +255,15 @@ impl<D: Disk + 'static> ChunkStore<D> {
         sum
     }
 
-    /// The directories that have a chunk: those with a good copy and a fast disk first.
+    /// The directories that have a chunk: those with a good copy and a fast disk first. Among those,
+    /// the order lets a video wake only one disk.
     pub fn dirs_with(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
         let mut holders: Vec<_> =
             self.dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).collect();
         if holders.len() > 1 {
-            holders.sort_by_key(|dir| {
-                (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow())
+            holders.sort_by_cached_key(|dir| {
+                let health = (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow());
+                (health, dir.may_sleep(), Reverse(dir.reader().asset_tally(key.asset).chunks))
             });
         }
         holders
@@ -278,16 +282,15 @@ impl<D: Disk + 'static> ChunkStore<D> {
         hash: ChunkHash,
     ) -> Result<PendingRead<'_, D>, ChunkReadError> {
         let key = ChunkKey { hash, asset };
-        let mut holders = self.dirs_with(&key).into_iter();
         let mut found = false;
-        while let Some(dir) = holders.next() {
+        for dir in self.dirs_with(&key) {
             let Some(bytes) = dir.reader().chunk_bytes(&key) else { continue };
             found = true;
             if let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await {
                 if let Some(heat) = self.heat.get() {
                     lock(heat).record_read(key);
                 }
-                return Ok(PendingRead { key, bytes, dir, slot, others: holders.collect() });
+                return Ok(PendingRead { key, bytes, dir, slot, store: self });
             }
         }
 
@@ -338,7 +341,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
             let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await else {
                 return Err(ChunkReadError::Io(io::ErrorKind::TimedOut.into()));
             };
-            outcome = Ok(dir.check(slot, key).await?);
+            match dir.check(slot, key).await {
+                // The copy was surplus.
+                Err(ChunkReadError::NotFound) => {}
+                checked => outcome = Ok(checked?),
+            }
         }
         outcome
     }
@@ -362,6 +369,14 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// players go first.
     #[boxed]
     pub async fn check_any_copy(&self, key: &ChunkKey) -> ReplicaState {
+        match self.check_holders(key).await {
+            // The chunk may have moved to another disk meanwhile.
+            ReplicaState::Missing => self.check_holders(key).await,
+            found => found,
+        }
+    }
+
+    async fn check_holders(&self, key: &ChunkKey) -> ReplicaState {
         let mut found = ReplicaState::default();
         for dir in self.dirs_with(key) {
             if dir.is_lost() {
@@ -455,15 +470,25 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// How many more bytes of chunks fit, if all disk spaces are known. Directories on the same
-    /// disk count once.
+    /// disk count once, and so do the two copies of a mirror.
     pub fn room_bytes(&self) -> Option<u64> {
+        if self.topology.copies == Copies::Two {
+            return Some(mirrored_bytes(&rooms_of_disks(&self.views())));
+        }
+
         let mut disks = BTreeMap::new();
-        for dir in self.dirs.iter() {
+        for dir in self.dirs_that_stay() {
             // A directory whose device is not known counts as a disk of its own.
             let disk = disks.entry(dir.device().ok_or(dir.id())).or_insert(0);
             *disk = dir.room_bytes()?.max(*disk);
         }
         Some(disks.values().sum())
+    }
+
+    /// Returns the directories that are not being drained.
+    pub(super) fn dirs_that_stay(&self) -> impl Iterator<Item = &Directory<D>> {
+        let placed = self.dirs.iter().zip(&self.topology.places);
+        placed.filter(|(_, place)| !place.is_draining).map(|(dir, _)| dir)
     }
 
     /// Whether a directory is on the file system of `path`; true if that cannot be told.
@@ -497,7 +522,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();
         let corrupt_reads: u64 = self.stats().iter().map(|(_, stats)| stats.corrupt_reads).sum();
-        if corrupt_reads > 0 {
+        if corrupt_reads > 0 && !self.damaged(None, 1).is_empty() {
             warnings.push(format!("read {corrupt_reads} bad chunks since it started"));
         }
         warnings
@@ -554,28 +579,20 @@ impl<D: Disk + 'static> PendingRead<'_, D> {
     /// The bytes, from the first directory that can read them.
     pub(crate) async fn read(self) -> Result<Bytes, ChunkReadError> {
         let mut outcome = self.dir.get(self.slot, self.key).await;
-        for dir in self.others {
-            if outcome.is_ok() {
-                break;
+        if outcome.is_ok() {
+            return outcome;
+        }
+
+        // The holders are looked up again, because the chunk may have moved to another disk.
+        for dir in self.store.dirs_with(&self.key) {
+            if outcome.is_ok() || dir.id() == self.dir.id() {
+                continue;
             }
             if let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await {
                 outcome = dir.get(slot, self.key).await;
             }
         }
         outcome
-    }
-}
-
-/// Of two errors of a put, the one that tells the caller more.
-fn more_specific(former: Option<WriteError>, latter: WriteError) -> WriteError {
-    let rank = |error: &WriteError| match error {
-        WriteError::Full => 2,
-        WriteError::Io(_) => 1,
-        WriteError::ReadOnly(_) => 0,
-    };
-    match former {
-        Some(former) if rank(&former) >= rank(&latter) => former,
-        _ => latter,
     }
 }
 

@@ -5,7 +5,8 @@
 
 use std::{
     collections::BTreeMap,
-    io::{self, Seek, Write},
+    fs::File,
+    io::{self, Read, Seek, Write},
     path::Path,
 };
 
@@ -32,7 +33,10 @@ use super::{
     scratch::scratch_error,
     source::Content,
 };
-use crate::commands::download::file::{TrackSource, fetch_in_order};
+use crate::commands::download::{
+    file::{TrackSource, fetch_in_order},
+    sink::file_error,
+};
 
 /// What is encrypted as one message, and read by one request. It is part of the format.
 const BLOCK_BYTES: usize = 8 << 20;
@@ -84,6 +88,34 @@ impl BucketFiles {
         // The next run might take it for intact by its length.
         self.remove(path).await?;
         Err(StoreError::Changed.into())
+    }
+
+    /// Sends a local file, and reads it back.
+    pub(super) async fn store_file(
+        &self,
+        path: &Path,
+        local: &Path,
+        content: Content,
+    ) -> Result<(), Failure> {
+        let unreadable = |error| file_error(local, "read", &error);
+        let mut file = File::open(local).map_err(unreadable)?;
+        let part_bytes = BLOCK_BYTES as u64 * blocks_per_part(content.bytes);
+
+        let name = self.key_of(path);
+        let mut sender = Sender::begin(self, &name, content.bytes).await?;
+        for _ in 0..content.bytes.div_ceil(part_bytes) {
+            let mut part = Vec::new();
+            (&mut file).take(part_bytes).read_to_end(&mut part).map_err(unreadable)?;
+            sender.send(part.into()).await?;
+        }
+        sender.finish().await?;
+
+        lock(&self.sizes).insert(path.to_owned(), self.stored_bytes(content.bytes));
+        if self.read_track(path, content, &mut io::empty()).await? {
+            Ok(())
+        } else {
+            Err(StoreError::Changed.into())
+        }
     }
 
     async fn send(

@@ -122,6 +122,19 @@ impl Medium {
         }
     }
 
+    /// Stores a local file that is synced. For a folder, it has to be on the same file system.
+    pub(crate) async fn store_file(
+        &self,
+        path: &Path,
+        file: NamedTempFile,
+        content: Content,
+    ) -> Result<(), Failure> {
+        match &self.bucket {
+            Some(bucket) => Box::pin(bucket.store_file(path, file.path(), content)).await,
+            None => folder::store_file(&self.root, path, file.path()),
+        }
+    }
+
     /// Only for a backup that is not encrypted.
     pub(crate) async fn copy_track(&self, from: &Path, to: &Path) -> Result<(), Failure> {
         match &self.bucket {

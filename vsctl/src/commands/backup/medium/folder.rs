@@ -115,6 +115,13 @@ pub(super) async fn store_track(
     sync_names(root, dest)
 }
 
+pub(super) fn store_file(root: &Path, dest: &Path, file: &Path) -> Result<(), Failure> {
+    let moved =
+        fs::create_dir_all(dest.parent().unwrap_or(dest)).and_then(|()| fs::rename(file, dest));
+    moved.map_err(|error| file_error(dest, "create", &error))?;
+    sync_names(root, dest)
+}
+
 /// It makes no hard link, because USB disks have none.
 pub(super) fn copy(root: &Path, from: &Path, to: &Path) -> Result<(), Failure> {
     fs::create_dir_all(to.parent().unwrap_or(to))

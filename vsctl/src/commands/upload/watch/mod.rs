@@ -4,11 +4,13 @@
 //! Invariants:
 //! - Nothing is deleted, here or in the library.
 //! - Content that is in the [`Ledger`] is never sent again, so what was purged or removed stays away.
-//!   Only what a [recovery] of the library has lost leaves the ledger.
+//!   Only what a [recovery] of the library has lost leaves the ledger, and a damaged video gets
+//!   its [own file](healing) again.
 //! - A video that the library has already is left as it is, even in the trash. Only a title and a folder
 //!   that came from the path [follow](rename) the file.
 
 mod cut_off;
+mod healing;
 mod ledger;
 mod recovery;
 mod rename;
@@ -28,6 +30,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
+use self::healing::Healer;
 use super::{
     batch::Batch,
     files::{FolderOptions, Input, find_inputs},
@@ -65,6 +68,7 @@ struct Watcher<'a> {
     batch: &'a Batch,
     app: &'a App,
     ledger: Ledger,
+    healer: Healer,
     /// When each file that waits may be sent. Each round starts anew from `due_before`, so that
     /// files that have changed or gone are forgotten.
     due: HashMap<FileState, Instant>,
@@ -91,6 +95,7 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
         batch,
         app,
         ledger: Ledger::open(&app.stale_status().await?.cluster_id)?,
+        healer: Healer::default(),
         due: HashMap::new(),
         due_before: HashMap::new(),
         retries: HashMap::new(),
@@ -103,6 +108,7 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
     let mut recovery = RecoveryCheck::default();
     loop {
         recovery.run_if_due(&mut watcher.ledger, app).await?;
+        watcher.healer.ask_if_due(app).await;
         let inputs = watcher.scan(folders);
         let scan_time = watcher.round_began.elapsed();
         for input in &inputs {
@@ -161,6 +167,8 @@ impl Watcher<'_> {
             return Ok(());
         };
 
+        self.heal_if_damaged(path, &state).await;
+
         // A file may be given an earlier name again.
         if let Some(sha256) = self.ledger.sha256_of(&state).cloned()
             && self.ledger.renamed_from(&state, &sha256).is_some()
@@ -185,6 +193,28 @@ impl Watcher<'_> {
             }
         }
         Ok(())
+    }
+
+    async fn heal_if_damaged(&mut self, path: &Path, state: &FileState) {
+        let Some(sent) = self.ledger.sha256_of(state) else { return };
+        let Some(video) = self.healer.take(sent) else { return };
+
+        // The file may have rotted too, without a change of its date.
+        let healed = if sha256_of(path).await.as_ref() == Some(sent) {
+            Box::pin(healing::repair(video, path, &self.batch.transfer, self.app)).await
+        } else {
+            Err(Failure::new(
+                ErrorCode::Integrity,
+                "it has changed, so it cannot repair its damaged video",
+            ))
+        };
+        match healed {
+            Ok(()) => self.app.print_message(&sanitize(&format!(
+                "✓ {}: repaired its damaged video",
+                path.display()
+            ))),
+            Err(failure) => self.report(path, failure),
+        }
     }
 
     fn is_due(&mut self, path: &Path, state: &FileState) -> bool {

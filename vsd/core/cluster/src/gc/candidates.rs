@@ -9,7 +9,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use vs_core::id::{AssetId, NodeId};
+use vs_core::{
+    hash::ChunkHash,
+    id::{AssetId, NodeId},
+};
 use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_state::meta::TableError;
 
@@ -63,7 +66,7 @@ impl GcCandidates {
             }
             match retention.needed_chunks(asset)? {
                 NeededChunks::All => {}
-                NeededChunks::Only(needed) if needed.iter().collect::<ChunkTally>() == tally => {
+                NeededChunks::Only(needed) if is_tally_of(&needed, tally) => {
                     self.clean.insert(asset, tally);
                 }
                 _ => self.unlisted.push_back((asset, tally.chunks)),
@@ -102,6 +105,14 @@ impl GcCandidates {
     }
 }
 
+/// Whether a node holds just these chunks, each once or, in a mirror, each twice.
+fn is_tally_of(needed: &BTreeSet<ChunkHash>, stored: ChunkTally) -> bool {
+    let once: ChunkTally = needed.iter().collect();
+    let mut twice = once;
+    twice.join(once);
+    stored == once || stored == twice
+}
+
 #[cfg(test)]
 mod tests {
     use vs_core::hash::Hash;
@@ -130,6 +141,14 @@ mod tests {
             stored.iter().copied().filter(|key| assets.contains(&key.asset)).collect()
         };
         candidates.next_slice(chunks_of).iter().map(|key| key.asset).collect()
+    }
+
+    #[test]
+    fn a_mirrored_asset_is_not_listed() {
+        let cluster = TestCluster::of(3);
+        let asset = cluster.add_video(1);
+        let stored = [key(asset, 1), key(asset, 101)].repeat(2);
+        assert_eq!(listed(&mut GcCandidates::default(), &cluster, &stored), [].into());
     }
 
     #[test]

@@ -17,6 +17,7 @@ use vs_core::{
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
 };
+use vsd_core_engine::storage::ChunkKey;
 use vsd_core_state::meta::{
     TableError, View, global_log_index,
     table::{AssetIdState, AssetRecord, AssetState, IngestStatus},
@@ -150,5 +151,14 @@ impl<'a> NodeRetention<'a> {
                 page.iter().filter(|row| row.handoff == Some(self.node)).map(|row| row.chunk),
             );
         }
+    }
+}
+
+/// Removes those chunks of an asset that a node certainly does not need.
+pub fn retain_needed(view: View<'_>, node: NodeId, asset: AssetId, keys: &mut Vec<ChunkKey>) {
+    match NodeRetention::new(view, node).and_then(|retention| retention.needed_chunks(asset)) {
+        Ok(NeededChunks::Nothing) => keys.clear(),
+        Ok(NeededChunks::Only(needed)) => keys.retain(|key| needed.contains(&key.hash)),
+        Ok(NeededChunks::All | NeededChunks::Unallocated) | Err(_) => {}
     }
 }

@@ -35,6 +35,12 @@ impl ScrubHours {
         self.length_ms == DAY_MS
     }
 
+    /// Whether this local time lies within them.
+    #[must_use]
+    pub fn contains(self, local_ms: u64) -> bool {
+        self.wait_ms(local_ms) == 0
+    }
+
     /// How long after this local time they begin. 0 within them.
     pub(crate) fn wait_ms(self, local_ms: u64) -> u64 {
         let since_start_ms = self.since_start_ms(local_ms);

@@ -131,9 +131,17 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
         saved: None,
     };
 
+    let mut had_damage = false;
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
+
+        // After a crash, a video whose damage was not saved would count as whole again.
+        if listed > 0 && !had_damage {
+            runner.save(host);
+        }
+        had_damage = listed > 0;
+
         let newest = host.reader().newest_sequence();
         let local_ms = host.local_ms();
         host.with_state(|state| {

@@ -1,9 +1,9 @@
 //! The chunk directories of a node: which one stores a new chunk, their health, and the state of a
 //! chunk over all of them.
 //!
-//! Rendezvous hashing weighted by capacity selects the directory, so all fill at the same rate and
-//! a new one takes its share without moves. Reads ask every directory's index, so directories may
-//! be added, removed and resized.
+//! Where other nodes protect a chunk, rendezvous hashing weighted by capacity selects its directory,
+//! so all fill at the same rate. [`crate::copies`] places the others. Reads ask every directory's
+//! index, so directories may be added, removed and resized.
 
 use vs_core::{hash::Hash, id::DirId, state::ReplicaState};
 

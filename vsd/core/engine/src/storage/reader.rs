@@ -475,6 +475,18 @@ impl<D: Disk> EngineReader<D> {
         self.0.state().index.assets().clone()
     }
 
+    /// Whether the directory takes no more writes.
+    #[must_use]
+    pub fn is_read_only(&self) -> bool {
+        self.0.read_only_reason().is_some()
+    }
+
+    /// What is stored of one asset. Does not access the disk.
+    #[must_use]
+    pub fn asset_tally(&self, asset: AssetId) -> ChunkTally {
+        self.0.state().index.assets().get(&asset).copied().unwrap_or_default()
+    }
+
     /// The chunks of these assets, in no order and perhaps more than once. This goes through the
     /// whole index, without its lock.
     #[must_use]
@@ -523,6 +535,13 @@ impl<D: Disk> EngineReader<D> {
         self.0.damaged().range((start, Bound::Unbounded)).take(max).copied().collect()
     }
 
+    /// Lists the chunks that an earlier process has found damaged, until a check finds them intact.
+    pub fn recall_damaged(&self, keys: &[ChunkKey]) {
+        for key in keys.iter().filter(|key| self.chunk_bytes(key).is_some()) {
+            self.0.mark_damaged(*key);
+        }
+    }
+
     /// Whether [`damaged`](Self::damaged) lists it.
     #[must_use]
     pub fn is_known_damaged(&self, key: &ChunkKey) -> bool {
@@ -534,6 +553,13 @@ impl<D: Disk> EngineReader<D> {
     #[must_use]
     pub fn is_suspect(&self, key: &ChunkKey) -> bool {
         self.is_unlinked(key) || self.0.suspect_chunks().contains(key)
+    }
+
+    /// Counts the failed deletes and the removed files that make chunks [suspect](Self::is_suspect).
+    #[must_use]
+    pub fn suspect_causes(&self) -> usize {
+        let unlinked = self.0.state().files.iter().filter(|held| held.stats.is_unlinked).count();
+        unlinked + self.0.suspect_chunks().len()
     }
 
     /// Whether the chunk is in a file that was removed and could not be rescued.

@@ -6,6 +6,8 @@ pub mod disk;
 #[cfg(any(test, feature = "sim"))]
 pub mod fuzz;
 #[cfg(any(test, feature = "sim"))]
+pub mod mirror;
+#[cfg(any(test, feature = "sim"))]
 pub mod model;
 #[cfg(any(test, feature = "sim"))]
 mod platter;

@@ -1,6 +1,7 @@
 // Feeds one video to the video element with hls.js, from whichever gateway answers.
 
 import { need, RETRY_MS } from '../dom.js';
+import { Gaps } from './gaps.js';
 import { Gateways } from './gateways.js';
 import {
   bestStoredAt,
@@ -107,6 +108,7 @@ export class Stream {
   /** HEVC or AC-3 has failed here, or is too much for the network. */
   #avoidsSource = false;
   #hasStalled = false;
+  #gaps = new Gaps();
   #changedAtMs = -Infinity;
   /** @type {XMLHttpRequest | undefined} */
   #audioRequest;
@@ -196,7 +198,7 @@ export class Stream {
       if (this.#subtitlesAt >= 0) queueMicrotask(() => this.chooseSubtitles(this.#subtitlesAt));
     });
     hls.on(Hls.Events.FRAG_BUFFERED, () => {
-      if (!this.video.error) showTrouble('');
+      if (!this.video.error) showTrouble(this.#gaps.notice);
       this.#keepPace(this.video.currentTime || start);
     });
     endTracksDuringAudioSwitch(hls);
@@ -360,6 +362,8 @@ export class Stream {
    * @param {ErrorData} error
    */
   #meetError(hls, error) {
+    if (this.#gaps.meet(error)) showTrouble(this.#gaps.notice);
+
     const { BUFFER_STALLED_ERROR, BUFFER_ADD_CODEC_ERROR } = Hls.ErrorDetails;
     const isStall = error.details === BUFFER_STALLED_ERROR && !this.video.seeking;
     this.#hasStalled ||= isStall;

@@ -47,6 +47,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "player/qualities.js",
     "player/skip.js",
     "player/stream.js",
+    "player/gaps.js",
     "player/gateways.js",
     "streams/channel.js",
     "streams/chat.js",

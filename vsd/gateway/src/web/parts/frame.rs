@@ -1,17 +1,20 @@
 //! What is around every page: head, navigation and the Content-Security-Policy.
 
 use axum::{
+    Extension,
     http::header,
     response::{Html, IntoResponse, Response},
 };
 use maud::{DOCTYPE, Markup, html};
 use vsd_base::call::Call;
-use vsd_core_state::meta::table::Scope;
+use vsd_core_state::{access::caller::Caller, meta::table::Scope};
 
 use super::{assets::asset_url, urls::may_be_embedded};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
                       media-src 'self' blob: data:; form-action 'self'; base-uri 'none'";
+/// Only a page with a header has this tag.
+const MAIN_TAG: &str = r#"<main id="main">"#;
 const NOT_IN_FRAMES: &str = "; frame-ancestors 'none'";
 /// The hashes of the style elements that the player's controls create, one on each line.
 const PLAYER_STYLES: &str = include_str!("../../assets/vendor/media-chrome.styles");
@@ -57,6 +60,16 @@ pub(crate) struct Frame<'a> {
     pub(crate) player: Option<&'a str>,
     /// Whether a browser without script loads the page again and again.
     pub(crate) is_live: bool,
+    /// Whether it shows the library's problems itself, and needs no banner.
+    pub(crate) lists_problems: bool,
+}
+
+/// Marks a page whose reader is told of problems.
+#[derive(Clone)]
+pub(crate) struct BannerSlot {
+    pub(crate) caller: Caller,
+    /// The position in the HTML at which the banner belongs.
+    pub(crate) offset: usize,
 }
 
 impl<'a> Frame<'a> {
@@ -86,7 +99,18 @@ impl<'a> Frame<'a> {
 
     fn answer(&self, call: &Call, body: Markup, ancestors: &str) -> Response {
         let page = html! { (DOCTYPE) html lang="en" { head { (self.head(call)) } (body) } };
-        ([(header::CONTENT_SECURITY_POLICY, self.policy() + ancestors)], Html(page.0))
+        let main_at = page
+            .0
+            .find(MAIN_TAG)
+            .filter(|_| call.caller.has(Scope::Operate) && !self.lists_problems);
+        let slot = main_at
+            .map(|at| BannerSlot { caller: call.caller.clone(), offset: at + MAIN_TAG.len() });
+
+        (
+            [(header::CONTENT_SECURITY_POLICY, self.policy() + ancestors)],
+            slot.map(Extension),
+            Html(page.0),
+        )
             .into_response()
     }
 

@@ -53,6 +53,8 @@ impl EventsCommand {
     pub fn version(&self) -> u32 {
         match self {
             Self::AlarmSet { alarm: Alarm::MetadataDiverged(_), .. } => 24,
+            Self::SinkAdd { spec, .. } | Self::SinkSet { spec } if spec.notifier.is_some() => 24,
+            Self::SinkProgressed { progress, .. } if !progress.announced.is_empty() => 24,
             Self::SinkAdd { .. }
             | Self::SinkSet { .. }
             | Self::SinkPause { .. }

@@ -510,10 +510,12 @@ impl Command {
 
     /// The command version that a node needs to apply it (`formats.md#command-versions`).
     #[must_use]
+    #[allow(clippy::too_many_lines, reason = "a table with a row for each command")]
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
             Self::ClusterSizeAccept => 24,
+            Self::BackupNote(backup) if backup.is_on_own_disk => 24,
             Self::Playlist { .. } => 21,
             Self::UploadBegin(begin) if begin.facts.marks.is_some() => 21,
             Self::Channel { .. } => 20,

@@ -61,6 +61,9 @@ pub struct KnownBackup {
     pub damaged_videos: u64,
     /// Its bucket keeps deleted objects for ever, as old versions.
     pub keeps_versions: bool,
+    /// Its folder lies on a disk of the library.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_on_own_disk: bool,
 }
 
 pub(crate) struct Notes;

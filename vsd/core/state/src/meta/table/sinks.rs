@@ -1,5 +1,7 @@
 //! Sinks: where events are delivered, and how far that has come.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use vs_core::event_type::TypeFilter;
 
@@ -24,10 +26,40 @@ pub struct SinkSpec {
     pub types: TypeFilter,
     /// The signing secret of a webhook, or the password for a broker.
     pub secret: Option<Sealed>,
-    /// The query of a webhook's URL, in which many services expect a token.
+    /// The query of a webhook's URL, in which many services expect a token. For a notifier it is
+    /// the whole address.
     pub query: Option<Sealed>,
     /// Empty if the authorities of the machine are trusted.
     pub authorities_pem: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notifier: Option<NotifierSpec>,
+}
+
+/// Makes a sink a notifier, which tells a person of problems and gets no events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NotifierSpec {
+    pub kind: NotifierKind,
+    /// Whether its messages may name videos.
+    pub with_titles: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NotifierKind {
+    Ntfy,
+    Mail,
+    Heartbeat,
+}
+
+impl NotifierKind {
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Ntfy => "ntfy",
+            Self::Mail => "mail",
+            Self::Heartbeat => "heartbeat",
+        }
+    }
 }
 
 /// A sink and its progress.
@@ -53,6 +85,20 @@ pub struct SinkProgress {
     pub skipped_at_ms: Option<u64>,
     pub failures: u64,
     pub outage: Option<Outage>,
+    /// The problems whose beginning a notifier has sent: the key of each, with its headline.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub announced: BTreeMap<String, String>,
+}
+
+impl SinkProgress {
+    /// Counts a failed attempt, which begins an outage or continues it.
+    pub fn note_failure(&mut self, error: &str, wall_ms: u64) {
+        self.failures += 1;
+        self.outage = Some(Outage {
+            since_ms: self.outage.as_ref().map_or(wall_ms, |outage| outage.since_ms),
+            last_error: error.chars().take(DETAIL_CHARS_MAX).collect(),
+        });
+    }
 }
 
 /// All attempts since some time have failed.

@@ -69,6 +69,12 @@ impl UpgradeRecord {
         self.version >= 24
     }
 
+    /// Whether the note of a backup can say that it lies on a disk of the library.
+    #[must_use]
+    pub fn has_backup_disk_note(&self) -> bool {
+        self.version >= 24
+    }
+
     /// Whether a track that completes a draft also settles the jobs that were making the draft.
     #[must_use]
     pub fn settles_draft_jobs(&self) -> bool {
@@ -179,6 +185,12 @@ impl UpgradeRecord {
     /// Unless it [has one](Self::has_event_stream).
     pub fn require_event_stream(&self) -> Result<(), Rejection> {
         self.require(EVENTS_VERSION)
+    }
+
+    /// # Errors
+    /// Before the cluster version whose sinks can be notifiers.
+    pub fn require_notifiers(&self) -> Result<(), Rejection> {
+        self.require(24)
     }
 
     /// Whether the state takes the facts of videos, viewers and links of folders, and positions.

@@ -54,6 +54,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     let name = || NAME.to_owned();
     let sealed = Sealed { key_id: [1; 8], salt: [2; 16], ciphertext: vec![3], tag: [4; 16] };
     let spec = SinkSpec {
+        notifier: None,
         name: name(),
         url: "https://example.org/?...".to_owned(),
         types: TypeFilter::parse(&["video".to_owned()]).expect("a group"),

@@ -23,7 +23,7 @@ use vs_core::{
 
 use super::{
     access, apps, channels, cluster_size, content, daily_views, derived, edit_basis, events,
-    groups, kinds, ladder, library, live, pieces, playlists, recovery, restore, tiers,
+    groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -383,6 +383,10 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&ladder::entries(), include_bytes!("../golden/commands-v23.bin"));
     let cluster_size = include_bytes!("../golden/commands-v24-cluster-size.bin");
     assert_written_as(&cluster_size::entries(), cluster_size);
+    assert_written_as(
+        &notifiers::entries(),
+        include_bytes!("../golden/commands-v24-notifiers.bin"),
+    );
 }
 
 #[test]

@@ -18,6 +18,7 @@ mod ladder;
 mod library;
 pub mod live;
 mod nodes;
+mod notifiers;
 mod organisation;
 mod pieces;
 mod placement;

@@ -1,0 +1,35 @@
+//! A single node that takes uploads in turns with another.
+
+use std::{path::Path, time::Instant};
+
+use crate::{
+    common::{BenchResult, server::Server, tools::Tools},
+    library::WITHOUT_WORKER,
+};
+
+pub(crate) struct LoneNode {
+    tools: Tools,
+    pub(crate) server: Server,
+}
+
+impl LoneNode {
+    /// Starts a node without a worker, whose jobs would run on into the other node's turn.
+    pub(crate) fn start(dir: &Path, settings: &[&str]) -> BenchResult<Self> {
+        let mut args = vec!["--bootstrap", "--set", WITHOUT_WORKER];
+        args.extend(settings.iter().flat_map(|setting| ["--set", setting]));
+        let mut server = Server::vsd(dir, &args)?;
+        server.start()?;
+        server.await_ready()?;
+
+        Ok(Self { tools: Tools::new(dir, server.addr.to_string())?, server })
+    }
+
+    pub(crate) fn upload_ms(&self, video: &Path) -> BenchResult<f64> {
+        let began = Instant::now();
+        self.tools.upload(video, "auto")?;
+        let took_ms = began.elapsed().as_secs_f64() * 1e3;
+
+        self.tools.await_uploads()?;
+        Ok(took_ms)
+    }
+}

@@ -1,0 +1,6 @@
+//! One machine with failing disks: the mirror, healing and salvage, and how the owner hears of it.
+
+mod damage;
+mod mirror;
+mod notifier_servers;
+mod notifiers;

@@ -1,0 +1,57 @@
+//! `backup create --heal`: gives damaged videos their content again. Unlike a restore, it brings back no
+//! video, detail, account or setting.
+
+use std::sync::OnceLock;
+
+use vs_core::{error::Failure, text::sanitize};
+
+use super::{
+    contents::Backup,
+    restorer::{PresentVideos, Restorer},
+};
+use crate::{app::App, commands::upload::healable::fetch_healable};
+
+/// Heals what the backup can. Returns the failures of single videos, which leave the backup complete.
+pub(super) async fn run(backup: &Backup, app: &App) -> Result<Vec<Failure>, Failure> {
+    let healable = fetch_healable(app).await?;
+    if !healable.waits_for.is_empty() {
+        app.print_message(&sanitize(&format!(
+            "! no video is healed while {} is away",
+            healable.waits_for
+        )));
+    }
+    if healable.items.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let restorer = Restorer {
+        backup,
+        cluster: backup.header.cluster.clone(),
+        version: app.status().await?.cluster_version,
+        accounts: None,
+        tiers: Vec::new(),
+        present: PresentVideos::Keep,
+        resumes_uploads: false,
+        may_assign_accounts: false,
+        restored_accounts: &[],
+        last_run: OnceLock::new(),
+        app,
+    };
+
+    let mut failures = Vec::new();
+    for video in &healable.items {
+        let Some(record) = video.id.parse().ok().and_then(|id| backup.records.get(&id)) else {
+            continue;
+        };
+        let title = sanitize(&record.title);
+        match restorer.heal(record).await {
+            Ok(true) => app.print_change(&format!("heal {title}"), &format!("healed {title}")),
+            Ok(false) => {}
+            Err(failure) => {
+                let what = format!("{title} was not healed: {}", failure.what);
+                failures.push(Failure { what, ..failure });
+            }
+        }
+    }
+    Ok(failures)
+}

@@ -1,0 +1,115 @@
+//! `vsctl disk …`: the chunk directories of the nodes, and what depends on each.
+
+use std::path::Path;
+
+use clap::Subcommand;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::{DirId, NodeId},
+    text::sanitize,
+};
+use vs_json::disks::disk_rows;
+use vs_wire::v1::{self, DiskState};
+
+use super::node::find::{NodeArgs, NodeConnection};
+use crate::{
+    app::App,
+    output,
+    tables::disk::{DISK_VIDEOS, DISKS, DiskVideoRow},
+};
+
+const LS_AFTER_HELP: &str = "\
+Examples:
+  vsctl disk ls
+  vsctl disk ls -o json
+
+ONLY HERE counts the videos that would be damaged without that disk.
+Disks are added, mirrored and drained in the node's configuration, with
+storage.dirs, storage.copies and storage.drain_dirs.";
+
+/// Show the disks, and the videos that depend on one alone
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl disk ls\n  vsctl disk videos d2")]
+pub(crate) enum DiskCommand {
+    /// List each disk's state, room and healed chunks; wakes none
+    #[command(alias = "list", after_help = LS_AFTER_HELP)]
+    Ls,
+    /// List the videos that would be damaged without a disk
+    #[command(after_help = "Examples:\n  vsctl disk videos d2\n  vsctl disk videos /mnt/red -q")]
+    Videos {
+        /// Its id or its path in `vsctl disk ls`
+        dir: String,
+    },
+}
+
+/// Runs a subcommand of `vsctl disk`.
+pub(crate) async fn run(command: DiskCommand, app: &App) -> anyhow::Result<Exit> {
+    match command {
+        DiskCommand::Ls => ls(app).await,
+        DiskCommand::Videos { dir } => videos(&dir, app).await,
+    }
+}
+
+async fn ls(app: &App) -> anyhow::Result<Exit> {
+    DISKS.check(&app.style)?;
+    let status = app.status().await?;
+    app.print_staleness(status.age_ms);
+
+    let rows = disk_rows(&status.nodes);
+    if rows.is_empty() {
+        let failure = Failure::new(ErrorCode::NotSupported, "no node has reported its disks");
+        return Err(failure
+            .because("they have just started, or run an older vsd")
+            .hint("vsctl node ls")
+            .into());
+    }
+    output::list(&app.style, &DISKS, &rows, None)?;
+    if app.style.is_for_people() && !status.disk_survival.is_empty() {
+        app.print_message(&sanitize(&status.disk_survival));
+    }
+    Ok(Exit::Ok)
+}
+
+async fn videos(typed: &str, app: &App) -> anyhow::Result<Exit> {
+    DISK_VIDEOS.check(&app.style)?;
+    let nodes = app.status().await?.nodes;
+    let (node, dir) = find_dir(&nodes, typed)?;
+    let connection = NodeConnection::open(&NodeArgs { node: Some(node) }, app).await?;
+
+    let mut rows = Vec::new();
+    let mut next = Some(0);
+    while let Some(after) = next {
+        let request = v1::ListDiskVideosRequest { dir: dir.0, after };
+        let page = app
+            .call_node("ListDiskVideos", connection.client.operations().list_disk_videos(request))
+            .await?;
+        rows.extend(page.items.iter().map(DiskVideoRow::new));
+        next = page.next;
+    }
+    output::list(&app.style, &DISK_VIDEOS, &rows, None)?;
+    Ok(Exit::Ok)
+}
+
+fn find_dir(nodes: &[v1::NodeInfo], typed: &str) -> Result<(NodeId, DirId), Failure> {
+    let mut found = Vec::new();
+    for node in nodes.iter().filter(|node| !node.is_removed()) {
+        let dirs =
+            node.report.iter().flat_map(|report| &report.disks).flat_map(|disks| &disks.dirs);
+        let meant = dirs.filter(|dir| {
+            DirId(dir.id).to_string() == typed || Path::new(&dir.path) == Path::new(typed)
+        });
+        found.extend(meant.map(|dir| (NodeId(node.id), dir)));
+    }
+
+    match found[..] {
+        [] => Err(Failure::new(ErrorCode::NotFound, format!("no chunk directory {typed}"))
+            .hint("vsctl disk ls")),
+        [(_, dir)] if matches!(dir.state(), DiskState::Absent | DiskState::Failed) => {
+            Err(Failure::new(ErrorCode::Conflict, format!("{typed} cannot be read"))
+                .hint("see what is missing without it: `vsctl ls --filter status=damaged`"))
+        }
+        [(node, dir)] => Ok((node, DirId(dir.id))),
+        _ => Err(Failure::new(ErrorCode::Ambiguous, format!("several nodes have {typed}"))
+            .hint("name its id from `vsctl disk ls`")),
+    }
+}

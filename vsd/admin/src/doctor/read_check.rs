@@ -1,0 +1,56 @@
+//! Reads from each disk. The other checks judge a disk by its index in memory, and let it sleep.
+
+use std::time::Duration;
+
+use futures::future::join_all;
+use tokio::time::timeout;
+use vs_core::text::counted;
+use vsd_core_engine::copies::dirs::ReconcilerHost;
+use vsd_store::storage::store::ChunkStore;
+
+use super::check::{Check, list_or};
+
+/// It is longer than a disk takes to spin up, and shorter than `vsctl doctor` waits for a node.
+const READ_TIMEOUT: Duration = Duration::from_secs(22);
+/// A disk fails the check if so many chunks in a row cannot be read. Less is left to the scrub.
+const SAMPLE_CHUNKS: usize = 3;
+
+pub(crate) async fn run(store: &ChunkStore) -> Check {
+    let reads = (0..store.dirs().len()).map(|dir| timeout(READ_TIMEOUT, read_sample(store, dir)));
+
+    let mut readable = 0_usize;
+    let mut failed = Vec::new();
+    for (dir, read) in store.dirs().iter().zip(join_all(reads).await) {
+        match read {
+            Ok(None) => {}
+            Ok(Some(true)) => readable += 1,
+            Ok(Some(false)) | Err(_) => {
+                failed.push(format!("{} ({}) cannot be read", dir.id(), dir.path().display()))
+            }
+        }
+    }
+
+    let all_well = format!(
+        "read {} from the devices, one for each directory with chunks",
+        counted(readable, "chunk")
+    );
+    Check::new("disk-read", list_or(&failed, &all_well))
+        .fail_if(!failed.is_empty(), "see `dmesg`, check its cable, and replace the disk")
+}
+
+/// Returns whether a chunk could be read past the caches, or `None` if there is none.
+async fn read_sample(store: &ChunkStore, dir: usize) -> Option<bool> {
+    let reader = store.dirs()[dir].reader();
+    let start = rand::random();
+    let mut sample = reader.list(&(start..=u64::MAX), None, SAMPLE_CHUNKS);
+    sample.extend(reader.list(&(0..=start), None, SAMPLE_CHUNKS - sample.len()));
+
+    for key in &sample {
+        if store.check(dir, *key).await {
+            return Some(true);
+        }
+    }
+
+    // Garbage collection may have deleted the sample meanwhile.
+    sample.iter().any(|key| reader.chunk_bytes(key).is_some()).then_some(false)
+}

@@ -1,0 +1,155 @@
+//! What is wrong with the backups. These are only warnings, since the library itself works.
+
+use std::time::Duration;
+
+use vs_core::{
+    text::{counted, shell_quote},
+    unit::{DAY_MS, human_ago},
+};
+use vs_wire::v1;
+use vsd_core_state::meta::table::notes::{KnownBackup, OperatorNotes};
+
+use super::problems::{Problem, Subject};
+
+const BACKUP_AGE_MAX_MS: u64 = 8 * DAY_MS;
+const NIGHTLY_AGE_MAX_MS: u64 = 2 * DAY_MS;
+/// How long a place may go without a run before it counts as given up, unless it is the last one
+/// that was used.
+const IN_USE_MS: u64 = 60 * DAY_MS;
+
+/// Lists the problems. `added_until` counts the videos that were added up to a wall time.
+pub(super) fn find(
+    notes: &OperatorNotes,
+    nightly: &v1::BackupSchedule,
+    added_until: impl Fn(u64) -> usize,
+    now_ms: u64,
+) -> Vec<Problem> {
+    let mut problems = Vec::from_iter(of_nightly(nightly, now_ms));
+
+    let deadline_ms = now_ms.saturating_sub(BACKUP_AGE_MAX_MS);
+    let remedy = "`vsctl backup create DIR`, or each night with `vsctl backup schedule DIR`";
+    match notes.backup_ms {
+        Some(at_ms) if at_ms < deadline_ms => {
+            let what = format!("the last backup was completed {}", ago(at_ms, now_ms));
+            problems.push(Problem::warning(Subject::Backup, what, remedy));
+        }
+        None if added_until(deadline_ms) > 0 => {
+            problems.push(Problem::warning(
+                Subject::Backup,
+                "no backup was ever completed",
+                remedy,
+            ));
+        }
+        Some(_) | None => {}
+    }
+
+    let in_use = in_use(&notes.backups, now_ms);
+    for KnownBackup { place, damaged_videos, .. } in
+        in_use.iter().filter(|backup| backup.damaged_videos > 0)
+    {
+        let what = format!("files of {} are damaged in {place}", counted(*damaged_videos, "video"));
+        let remedy = format!("`vsctl backup create {} --verify`", shell_quote(place));
+        problems.push(Problem::warning(Subject::BackupFiles, what, remedy).about(place));
+    }
+
+    // A further copy on the library's disk does no harm, while one elsewhere is current.
+    let is_safe =
+        |backup: &&KnownBackup| !backup.is_on_own_disk && backup.run_ms >= Some(deadline_ms);
+    if let Some(backup) =
+        in_use.last().filter(|last| last.is_on_own_disk && !in_use.iter().any(is_safe))
+    {
+        let what = format!(
+            "the backup in {} is on a disk of the library, and would be lost with it",
+            backup.place
+        );
+        let remedy = "back up to another disk or to a bucket: `vsctl backup schedule DIR`";
+        problems.push(Problem::warning(Subject::BackupDisk, what, remedy));
+    }
+    problems
+}
+
+/// A backup that somebody has made by hand does not hide that the nightly one fails.
+pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Problem> {
+    let v1::BackupSchedule { bucket, last_run_ms, set_ms, error, .. } = nightly;
+    let place = &bucket.as_ref()?.place;
+    let remedy = "`vsctl backup schedule`";
+
+    if !error.is_empty() {
+        let what =
+            format!("the nightly backup to {place} has failed {}", ago(*last_run_ms, now_ms));
+        return Some(Problem::warning(Subject::NightlyBackup, what, remedy).with_detail(error));
+    }
+    let age_ms = now_ms.saturating_sub(*last_run_ms.max(set_ms));
+    let what =
+        format!("no nightly backup to {place} has ended for {}", counted(age_ms / DAY_MS, "day"));
+    (age_ms > NIGHTLY_AGE_MAX_MS).then(|| Problem::warning(Subject::NightlyBackup, what, remedy))
+}
+
+/// Leaves out the places that were given up. `backups` has the one that was noted last at its end.
+pub(crate) fn in_use(backups: &[KnownBackup], now_ms: u64) -> Vec<&KnownBackup> {
+    let is_in_use = |backup: &&KnownBackup| {
+        let is_recent = |run_ms: u64| now_ms.saturating_sub(run_ms) < IN_USE_MS;
+        backup.run_ms.is_some_and(|run_ms| is_recent(run_ms) || Some(*backup) == backups.last())
+    };
+    backups.iter().filter(is_in_use).collect()
+}
+
+pub(crate) fn ago(at_ms: u64, now_ms: u64) -> String {
+    human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW_MS: u64 = 1_000 * DAY_MS;
+
+    fn days_ago(days: u64) -> u64 {
+        NOW_MS - days * DAY_MS
+    }
+
+    fn subjects(notes: &OperatorNotes, library_days: u64) -> Vec<Subject> {
+        let added_until = |at_ms| usize::from(days_ago(library_days) <= at_ms);
+        let problems = find(notes, &v1::BackupSchedule::default(), added_until, NOW_MS);
+        problems.iter().map(|problem| problem.subject).collect()
+    }
+
+    #[test]
+    fn a_backup_is_late_after_eight_days() {
+        let made =
+            |days| OperatorNotes { backup_ms: Some(days_ago(days)), ..OperatorNotes::default() };
+        assert_eq!(subjects(&made(7), 100), []);
+        assert_eq!(subjects(&made(40), 100), [Subject::Backup]);
+    }
+
+    #[test]
+    fn a_new_library_has_eight_days_for_its_first_backup() {
+        assert_eq!(subjects(&OperatorNotes::default(), 7), []);
+        assert_eq!(subjects(&OperatorNotes::default(), 9), [Subject::Backup]);
+    }
+
+    #[test]
+    fn a_backup_on_the_own_disk_is_a_problem_unless_another_is_current() {
+        let backup = |days, is_on_own_disk| KnownBackup {
+            run_ms: Some(days_ago(days)),
+            is_on_own_disk,
+            ..KnownBackup::default()
+        };
+        let notes = |other_days| OperatorNotes {
+            backups: vec![backup(other_days, false), backup(0, true)],
+            ..OperatorNotes::default()
+        };
+        assert_eq!(subjects(&notes(1), 0), []);
+        assert_eq!(subjects(&notes(20), 0), [Subject::BackupDisk]);
+    }
+
+    #[test]
+    fn a_nightly_backup_is_late_after_two_days() {
+        let run = |days| v1::BackupSchedule {
+            bucket: Some(v1::BucketInfo::default()),
+            last_run_ms: days_ago(days),
+            ..Default::default()
+        };
+        assert_eq!([1, 3].map(|days| of_nightly(&run(days), NOW_MS).is_some()), [false, true]);
+    }
+}

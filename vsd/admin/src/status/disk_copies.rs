@@ -1,0 +1,236 @@
+//! What the copies that a node has counted on its disks mean for the videos.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
+
+use vs_core::{id::NodeId, text::counted, unit::human_bytes};
+use vs_wire::v1::{self, DiskState};
+use vsd_core_engine::copies::room::mirrored_bytes;
+use vsd_core_state::meta::table::Role;
+
+use super::problems::{Problem, Subject};
+
+/// The loss of which disks a library with one storage node survives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DiskSurvival {
+    AnyDisk,
+    /// The same, but the key for encryption at rest may be on a single disk.
+    AnyDiskWithKey,
+    /// The chunks are mirrored, but the metadata journal is not.
+    WithoutJournal,
+    /// The disk with the most videos that only it has would damage so many.
+    Unmirrored {
+        videos: u64,
+    },
+}
+
+impl DiskSurvival {
+    /// Returns `None` for a cluster, and for a node that has counted no video.
+    pub(crate) fn of(nodes: &[v1::NodeInfo]) -> Option<Self> {
+        let report = lone_storage_node(nodes)?.report.as_ref()?;
+        let disks = report.disks.as_ref().filter(|disks| disks.is_counted)?;
+
+        let mut sole_by_disk = BTreeMap::<u64, u64>::new();
+        for dir in &disks.dirs {
+            *sole_by_disk.entry(dir.failure_domain).or_default() += dir.sole_videos();
+        }
+        let costliest = sole_by_disk.into_values().max().filter(|videos| *videos > 0);
+        if let videos @ 1.. = costliest.unwrap_or(disks.degraded_videos) {
+            return Some(Self::Unmirrored { videos });
+        }
+        if disks.copies != Some(2) || working_disks(disks).len() < 2 {
+            return None;
+        }
+
+        let journal_dirs = report.journal.as_ref().map_or(&[][..], |journal| &journal.dirs);
+        let with_journal = disks
+            .dirs
+            .iter()
+            .filter(|dir| journal_dirs.contains(&dir.path) && dir.state() != DiskState::Failed);
+        let journal_disks: BTreeSet<_> = with_journal.map(|dir| dir.failure_domain).collect();
+        let has_other_voters = nodes.iter().filter(|node| node.voter).count() > 1;
+        Some(if journal_disks.len() < 2 && !has_other_voters {
+            Self::WithoutJournal
+        } else if report.encrypts {
+            Self::AnyDiskWithKey
+        } else {
+            Self::AnyDisk
+        })
+    }
+}
+
+impl fmt::Display for DiskSurvival {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::AnyDisk => write!(f, "survive the loss of any one disk, but not of the machine"),
+            Self::AnyDiskWithKey => {
+                write!(f, "{}, if you keep a copy of the key file", Self::AnyDisk)
+            }
+            Self::WithoutJournal => {
+                write!(f, "are on two disks, but the metadata journal is not")
+            }
+            Self::Unmirrored { videos } => {
+                write!(f, "survive no loss of a disk: one can cost {}", counted(*videos, "video"))
+            }
+        }
+    }
+}
+
+fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
+    let mut storing =
+        nodes.iter().filter(|node| node.has_role(Role::Storage) && !node.is_removed());
+    storing.next().filter(|_| storing.next().is_none())
+}
+
+/// Returns how many bytes of chunks each disk that keeps copies can hold.
+fn working_disks(disks: &v1::DisksReport) -> Vec<u64> {
+    let mut by_disk = BTreeMap::<u64, (u64, u64)>::new();
+    for dir in &disks.dirs {
+        if matches!(dir.state(), DiskState::Ok | DiskState::Full | DiskState::Slow) {
+            let (stored, room) = by_disk.entry(dir.failure_domain).or_default();
+            *stored += dir.chunk_bytes;
+            *room = dir.room_bytes.max(*room);
+        }
+    }
+    by_disk.into_values().map(|(stored, room)| stored + room).collect()
+}
+
+/// Lists mirrors that are missing or degraded, and videos that are scattered.
+pub(super) fn problems(nodes: &[v1::NodeInfo]) -> Vec<Problem> {
+    let is_alone = lone_storage_node(nodes).is_some();
+
+    let mut problems = Vec::new();
+    for node in nodes.iter().filter(|node| !node.is_removed()) {
+        let Some(disks) = node.report.as_ref().and_then(|report| report.disks.as_ref()) else {
+            continue;
+        };
+        let id = NodeId(node.id);
+        let found = match disks.copies {
+            Some(2) => [of_mirror(id, disks), None],
+            Some(_) => [of_scattered(id, disks), None],
+            None => [of_scattered(id, disks), suggest_mirror(node, disks).filter(|_| is_alone)],
+        };
+        problems.extend(found.into_iter().flatten().map(|problem| problem.about(id)));
+    }
+    problems
+}
+
+fn of_mirror(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
+    if working_disks(disks).len() < 2 {
+        let what = format!("{node} has storage.copies = 2, but not two disks that take chunks");
+        let remedy =
+            "add a disk to storage.dirs; `vsctl disk ls` shows those that have failed or drain";
+        return Some(Problem::failure(Subject::Mirror, what, remedy));
+    }
+
+    let what = format!("{} of {node} not on two disks", counted(disks.degraded_videos, "video"));
+    let remedy = if disks.dirs.iter().any(|dir| dir.state() == DiskState::Full) {
+        "a disk is full, so add one or free some space; see `vsctl disk ls`"
+    } else {
+        "they are copied by themselves; `vsctl disk ls` shows what is left"
+    };
+    (disks.degraded_videos > 0).then(|| Problem::warning(Subject::Mirror, what, remedy))
+}
+
+fn suggest_mirror(node: &v1::NodeInfo, disks: &v1::DisksReport) -> Option<Problem> {
+    let capacities = working_disks(disks);
+    if capacities.len() < 2 {
+        return None;
+    }
+
+    let what = format!(
+        "{} has {} disks and no mirror, so a dead disk costs its videos",
+        NodeId(node.id),
+        capacities.len()
+    );
+    let remedy = format!(
+        "{}. The videos take {} now",
+        mirror_advice(&capacities),
+        human_bytes(node.chunk_bytes)
+    );
+    Some(Problem::warning(Subject::Mirror, what, remedy))
+}
+
+/// Says how to get a mirror of disks that hold so many bytes, and what that costs.
+pub fn mirror_advice(capacities: &[u64]) -> String {
+    format!(
+        "set storage.copies = 2 for a mirror that holds {}, or storage.copies = 1 to use all {}",
+        human_bytes(mirrored_bytes(capacities)),
+        human_bytes(capacities.iter().sum())
+    )
+}
+
+fn of_scattered(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
+    let what = format!(
+        "{} of {node} scattered over several disks, and lost with any of them",
+        counted(disks.scattered_videos, "video")
+    );
+    let remedy = if disks.gathers {
+        "they are gathered within storage.scrub_hours, if a disk has room; see `vsctl disk ls`"
+    } else {
+        "set storage.gather = true, and restart vsd; `vsctl disk videos DIR` names those of a disk"
+    };
+    (disks.scattered_videos > 0).then(|| Problem::warning(Subject::Scattered, what, remedy))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::status::problems::Severity;
+
+    /// A lone node with a directory in each of these failure domains, and the journal in the first two.
+    fn node(copies: Option<u64>, domains: &[u64], sole_videos: u64) -> [v1::NodeInfo; 1] {
+        let dir = |(at, domain): (usize, &u64)| v1::DirReport {
+            path: at.to_string(),
+            failure_domain: *domain,
+            state: DiskState::Ok.into(),
+            sole_videos: Some(sole_videos),
+            ..Default::default()
+        };
+        let dirs = domains.iter().enumerate().map(dir).collect();
+        let report = v1::NodeReport {
+            disks: Some(v1::DisksReport { dirs, copies, is_counted: true, ..Default::default() }),
+            journal: Some(v1::JournalReport {
+                dirs: vec!["0".into(), "1".into()],
+                ..Default::default()
+            }),
+            ..Default::default()
+        };
+        [v1::NodeInfo { roles: vec!["storage".into()], report: Some(report), ..Default::default() }]
+    }
+
+    fn severities(nodes: &[v1::NodeInfo]) -> Vec<Severity> {
+        problems(nodes).iter().map(|problem| problem.severity).collect()
+    }
+
+    #[test]
+    fn survival_follows_the_counted_copies_rather_than_the_configuration() {
+        assert_eq!(DiskSurvival::of(&node(Some(2), &[0, 1], 0)), Some(DiskSurvival::AnyDisk));
+        assert_eq!(
+            DiskSurvival::of(&node(Some(2), &[0, 1], 3)),
+            Some(DiskSurvival::Unmirrored { videos: 3 })
+        );
+    }
+
+    #[test]
+    fn a_journal_on_one_disk_does_not_protect_the_system() {
+        assert_eq!(
+            DiskSurvival::of(&node(Some(2), &[0, 0, 1], 0)),
+            Some(DiskSurvival::WithoutJournal)
+        );
+    }
+
+    #[test]
+    fn a_mirror_is_suggested_until_the_owner_has_chosen() {
+        assert_eq!(severities(&node(None, &[0, 1], 1)), [Severity::Warning]);
+        assert_eq!(severities(&node(Some(1), &[0, 1], 1)), []);
+        assert_eq!(severities(&node(None, &[0, 0], 1)), []);
+    }
+
+    #[test]
+    fn a_mirror_on_one_disk_is_a_failure() {
+        assert_eq!(severities(&node(Some(2), &[0, 0], 0)), [Severity::Failure]);
+    }
+}

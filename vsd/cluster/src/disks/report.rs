@@ -1,0 +1,124 @@
+//! What a node tells the cluster of its disks.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, atomic::Ordering::Relaxed},
+};
+
+use vs_core::id::{AssetId, DirId};
+use vs_wire::v1::{self, DiskState};
+use vsd_core_cluster::catalog::Catalog;
+use vsd_core_engine::{
+    copies::{
+        census::AssetCopies,
+        dirs::{Copies, DirView, LocalDirs},
+    },
+    storage::directories::WritePreference,
+};
+use vsd_store::storage::store::ChunkStore;
+
+use super::dir_notes::DirNotes;
+
+/// The census in terms of the videos that are not in the trash.
+#[derive(Clone, Debug, Default)]
+pub(super) struct VideoCounts {
+    /// For each directory, the videos that no other disk and no other node can make whole.
+    sole: BTreeMap<usize, u64>,
+    degraded: u64,
+    scattered: u64,
+    /// The copies beyond the first of each chunk.
+    extra_copies: u64,
+    /// The counts hold only while these are the reliable directories.
+    reliable_dirs: Vec<DirId>,
+}
+
+impl VideoCounts {
+    pub(super) fn of(
+        assets: &BTreeMap<AssetId, Arc<AssetCopies>>,
+        catalog: &Catalog,
+        reliable_dirs: Vec<DirId>,
+    ) -> Self {
+        let extra_copies = assets.values().map(|copies| copies.extra_copies).sum();
+        let mut counts = Self { extra_copies, reliable_dirs, ..Self::default() };
+
+        for (id, asset, usage) in catalog.assets() {
+            let Some(copies) = assets.get(&id) else { continue };
+            let videos = u64::from(usage.listed);
+            counts.degraded += if copies.is_degraded && !asset.is_damaged { videos } else { 0 };
+
+            if asset.spare_members == Some(0) {
+                counts.scattered += if copies.is_scattered { videos } else { 0 };
+                for dir in &copies.sole_dirs {
+                    *counts.sole.entry(*dir).or_default() += videos;
+                }
+            }
+        }
+        counts
+    }
+}
+
+pub(super) fn reliable_dirs(store: &ChunkStore) -> Vec<DirId> {
+    store.views().into_iter().filter(DirView::is_reliable).map(|view| view.id).collect()
+}
+
+pub(super) fn describe(
+    store: &ChunkStore,
+    notes: &[DirNotes],
+    counts: Option<&VideoCounts>,
+) -> v1::DisksReport {
+    let counts = counts.filter(|counts| counts.reliable_dirs == reliable_dirs(store));
+
+    let mut dirs = Vec::new();
+    let mut chunks = 0;
+    for (at, (dir, view)) in store.dirs().iter().zip(store.views()).enumerate() {
+        let stats = dir.stats();
+        chunks += stats.chunks;
+        dirs.push(v1::DirReport {
+            id: dir.id().0,
+            path: dir.path().display().to_string(),
+            disk: store.topology().places[at].disk_name.clone(),
+            failure_domain: view.disk.0 as u64,
+            state: state_of(&view, notes[at]).into(),
+            total_bytes: view.capacity_bytes,
+            room_bytes: view.room_bytes,
+            chunk_bytes: stats.chunk_bytes,
+            damaged_chunks: stats.damaged,
+            healed_chunks: dir.counters.healed.load(Relaxed),
+            sole_videos: counts
+                .filter(|_| !view.is_lost)
+                .map(|counts| counts.sole.get(&at).copied().unwrap_or(0)),
+        });
+    }
+    for absent in store.unusable_dirs() {
+        let path = absent.path.display().to_string();
+        dirs.push(v1::DirReport { path, state: DiskState::Absent.into(), ..Default::default() });
+    }
+
+    let chunk_bytes: u64 = dirs.iter().map(|dir| dir.chunk_bytes).sum();
+    let counted = counts.cloned().unwrap_or_default();
+    let mirror_bytes = u128::from(chunk_bytes) * u128::from(counted.extra_copies.min(chunks))
+        / u128::from(chunks.max(1));
+    v1::DisksReport {
+        dirs,
+        copies: Some(store.copies())
+            .filter(|copies| *copies != Copies::Unset)
+            .map(|copies| copies.count() as u64),
+        is_counted: counts.is_some(),
+        degraded_videos: counted.degraded,
+        scattered_videos: counted.scattered,
+        mirror_bytes: mirror_bytes.try_into().unwrap_or(chunk_bytes),
+        gathers: false,
+    }
+}
+
+fn state_of(view: &DirView, notes: DirNotes) -> DiskState {
+    match view.preference {
+        _ if view.is_lost => DiskState::Failed,
+        _ if view.is_read_only => DiskState::ReadOnly,
+        _ if notes.is_retired => DiskState::Drained,
+        _ if view.is_draining => DiskState::Draining,
+        WritePreference::Slow => DiskState::Slow,
+        WritePreference::Full => DiskState::Full,
+        _ => DiskState::Ok,
+    }
+}

@@ -1,0 +1,203 @@
+//! Where a notifier sends to. No error quotes the path of its address, which is the secret.
+
+use std::time::Duration;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use bytes::Bytes;
+use hyper::{Request, Uri, header};
+use tokio::time::timeout;
+use vs_client::outbound::http::HttpClient;
+use vs_core::error::{ErrorCode, Failure};
+use vsd_core_state::meta::table::sinks::{NotifierKind, SinkSpec};
+use vsd_meta::Meta;
+
+use super::{announcements::Announcement, mail::Mailer};
+use crate::sinks::address::{Address, invalid};
+
+const SEND_TIMEOUT: Duration = Duration::from_secs(15);
+
+pub(crate) enum Channel {
+    Ntfy(Endpoint),
+    Mail(Box<Mailer>),
+    Heartbeat(Endpoint),
+}
+
+pub(crate) struct Endpoint {
+    client: HttpClient,
+    url: Uri,
+    token: Option<String>,
+}
+
+impl Channel {
+    /// Checks an address, without connecting to it.
+    pub(crate) fn new(
+        url: &str,
+        is_heartbeat: bool,
+        secret: Option<String>,
+        authorities_pem: &str,
+    ) -> Result<Self, Failure> {
+        let parsed = match url.split_once("://") {
+            Some(("http" | "https", _)) if is_heartbeat => {
+                Endpoint::new(url, secret, authorities_pem).map(Self::Heartbeat)
+            }
+            _ if is_heartbeat => {
+                Err(invalid("a heartbeat address begins with http:// or https://"))
+            }
+            Some(("http" | "https", _)) => Endpoint::new(url, secret, authorities_pem)
+                .and_then(Endpoint::with_topic)
+                .map(Self::Ntfy),
+            Some(("smtp" | "smtps", _)) => {
+                Mailer::new(url, secret, authorities_pem).map(|mailer| Self::Mail(Box::new(mailer)))
+            }
+            _ => Err(invalid("it has to begin with https://, http://, smtp:// or smtps://")),
+        };
+        parsed.map_err(|failure| {
+            Failure { what: "the address is not valid".to_owned(), ..failure }
+                .hint("vsctl notify add --help")
+        })
+    }
+
+    /// Unseals the address of a stored notifier.
+    pub(crate) async fn open(meta: &Meta, spec: &SinkSpec) -> Result<Self, Failure> {
+        let mut unsealed = [None, None];
+        for (sealed, text) in [&spec.query, &spec.secret].into_iter().zip(&mut unsealed) {
+            let Some(sealed) = sealed else { continue };
+            let hint = format!("`vsctl notify rm {}`, and add it again", spec.name);
+            *text = Some(meta.unseal(sealed).await.map_err(|failure| failure.hint(hint))?);
+        }
+
+        let [url, secret] = unsealed;
+        let is_heartbeat =
+            spec.notifier.is_some_and(|notifier| notifier.kind == NotifierKind::Heartbeat);
+        Self::new(&url.unwrap_or_default(), is_heartbeat, secret, &spec.authorities_pem)
+    }
+
+    pub(crate) fn kind(&self) -> NotifierKind {
+        match self {
+            Self::Ntfy(_) => NotifierKind::Ntfy,
+            Self::Mail(_) => NotifierKind::Mail,
+            Self::Heartbeat(_) => NotifierKind::Heartbeat,
+        }
+    }
+
+    pub(crate) async fn send_test(&self, meta: &Meta) -> Result<(), Failure> {
+        let body = "Messages arrive here. You get one when a problem begins, and one when it ends.";
+        let test = Announcement {
+            subject: "V-Stack: test".to_owned(),
+            body: body.to_owned(),
+            is_urgent: false,
+        };
+        self.send(meta, &test).await
+    }
+
+    /// Delivers a message, with a line that says which library sends it. A heartbeat gets no text.
+    pub(super) async fn send(&self, meta: &Meta, message: &Announcement) -> Result<(), Failure> {
+        let addr = meta.addr_of(meta.node()).unwrap_or_default();
+        let body = format!("{}\n\nLibrary {} at {addr}", message.body, meta.cluster_id().short());
+
+        let sending = async {
+            match self {
+                Self::Heartbeat(endpoint) => endpoint.call(Request::builder(), String::new()).await,
+                Self::Mail(mailer) => mailer.send(&message.subject, body).await,
+                Self::Ntfy(endpoint) => {
+                    // In the encoding of RFC 2047, any text is safe in a header.
+                    let title = format!("=?UTF-8?B?{}?=", BASE64_STANDARD.encode(&message.subject));
+                    let priority = if message.is_urgent { "high" } else { "default" };
+                    let request = Request::builder()
+                        .method("POST")
+                        .header("x-title", title)
+                        .header("x-priority", priority);
+                    endpoint.call(request, body).await
+                }
+            }
+        };
+        timeout(SEND_TIMEOUT, Box::pin(sending)).await.unwrap_or_else(|_| {
+            let what = format!("the server did not answer within {} s", SEND_TIMEOUT.as_secs());
+            Err(Failure::new(ErrorCode::OtherServer, what))
+        })
+    }
+}
+
+impl Endpoint {
+    fn new(url: &str, token: Option<String>, authorities_pem: &str) -> Result<Self, Failure> {
+        if url.split('/').nth(2).is_some_and(|authority| authority.contains('@')) {
+            return Err(invalid("it has a login; give an access token with `--secret-file FILE`"));
+        }
+        let Address::Webhook(url) = Address::parse(url)? else {
+            return Err(invalid("it is no web address"));
+        };
+        Ok(Self { client: HttpClient::new(&url, authorities_pem)?, url, token })
+    }
+
+    fn with_topic(self) -> Result<Self, Failure> {
+        if self.url.path() == "/" {
+            Err(invalid("it has no topic, as in https://ntfy.sh/TOPIC"))
+        } else {
+            Ok(self)
+        }
+    }
+
+    async fn call(
+        &self,
+        mut request: hyper::http::request::Builder,
+        body: String,
+    ) -> Result<(), Failure> {
+        if let Some(token) = &self.token {
+            request = request.header(header::AUTHORIZATION, format!("Bearer {token}"));
+        }
+        let path = self.url.path_and_query().map_or("/", |path| path.as_str());
+        let request = request.uri(path).body(Bytes::from(body));
+        let request = request.map_err(|_| {
+            Failure::new(ErrorCode::Invalid, "the token does not fit into a header")
+        })?;
+
+        let status = self.client.send(request).await?.status();
+        if status.is_success() {
+            Ok(())
+        } else {
+            Err(Failure::new(ErrorCode::OtherServer, format!("the server answered {status}")))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn kind_of(url: &str, secret: Option<&str>) -> Result<NotifierKind, Failure> {
+        Channel::new(url, false, secret.map(str::to_owned), "").map(|channel| channel.kind())
+    }
+
+    #[test]
+    fn the_scheme_chooses_the_kind() {
+        assert_eq!(kind_of("http://ntfy.lan/topic", None).ok(), Some(NotifierKind::Ntfy));
+        let mail =
+            kind_of("smtps://me@example.org@mail.example.org/you@example.org", Some("password"));
+        assert_eq!(mail.ok(), Some(NotifierKind::Mail));
+    }
+
+    #[test]
+    fn a_wrong_address_is_refused_without_being_quoted() {
+        for (url, secret) in [
+            ("ntfy.lan/hidden", None),
+            ("http://ntfy.lan", None),
+            ("http://me:hidden@ntfy.lan/topic", None),
+            ("smtp://mail.lan/hidden", None),
+            ("smtp://me@mail.lan/hidden@example.org", None),
+            ("smtp://me@mail.lan/hidden@example.org?tls=false", Some("password")),
+            ("smtp://mail.lan/hidden@example.org%0D%0ADATA", None),
+        ] {
+            let refusal = kind_of(url, secret).expect_err(url);
+            assert!(!format!("{refusal:?}").contains("hidden"), "{refusal:?}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn no_address_causes_a_panic(url in "(http|smtp|smtps)://[a-c@:/?&=,%0-9.é]{0,30}") {
+            drop(kind_of(&url, None));
+        }
+    }
+}

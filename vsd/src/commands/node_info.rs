@@ -1,0 +1,75 @@
+//! What a running node tells the leader of itself with each heartbeat.
+
+use std::sync::Arc;
+
+use vs_client::cli::file_system::failure_domains_of;
+use vs_wire::v1;
+use vsd_base::config::Config;
+use vsd_cluster::disks::keeper::DiskKeeper;
+use vsd_core_media::encode::transcript::Transcriber;
+use vsd_core_state::meta::table::Role;
+use vsd_library::encode::whisper::Whisper;
+use vsd_live::presence::Presence;
+use vsd_meta::meta::cluster_view::NodeInfoSource;
+use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkStore};
+
+/// What this node reports of its disks and roles.
+pub(super) fn local_node_info(
+    store: &Arc<ChunkStore>,
+    disks: Arc<DiskKeeper>,
+    reserve: &Arc<MetaReserve>,
+    presence: Arc<Presence>,
+    config: &Config,
+) -> NodeInfoSource {
+    let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
+    let encrypts = key_file(&config.storage).is_some();
+    let gateway_url = config.gateway.url.clone();
+    let is_worker = config.node.roles.contains(&Role::Worker);
+    let whisper = Whisper::new(config);
+    let store = store.clone();
+    let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
+    let file_systems: Vec<_> = folders.flat_map(|folder| failure_domains_of(&folder)).collect();
+    let reserve = reserve.clone();
+
+    Box::new(move || {
+        let (total, free) = store.space();
+        let stats = store.stats();
+        let disks = disks.report();
+        let chunk_bytes =
+            disks.dirs.iter().map(|dir| dir.chunk_bytes).sum::<u64>() - disks.mirror_bytes;
+
+        let report = v1::NodeReport {
+            disks: Some(disks),
+            unusable_dirs: store
+                .unusable_dirs()
+                .iter()
+                .map(|dir| dir.path.display().to_string())
+                .collect(),
+            storage_faults: store.faults(),
+            storage_warnings: store.warnings(),
+            encrypts,
+            gateway_url: gateway_url.clone(),
+            filling_percent: store.filling_percent(),
+            transcribes: is_worker && whisper.is_installed(),
+            rtmp_server: presence.rtmp_server(),
+            viewers: presence.viewers(),
+            file_systems: file_systems.clone(),
+            ..v1::NodeReport::default()
+        };
+        v1::NodeInfo {
+            report: Some(report),
+            chunks: stats.iter().map(|(_, stats)| stats.chunks).sum(),
+            chunk_bytes,
+            damaged: stats.iter().map(|(_, stats)| stats.damaged).sum(),
+            roles: roles.clone(),
+            dirs_changed: store.dirs_fingerprint(),
+            disk_total_bytes: total,
+            disk_used_bytes: total.saturating_sub(free),
+            disk_room_bytes: store.room_bytes(),
+            reserve_bytes: reserve.held_bytes()
+                + stats.iter().map(|(_, stats)| stats.reserve_bytes).sum::<u64>(),
+            metadata_bytes: reserve.metadata_bytes(),
+            ..v1::NodeInfo::default()
+        }
+    })
+}
