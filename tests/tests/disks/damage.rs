@@ -55,6 +55,7 @@ fn the_scheduled_backup_heals_only_what_is_damaged() {
     node.restart();
     poll_slowly("the healing", || (tools.show(&kept.id)["status"] == "ready").then_some(()));
     kept.assert_downloads(tools, &[]);
+    assert_eq!(doctor_check(tools, "damaged-copies")["status"], "ok");
     assert_eq!(Vec::from_iter(tools.ls(&[]).iter().map(|video| text(&video["title"]))), ["Newer"]);
 }
 

@@ -258,7 +258,7 @@ impl TrackRequest<'_> {
                     &stream.pieces.get(number as usize).ok_or_else(|| self.no_file())?.bytes;
 
                 // A player skips a piece that is refused as lost, but asks again if its connection breaks.
-                if media.manifest().damaged {
+                if media.manifest().video.damaged {
                     media
                         .read_fragments(track, range.clone())
                         .try_for_each(|_| future::ok(()))

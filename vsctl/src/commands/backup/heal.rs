@@ -41,6 +41,10 @@ pub(super) async fn run(backup: &Backup, app: &App) -> Result<Vec<Failure>, Fail
     let mut failures = Vec::new();
     for video in &healable.items {
         let Some(record) = video.id.parse().ok().and_then(|id| backup.records.get(&id)) else {
+            app.print_message(&sanitize(&format!(
+                "! this backup has no copy of the damaged video {}",
+                video.id
+            )));
             continue;
         };
         let title = sanitize(&record.title);

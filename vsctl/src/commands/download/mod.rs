@@ -124,6 +124,9 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
             return download_one(id, Some(&args.words[1]), &args, app).await;
         }
         ([id], Some(folder)) if args.salvage => {
+            if !app.dry_run {
+                fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
+            }
             return download_one(id, Some(&folder.join("")), &args, app).await;
         }
         _ if args.salvage => {

@@ -72,7 +72,7 @@ fn sum(node: &Node, of: fn(&Stats) -> u64) -> u64 {
 
 fn storage(config: &Config, node: &Node) -> [Check; 3] {
     let unusable = node.store.faults();
-    let damaged = sum(node, |stats| stats.damaged);
+    let damaged: u64 = node.store.dirs().iter().map(|dir| node.store.unrepaired_chunks(dir)).sum();
 
     let spool = node.uploader.spool();
     let spooled = spool.uploads();

@@ -262,12 +262,17 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
     if let Some(report) = &node.report {
         problems.extend(report.storage_faults.iter().cloned().map(fault));
         let warning = |what: &String| {
-            // A disk that stays nearly full must not hide the next warning, and only figures change.
+            // A disk that stays nearly full must not hide the next warning, and only figures and plurals change.
             let wording = what.replace(|it: char| it.is_ascii_digit(), "");
+            let wording = wording.trim_end_matches('s');
             Problem::warning(
                 Subject::Disks,
                 format!("{id}: {what}"),
-                "see `vsctl disk ls` and `vsctl scrub status`",
+                if what.ends_with("% full") {
+                    "add a disk or free some space; see `vsctl df` and `vsctl disk ls`"
+                } else {
+                    "see `vsctl disk ls` and `vsctl scrub status`"
+                },
             )
             .about(format!("{id} {} {wording}", path_in(what)))
         };

@@ -1,7 +1,7 @@
 //! The videos whose redundancy needs attention, as problems of the cluster.
 
 use vs_core::text::counted;
-use vsd_library::library::redundancy::{DAMAGE_ADVICE, PolicyContext};
+use vsd_library::library::redundancy::{DAMAGE_ADVICE, LONE_DAMAGE_ADVICE, PolicyContext};
 
 use super::problems::{Problem, Subject};
 
@@ -11,6 +11,8 @@ pub(crate) const DAMAGED_TITLES_MAX: usize = 5;
 /// Assets whose redundancy needs attention.
 #[derive(Debug, Default)]
 pub(crate) struct RedundancyIssues {
+    /// Whether the library has never had a second node.
+    pub(crate) is_lone_node: bool,
     /// Waiting for more nodes.
     pub(crate) deferred: u64,
     /// With misplaced or missing replicas.
@@ -38,9 +40,9 @@ impl RedundancyIssues {
             }
             let what =
                 format!("{} with chunks that cannot be rebuilt", counted(self.damaged, "video"));
+            let advice = if self.is_lone_node { LONE_DAMAGE_ADVICE } else { DAMAGE_ADVICE };
             problems.push(
-                Problem::failure(Subject::Videos, what, DAMAGE_ADVICE)
-                    .with_detail(&titles.join(", ")),
+                Problem::failure(Subject::Videos, what, advice).with_detail(&titles.join(", ")),
             );
         }
 

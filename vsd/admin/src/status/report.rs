@@ -106,7 +106,8 @@ impl AdminService {
             problems.extend(disk_copies::problems(&status.nodes));
             let survival = DiskSurvival::of(&status.nodes);
             let has_damage = status.videos_by_status.contains_key(v1::Video::DAMAGED);
-            let videos = if has_damage { "the intact videos" } else { "the videos" };
+            let is_mirrored = !matches!(survival, Some(DiskSurvival::Unmirrored { .. }));
+            let videos = if has_damage && is_mirrored { "the intact videos" } else { "the videos" };
             status.disk_survival = survival.map(|it| format!("{videos} {it}")).unwrap_or_default();
         }
         if caller.has(Scope::Operate) {
@@ -167,7 +168,10 @@ impl AdminService {
             answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
         space.set_shrink_state(shrink_state(view)?);
         let policy = self.library.policy_context(view)?;
-        let mut issues = RedundancyIssues::default();
+        let mut issues = RedundancyIssues {
+            is_lone_node: view.nodes(None, 2)?.len() == 1,
+            ..RedundancyIssues::default()
+        };
         let mut counts = BTreeMap::new();
 
         // The asset of a stream is processing until that ends.

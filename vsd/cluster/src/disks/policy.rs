@@ -3,7 +3,7 @@
 use vs_core::id::AssetId;
 use vsd_core_cluster::gc::needed::retain_needed;
 use vsd_core_engine::storage::ChunkKey;
-use vsd_core_state::meta::table::SettingName;
+use vsd_core_state::meta::table::{AssetIdState, SettingName};
 use vsd_meta::Meta;
 use vsd_store::storage::copy_policy::AssetPolicy;
 
@@ -25,6 +25,10 @@ impl AssetPolicy for MetaPolicy {
 
     fn retain_needed(&self, asset: AssetId, keys: &mut Vec<ChunkKey>) {
         retain_needed(self.0.local().view(), self.0.node(), asset, keys);
+    }
+
+    fn is_deleted(&self, asset: AssetId) -> bool {
+        self.0.local().view().asset_id_state(asset).is_ok_and(|state| state == AssetIdState::Dead)
     }
 
     fn copy_bytes_per_s(&self) -> u64 {

@@ -82,7 +82,7 @@ pub(super) fn describe(
             total_bytes: view.capacity_bytes,
             room_bytes: view.room_bytes,
             chunk_bytes: stats.chunk_bytes,
-            damaged_chunks: stats.damaged,
+            damaged_chunks: store.unrepaired_chunks(dir),
             healed_chunks: dir.counters.healed.load(Relaxed),
             sole_videos: counts
                 .filter(|_| !view.is_lost)

@@ -36,6 +36,9 @@ pub const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing 
                                         take removed nodes back with `vsd rejoin`; only then \
                                         `vsctl backup restore DIR ID`, \
                                         or upload the same file again";
+/// The same for a library that has never had a second node.
+pub const LONE_DAMAGE_ADVICE: &str = "mount any disk that is missing; then `vsctl backup restore DIR ID`, or upload the \
+     same file again. Without either, `vsctl download ID --salvage` gives what is left";
 
 /// Bytes on disk under another scheme, with parity chunks as long as the mean chunk of their track.
 fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {

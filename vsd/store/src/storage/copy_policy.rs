@@ -14,6 +14,9 @@ pub trait AssetPolicy: Debug + Send + Sync {
     /// See [`vsd_core_engine::copies::dirs::ReconcilerHost::retain_needed`].
     fn retain_needed(&self, asset: AssetId, keys: &mut Vec<ChunkKey>);
 
+    /// Whether the chunks of an asset only wait for garbage collection.
+    fn is_deleted(&self, asset: AssetId) -> bool;
+
     /// Returns how fast chunks may be copied between the disks.
     fn copy_bytes_per_s(&self) -> u64;
 }

@@ -327,11 +327,7 @@ impl<D: Disk + 'static> Directory<D> {
     /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
     #[boxed]
     pub async fn get(&self, slot: ReadPermit, key: ChunkKey) -> Result<Bytes, ChunkReadError> {
-        if self.reader.is_known_damaged(&key) {
-            lock(&self.read_backoff).check(&key, Instant::now())?;
-        } else {
-            lock(&self.read_backoff).forget(&key);
-        }
+        self.refuse_early_retry(&key)?;
 
         let outcome = self.read(slot, move |reader| reader.get(&key)).await;
         match &outcome {
@@ -352,6 +348,27 @@ impl<D: Disk + 'static> Directory<D> {
     #[boxed]
     pub async fn check(&self, slot: ReadPermit, key: ChunkKey) -> Result<u32, ChunkReadError> {
         self.read(slot, move |reader| reader.check(&key)).await
+    }
+
+    /// The same for callers that ask again and again. A damaged chunk is read ever more rarely.
+    pub(super) async fn check_with_backoff(
+        &self,
+        slot: ReadPermit,
+        key: ChunkKey,
+    ) -> Result<u32, ChunkReadError> {
+        self.refuse_early_retry(&key)?;
+        let outcome = self.check(slot, key).await;
+        outcome.inspect_err(|error| {
+            lock(&self.read_backoff).record_failure(key, error, Instant::now())
+        })
+    }
+
+    fn refuse_early_retry(&self, key: &ChunkKey) -> Result<(), ChunkReadError> {
+        let mut backoff = lock(&self.read_backoff);
+        if !self.reader.is_known_damaged(key) {
+            backoff.forget(key);
+        }
+        backoff.check(key, Instant::now())
     }
 
     /// Holds the permit until the disk has answered, even if the caller has gone.
@@ -566,7 +583,6 @@ impl<D: Disk + 'static> Directory<D> {
     pub fn warnings(&self) -> Vec<String> {
         let id = self.id;
         let path = self.path.display();
-        let stats = self.stats();
 
         let mut notes = Vec::new();
         if self.is_slow() {
@@ -585,9 +601,6 @@ impl<D: Disk + 'static> Directory<D> {
             notes.push(format!(
                 "something removed {files} from {id} ({path}); the chunks {outcome}"
             ));
-        }
-        if stats.damaged > 0 {
-            notes.push(format!("{id} ({path}) holds {} damaged chunks", stats.damaged));
         }
         notes
     }

@@ -80,7 +80,7 @@ pub struct FsckMarker {
 /// Why a directory is not used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClaimError {
-    #[error("it was {dir} and is {}; mount its disk, or, if this is a new disk, `touch {}`",
+    #[error("it was {dir} and is {}; mount its disk, or, if this is a new disk, make the folder, `touch {}` and restart vsd",
         if *.there { "empty" } else { "not there" }, .path.join(IS_NEW).display())]
     Missing { dir: DirId, there: bool, path: PathBuf },
     #[error("it is not there; make it with `mkdir {}`", .0.display())]

@@ -31,6 +31,7 @@ use vs_core::{
     id::{AssetId, DirId},
     state::ReplicaState,
     sync::lock,
+    text::counted,
 };
 use vsd_base::{boxed, system::wall_ms};
 use vsd_core_engine::{
@@ -392,7 +393,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 continue;
             };
 
-            let checked = dir.check(slot, *key).await;
+            let checked = dir.check_with_backoff(slot, *key).await;
             found = found.merge(replica_state(&checked, dir.reader().is_suspect(key)));
             if found == ReplicaState::Stored {
                 break;
@@ -518,12 +519,29 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
     }
 
+    /// Counts the damaged chunks of a directory, without those of a video that was healed or purged.
+    pub fn unrepaired_chunks(&self, dir: &Directory<D>) -> u64 {
+        /// So many are looked up in the metadata. Any further ones count.
+        const LOOKUPS_MAX: usize = 1_000;
+
+        let mut obsolete = dir.reader().damaged(None, LOOKUPS_MAX);
+        obsolete
+            .retain(|key| self.policy.as_ref().is_some_and(|policy| policy.is_deleted(key.asset)));
+        dir.stats().damaged.saturating_sub(obsolete.len() as u64)
+    }
+
     /// Warnings for an operator.
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();
-        let corrupt_reads: u64 = self.stats().iter().map(|(_, stats)| stats.corrupt_reads).sum();
-        if corrupt_reads > 0 && !self.damaged(None, 1).is_empty() {
-            warnings.push(format!("read {corrupt_reads} bad chunks since it started"));
+        for dir in self.dirs.iter().filter(|dir| !dir.is_lost()) {
+            if let damaged @ 1.. = self.unrepaired_chunks(dir) {
+                warnings.push(format!(
+                    "{} ({}) holds {}",
+                    dir.id(),
+                    dir.path().display(),
+                    counted(damaged, "damaged chunk")
+                ));
+            }
         }
         warnings
     }
