@@ -3,16 +3,18 @@
 use std::fs;
 
 use nix::sys::signal::Signal;
+use tonic::{Request, metadata::AsciiMetadataValue, transport::Endpoint};
 use vs_tests::{
-    Node,
+    Node, Tools,
     line::{must, text, vsctl},
     media::{Clip, numbered},
     program,
     s3::S3,
-    secured::Library,
+    secured::{Library, token_of},
     storage::{Video, flip_bit},
     wait::poll_slowly,
 };
+use vs_wire::v1::{self, upload_client::UploadClient};
 
 use crate::recovery::support::{damage, doctor_check, store};
 
@@ -59,6 +61,39 @@ fn the_scheduled_backup_heals_only_what_is_damaged() {
     assert_eq!(Vec::from_iter(tools.ls(&[]).iter().map(|video| text(&video["title"]))), ["Newer"]);
 }
 
+/// Tries to repair a video with bytes that are not its own, which no command does.
+fn refusal_of_other_bytes(library: &Library, tools: &Tools, video: &str) -> String {
+    let bearer: AsciiMetadataValue =
+        format!("Bearer {}", token_of(tools)).parse().expect("it is ASCII");
+    let log_in = move |mut request: Request<()>| {
+        request.metadata_mut().insert("authorization", bearer.clone());
+        Ok(request)
+    };
+    let endpoint =
+        Endpoint::from_shared(format!("http://{}", library.tunnel.addr())).expect("it is a URL");
+
+    // Any UUID will do as the id of the upload.
+    let id = || video.to_owned();
+    let begin = v1::BeginRequest {
+        upload: id(),
+        repairs: id(),
+        file_name: "other.mp4".into(),
+        size: 1,
+        ..Default::default()
+    };
+    let append = v1::AppendRequest { upload: id(), offset: 0, data: b"x".as_slice().into() };
+    let finish = v1::FinishRequest { upload: id(), size: 1, ..Default::default() };
+
+    let finished = library.tunnel.block_on(async {
+        let mut client = UploadClient::with_interceptor(endpoint.connect_lazy(), log_in);
+        client.begin(begin).await?;
+        let mut answers = client.append(tokio_stream::once(append)).await?.into_inner();
+        while answers.message().await?.is_some() {}
+        client.finish(finish).await
+    });
+    vs_wire::failure_from_status(&finished.expect_err("it is refused")).to_string()
+}
+
 #[test]
 fn the_watcher_repairs_a_video_whose_file_it_has() {
     let library = Library::start(&[]);
@@ -79,6 +114,12 @@ fn the_watcher_repairs_a_video_whose_file_it_has() {
     watch_until("✓", "first.log");
     let video = Video::load(tools, text(&tools.ls(&[])[0]["id"]).to_owned(), &file);
     damage(&library.node, &video.id, &["v0"]);
+
+    let stranger = library.add_user("stranger", "uploader");
+    assert!(refusal_of_other_bytes(&library, &stranger, &video.id).contains("not allowed"));
+    assert!(
+        refusal_of_other_bytes(&library, tools, &video.id).contains("only an operator may repair")
+    );
 
     watch_until("repaired its damaged video", "second.log");
     video.assert_downloads(tools, &[]);

@@ -228,7 +228,7 @@ fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let step = if now == target {
         format!("is {shown} already")
     } else {
-        format!("{shown} {becomes} {target}")
+        format!("{now} {becomes} {target}")
     };
     let cost = match info.get_requests {
         0 => String::new(),

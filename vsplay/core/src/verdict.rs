@@ -204,9 +204,12 @@ impl Player {
     /// Returns where the playback goes on, if it stands before a lost segment that may be skipped.
     fn end_of_gap(&self) -> Option<Duration> {
         let Some(EndReason::ChunkLost { at, .. }) = self.permanent_failure() else { return None };
-        let end =
-            self.tracks[at.track].timeline.finite_segment_end(at.segment).min(self.last_start());
-        (self.settings.skips_gaps && end > self.position()).then_some(end)
+        let timeline = &self.tracks[at.track].timeline;
+        let end = timeline.finite_segment_end(at.segment).min(self.last_start());
+
+        // A video whose whole rest is lost must not end as if it had been played.
+        let has_more = end < timeline.end_time();
+        (self.settings.skips_gaps && has_more && end > self.position()).then_some(end)
     }
 
     /// Whether a track needs this part next.

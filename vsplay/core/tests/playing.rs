@@ -202,14 +202,33 @@ fn lost_chunk_ends_playback_only_when_reached() {
     }
 }
 
-#[test]
-fn lost_segments_are_skipped_for_a_viewer() {
+/// Returns a player that skips gaps, and whose nodes have lost all that is not in its buffer.
+fn before_a_gap() -> PlayerSim {
     let settings = PlayerSettings { skips_gaps: true, ..PlayerSettings::default() };
     let mut sim = with_audio(settings, vec![SimNode::new(40_000_000, 5); 2]);
     sim.run(s(2));
     sim.nodes.values_mut().for_each(|node| node.mode = NodeMode::Empty);
+    sim
+}
+
+#[test]
+fn lost_segments_are_skipped_for_a_viewer() {
+    let mut sim = before_a_gap();
+    while sim.ended.is_none() && sim.player.position() < s(60) {
+        sim.run(Duration::from_millis(10));
+    }
+
+    sim.nodes.values_mut().for_each(|node| node.mode = NodeMode::Up);
     sim.run(s(400));
     assert_eq!(sim.ended, Some(EndReason::Completed));
+    assert!((30_000..120_000).contains(&sim.report().played_ms));
+}
+
+#[test]
+fn a_gap_that_reaches_the_end_fails() {
+    let mut sim = before_a_gap();
+    sim.run(s(400));
+    assert!(matches!(sim.ended, Some(EndReason::ChunkLost { .. })), "{:?}", sim.ended);
     assert!(sim.report().played_ms > 5_000, "the buffer is played");
 }
 
