@@ -210,7 +210,7 @@ case "${1:-}" in
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
   opensearch) run_opensearch "$2" "$3" ;;
   garage | minio | seaweedfs) run_s3 "$@" ;;
-  ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" ;;
+  ntfy) exec "$(install_once ntfy)/bin/ntfy" serve --listen-http "127.0.0.1:$3" --visitor-request-limit-burst 100000 ;;
   smtp) exec "$(install_once aiosmtpd)/bin/python" "$(dirname "$0")/../tests/outside/smtp.py" "$2" "$3" ;;
   nginx) run_nginx "$2" ;;
   prometheus) run_prometheus "$2" "$3" ;;

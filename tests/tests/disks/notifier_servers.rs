@@ -26,7 +26,8 @@ fn message_about_damage(node: &Node, read: impl Fn() -> Option<String>) -> Value
     poll_slowly("the message", || {
         let lines = read()?;
         let mut messages = lines.lines().flat_map(serde_json::from_str::<Value>);
-        messages.find(|message| text(&message["title"]).contains(TITLE))
+        messages
+            .find(|message| message["title"].as_str().is_some_and(|title| title.contains(TITLE)))
     })
 }
 

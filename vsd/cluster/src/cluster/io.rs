@@ -28,6 +28,7 @@ use vsd_core_cluster::{
     repair::scheme_policy::scheme_label,
     tier::inventory::find_future_object,
 };
+use vsd_core_engine::storage::ChunkKey;
 use vsd_core_state::{
     meta::{
         Command, LayoutCache,
@@ -126,6 +127,12 @@ impl ChunkSource for DaemonHost {
     }
 
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) {
+        // Each report makes the node read the chunk, and repair tries a last copy again and again.
+        let key = ChunkKey { asset, hash: chunk };
+        if node == self.meta.node() && self.store.known_status(&key) == ReplicaState::Damaged {
+            return;
+        }
+
         if let Some(addr) = self.sender.node_addr(node) {
             gather::report_corrupt(self.meta.connector(), addr, asset, chunk);
         }
