@@ -107,7 +107,7 @@ scenario('a channel is added, scheduled and removed on the pages', {}, async () 
     await page.getByLabel('Name of the channel').fill('Maths');
     await press(page, 'Add the channel');
     await inspect(page, 'Maths');
-    assert.match(await page.getByLabel('Stream key').inputValue(), /\w{20}/);
+    assert.match(await page.getByLabel('Stream key').inputValue(), /^[\w-]{43}$/);
 
     await page.getByLabel('Title').fill('Fractions');
     await page.getByLabel('Start').fill('2099-01-08T09:00');
