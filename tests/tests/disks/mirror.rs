@@ -13,6 +13,7 @@ use vs_tests::{
     line::{must, text, vsctl},
     media::{Clip, numbered},
     program,
+    storage::list_chunks,
     system_disk::follow_hint,
     wait::{poll_none_slowly, poll_slowly},
 };
@@ -122,6 +123,20 @@ fn a_plain_library_becomes_a_mirror_that_changes_its_disks() {
     await_status(&tools, ANY_DISK);
     videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
     assert_eq!(vsctl(&tools, "status -o json").json()["notes"], Value::Array(Vec::new()));
+
+    assert_wholly_damaged_disk_heals(&node, &tools);
+}
+
+/// Damages every chunk of one disk. `doctor` reads three of them, and the node has to find the rest.
+fn assert_wholly_damaged_disk_heals(node: &Node, tools: &Tools) {
+    let mut chunks = list_chunks(node);
+    let dir = chunks[0]["dir"].clone();
+    chunks.retain(|chunk| chunk["dir"] == dir);
+    assert!(chunks.len() > 3, "{chunks:?}");
+    chunks.iter().for_each(|chunk| flip_bit_on_disk(tools, chunk));
+
+    doctor_check(tools, "disk-read");
+    await_disks(tools, |disks| sum(disks, "healed_chunks") == chunks.len() as u64);
 }
 
 #[test]

@@ -49,10 +49,17 @@ const EVENT_STREAMS_MAX: usize = 64;
 const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
-/// The key of an opened video in the cache. Besides the version, it has the number of tracks and
-/// the size of an unfinished video, because both grow within one version. So do the chapters
-/// that are added from a file beside the video. The last part says whether it is damaged.
-type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>, usize, bool);
+/// The key of an opened video in the cache. The fields after `version` can change within one version.
+#[derive(Debug, PartialEq, Eq, Hash)]
+struct MediaKey {
+    video: VideoId,
+    asset: AssetId,
+    version: Version,
+    tracks: usize,
+    unfinished_bytes: Option<u64>,
+    chapters: usize,
+    is_damaged: bool,
+}
 
 /// The gateway, as a handler takes it.
 pub(crate) type Shared = State<Arc<Gateway>>;
@@ -205,15 +212,15 @@ impl Gateway {
         let id = found.video.id;
         let asset = &found.asset;
 
-        let key = (
-            id,
-            asset.id,
-            asset.version,
-            asset.tracks.len(),
-            (!asset.is_finished()).then(|| asset.track_bytes()),
-            found.video.facts.chapters.len(),
-            asset.damaged,
-        );
+        let key = MediaKey {
+            video: id,
+            asset: asset.id,
+            version: asset.version,
+            tracks: asset.tracks.len(),
+            unfinished_bytes: (!asset.is_finished()).then(|| asset.track_bytes()),
+            chapters: found.video.facts.chapters.len(),
+            is_damaged: asset.damaged,
+        };
         let load = async {
             tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, &found))
         };

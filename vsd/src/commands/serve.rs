@@ -463,6 +463,7 @@ fn spawn_background(
         tokio::spawn(upgrade.run()),
         tokio::spawn(node.admin.disks.clone().keep_counting()),
         tokio::spawn(node.admin.disks.clone().keep_reconciling()),
+        tokio::spawn(node.admin.disks.clone().keep_searching_damage()),
         tokio::spawn(node.admin.clone().keep_comparing_replicas()),
         tokio::spawn(discovery::keep_answering(config.clone(), meta.clone())),
         tokio::spawn(node.search.clone().run()),

@@ -13,7 +13,8 @@ pub(crate) async fn fetch_healable(app: &App) -> Result<v1::HealableVideos, Fail
         let page = app
             .query(v1::ListHealableVideosRequest { after }, rpc!(library.list_healable_videos))
             .await?;
-        all = v1::HealableVideos { items: [all.items, page.items].concat(), ..page };
+        all.items.extend(page.items);
+        all = v1::HealableVideos { items: all.items, ..page };
     }
     Ok(all)
 }

@@ -5,12 +5,23 @@ use std::{
     fmt,
 };
 
-use vs_core::{id::NodeId, text::counted, unit::human_bytes};
+use vs_core::{
+    id::{AssetId, NodeId},
+    limit::PAGE_ITEMS_MAX,
+    text::counted,
+    unit::human_bytes,
+};
 use vs_wire::v1::{self, DiskState};
 use vsd_core_engine::copies::room::mirrored_bytes;
-use vsd_core_state::meta::table::Role;
+use vsd_core_state::{
+    access::visibility::Visibility,
+    meta::{TableError, View, table::Role},
+};
 
 use super::problems::{Problem, Subject};
+
+/// The title and the id of a video, by the number of its asset.
+type VideoNames = BTreeMap<u64, String>;
 
 /// The loss of which disks a library with one storage node survives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,26 +43,16 @@ impl DiskSurvival {
         let report = lone_storage_node(nodes)?.report.as_ref()?;
         let disks = report.disks.as_ref().filter(|disks| disks.is_counted)?;
 
-        let mut sole_by_disk = BTreeMap::<u64, u64>::new();
-        for dir in &disks.dirs {
-            *sole_by_disk.entry(dir.failure_domain).or_default() += dir.sole_videos();
-        }
-        let costliest = sole_by_disk.into_values().max().filter(|videos| *videos > 0);
-        if let videos @ 1.. = costliest.unwrap_or(disks.degraded_videos) {
+        let videos = costliest_disk_videos(disks).unwrap_or(disks.degraded_videos);
+        if videos > 0 {
             return Some(Self::Unmirrored { videos });
         }
         if disks.copies != Some(2) || working_disks(disks).len() < 2 {
             return None;
         }
 
-        let journal_dirs = report.journal.as_ref().map_or(&[][..], |journal| &journal.dirs);
-        let with_journal = disks
-            .dirs
-            .iter()
-            .filter(|dir| journal_dirs.contains(&dir.path) && dir.state() != DiskState::Failed);
-        let journal_disks: BTreeSet<_> = with_journal.map(|dir| dir.failure_domain).collect();
         let has_other_voters = nodes.iter().filter(|node| node.voter).count() > 1;
-        Some(if journal_disks.len() < 2 && !has_other_voters {
+        Some(if journal_disks(report, disks) < 2 && !has_other_voters {
             Self::WithoutJournal
         } else if report.encrypts {
             Self::AnyDiskWithKey
@@ -84,6 +85,25 @@ fn lone_storage_node(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
     storing.next().filter(|_| storing.next().is_none())
 }
 
+/// Returns the most videos that depend on one disk alone, unless none does.
+fn costliest_disk_videos(disks: &v1::DisksReport) -> Option<u64> {
+    let mut by_disk = BTreeMap::<u64, u64>::new();
+    for dir in &disks.dirs {
+        *by_disk.entry(dir.failure_domain).or_default() += dir.sole_videos();
+    }
+    by_disk.into_values().max().filter(|videos| *videos > 0)
+}
+
+/// Counts the working disks that hold the metadata journal.
+fn journal_disks(report: &v1::NodeReport, disks: &v1::DisksReport) -> usize {
+    let Some(journal) = &report.journal else { return 0 };
+    let holders = disks
+        .dirs
+        .iter()
+        .filter(|dir| journal.dirs.contains(&dir.path) && dir.state() != DiskState::Failed);
+    holders.map(|dir| dir.failure_domain).collect::<BTreeSet<_>>().len()
+}
+
 /// Returns how many bytes of chunks each disk that keeps copies can hold.
 fn working_disks(disks: &v1::DisksReport) -> Vec<u64> {
     let mut by_disk = BTreeMap::<u64, (u64, u64)>::new();
@@ -98,7 +118,7 @@ fn working_disks(disks: &v1::DisksReport) -> Vec<u64> {
 }
 
 /// Lists mirrors that are missing or degraded, and videos that are scattered.
-pub(super) fn problems(nodes: &[v1::NodeInfo]) -> Vec<Problem> {
+pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Problem> {
     let is_alone = lone_storage_node(nodes).is_some();
 
     let mut problems = Vec::new();
@@ -109,8 +129,10 @@ pub(super) fn problems(nodes: &[v1::NodeInfo]) -> Vec<Problem> {
         let id = NodeId(node.id);
         let found = match disks.copies {
             Some(2) => [of_mirror(id, disks), None],
-            Some(_) => [of_scattered(id, disks), None],
-            None => [of_scattered(id, disks), suggest_mirror(node, disks).filter(|_| is_alone)],
+            Some(_) => [of_scattered(id, disks, names), None],
+            None => {
+                [of_scattered(id, disks, names), suggest_mirror(node, disks).filter(|_| is_alone)]
+            }
         };
         problems.extend(found.into_iter().flatten().map(|problem| problem.about(id)));
     }
@@ -162,7 +184,31 @@ pub fn mirror_advice(capacities: &[u64]) -> String {
     )
 }
 
-fn of_scattered(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
+/// Names the scattered videos that the nodes have reported, as far as the caller sees them.
+pub(super) fn name_scattered(
+    nodes: &[v1::NodeInfo],
+    view: &View<'_>,
+    visibility: &Visibility,
+) -> Result<VideoNames, TableError> {
+    let reports = nodes.iter().filter_map(|node| node.report.as_ref()?.disks.as_ref());
+
+    let mut names = VideoNames::new();
+    for asset in reports.flat_map(|disks| &disks.scattered_assets) {
+        let videos = view.videos_of(AssetId(*asset), PAGE_ITEMS_MAX)?;
+        if let Some(video) =
+            videos.iter().find(|video| video.trashed.is_none() && visibility.sees(video))
+        {
+            names.insert(*asset, format!("{} ({})", video.naming().title, video.id.short()));
+        }
+    }
+    Ok(names)
+}
+
+fn of_scattered(node: NodeId, disks: &v1::DisksReport, names: &VideoNames) -> Option<Problem> {
+    if disks.scattered_videos == 0 {
+        return None;
+    }
+
     let what = format!(
         "{} of {node} scattered over several disks, and lost with any of them",
         counted(disks.scattered_videos, "video")
@@ -172,7 +218,15 @@ fn of_scattered(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
     } else {
         "set storage.gather = true, and restart vsd; `vsctl disk videos DIR` names those of a disk"
     };
-    (disks.scattered_videos > 0).then(|| Problem::warning(Subject::Scattered, what, remedy))
+    let problem = Problem::warning(Subject::Scattered, what, remedy);
+
+    let named: Vec<_> =
+        disks.scattered_assets.iter().filter_map(|asset| names.get(asset).cloned()).collect();
+    Some(match disks.scattered_videos.saturating_sub(named.len() as u64) {
+        _ if named.is_empty() => problem,
+        0 => problem.with_detail(&named.join(", ")),
+        others => problem.with_detail(&format!("{} and {others} more", named.join(", "))),
+    })
 }
 
 #[cfg(test)]
@@ -202,7 +256,7 @@ mod tests {
     }
 
     fn severities(nodes: &[v1::NodeInfo]) -> Vec<Severity> {
-        problems(nodes).iter().map(|problem| problem.severity).collect()
+        problems(nodes, &VideoNames::new()).iter().map(|problem| problem.severity).collect()
     }
 
     #[test]
@@ -227,6 +281,20 @@ mod tests {
         assert_eq!(severities(&node(None, &[0, 1], 1)), [Severity::Warning]);
         assert_eq!(severities(&node(Some(1), &[0, 1], 1)), []);
         assert_eq!(severities(&node(None, &[0, 0], 1)), []);
+    }
+
+    #[test]
+    fn scattered_videos_are_named_outside_the_summary() {
+        let disks = v1::DisksReport {
+            scattered_videos: 3,
+            scattered_assets: vec![7, 8],
+            ..Default::default()
+        };
+        let names = VideoNames::from([(7, "Wedding (8f3c2a1e)".to_owned())]);
+
+        let problem = of_scattered(NodeId(1), &disks, &names).expect("three are scattered");
+        assert!(problem.what.ends_with(": Wedding (8f3c2a1e) and 2 more"), "{}", problem.what);
+        assert!(!problem.summary.contains("Wedding"));
     }
 
     #[test]

@@ -103,7 +103,8 @@ impl AdminService {
             status.videos_at_risk = repair.videos_at_risk;
         }
         if may_count_all {
-            problems.extend(disk_copies::problems(&status.nodes));
+            let names = disk_copies::name_scattered(&status.nodes, &view, &visibility)?;
+            problems.extend(disk_copies::problems(&status.nodes, &names));
             let survival = DiskSurvival::of(&status.nodes);
             let has_damage = status.videos_by_status.contains_key(v1::Video::DAMAGED);
             let is_mirrored = !matches!(survival, Some(DiskSurvival::Unmirrored { .. }));

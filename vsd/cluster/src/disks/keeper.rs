@@ -1,6 +1,6 @@
-//! Two tasks: one keeps the count of copies current for `vsctl status`, and one runs the reconciler.
+//! The tasks that count copies for `vsctl status`, run the reconciler, and search a mirror for damage.
 //!
-//! They are separate so that a disk which hangs in a rebuild does not freeze the report on it. Both
+//! They are separate so that a disk which hangs in a rebuild does not freeze the report on it. All
 //! compare counters in memory to learn that nothing has changed, so idle disks sleep.
 
 use std::{
@@ -9,6 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures::future::join_all;
 use tokio::{
     task::{block_in_place, spawn_blocking},
     time::{sleep, timeout},
@@ -22,7 +23,7 @@ use vsd_base::{boxed, config::StorageConfig, system::local_ms};
 use vsd_core_engine::{
     copies::{
         census::Census,
-        dirs::LocalDirs,
+        dirs::{Copies, LocalDirs},
         reconcile::{Pass, Permissions},
     },
     storage::directories::WritePreference,
@@ -32,6 +33,7 @@ use vsd_meta::Meta;
 use vsd_store::storage::store::ChunkStore;
 
 use super::{
+    damage_search,
     dir_notes::DirNotes,
     report::{VideoCounts, describe, reliable_dirs},
 };
@@ -168,6 +170,16 @@ impl DiskKeeper {
                 retry_at = had_work.then(|| Instant::now() + retry_delay);
             }
             self.meta.poller().sleep(interval).await;
+        }
+    }
+
+    /// Looks for more damage on a disk of a mirror that has shown some. Runs for ever, unless there is no mirror.
+    #[boxed]
+    pub async fn keep_searching_damage(self: Arc<Self>) {
+        if self.store.copies() == Copies::Two {
+            let dirs = 0..self.store.dirs().len();
+            join_all(dirs.map(|at| damage_search::keep_searching(&self.meta, &self.store, at)))
+                .await;
         }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! [`vsd_core_engine::copies`] has the rules.
 
+mod damage_search;
 mod dir_notes;
 pub mod keeper;
 pub(crate) mod policy;

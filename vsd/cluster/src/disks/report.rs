@@ -19,6 +19,9 @@ use vsd_store::storage::store::ChunkStore;
 
 use super::dir_notes::DirNotes;
 
+/// How many scattered assets a heartbeat names.
+const NAMED_ASSETS_MAX: usize = 5;
+
 /// The census in terms of the videos that are not in the trash.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VideoCounts {
@@ -26,6 +29,7 @@ pub(super) struct VideoCounts {
     sole: BTreeMap<usize, u64>,
     degraded: u64,
     scattered: u64,
+    scattered_assets: Vec<u64>,
     /// The copies beyond the first of each chunk.
     extra_copies: u64,
     /// The counts hold only while these are the reliable directories.
@@ -47,7 +51,11 @@ impl VideoCounts {
             counts.degraded += if copies.is_degraded && !asset.is_damaged { videos } else { 0 };
 
             if asset.spare_members == Some(0) {
-                counts.scattered += if copies.is_scattered { videos } else { 0 };
+                if copies.is_scattered && videos > 0 {
+                    counts.scattered += videos;
+                    counts.scattered_assets.push(id.0);
+                    counts.scattered_assets.truncate(NAMED_ASSETS_MAX);
+                }
                 for dir in &copies.sole_dirs {
                     *counts.sole.entry(*dir).or_default() += videos;
                 }
@@ -106,6 +114,7 @@ pub(super) fn describe(
         is_counted: counts.is_some(),
         degraded_videos: counted.degraded,
         scattered_videos: counted.scattered,
+        scattered_assets: counted.scattered_assets,
         mirror_bytes: mirror_bytes.try_into().unwrap_or(chunk_bytes),
         gathers: false,
     }

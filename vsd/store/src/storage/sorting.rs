@@ -102,7 +102,6 @@ impl<'a> Sorter<'a> {
         let hot = lock(self.heat).hot_chunks();
         let misplaced: Vec<_> = hot
             .into_iter()
-            .filter(|key| self.fast.holder(key).is_none())
             .filter_map(|key| Some((key, self.slow.holder(&key)?)))
             .take(MOVES_PER_ROUND)
             .collect();
@@ -144,9 +143,9 @@ impl<'a> Disks<'a> {
         if health.is_slow || health.is_read_only || from.reader().is_known_damaged(&key) {
             return None;
         }
-        // The other copy may be that of a mirror whose configuration got lost.
-        if self.holder(&key).is_some() {
-            return None;
+        // A restart has interrupted this move.
+        if let Some(to) = self.holder(&key) {
+            return Some(Move { key, from, to });
         }
 
         let (to, room_bytes) =

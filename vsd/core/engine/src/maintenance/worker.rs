@@ -36,6 +36,8 @@ const KEY_BATCH: usize = 256;
 const NEW_KEY_BATCH: usize = 4_096;
 /// The most damaged chunks that are remembered across a restart and reported.
 const DAMAGED_MAX: usize = 1_000;
+/// The least time between two saves for new damage, of which a dying disk has much.
+const DAMAGE_SAVE_INTERVAL: Duration = Duration::from_secs(5);
 
 /// What maintenance needs from the owner of a chunk directory. Implementations make no decisions.
 pub trait MaintenanceHost: Send + Sync {
@@ -131,16 +133,19 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
         saved: None,
     };
 
-    let mut had_damage = false;
+    let mut saved_damage = 0;
+    let mut may_save_damage_at = Duration::ZERO;
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
 
         // After a crash, a video whose damage was not saved would count as whole again.
-        if listed > 0 && !had_damage {
+        saved_damage = listed.min(saved_damage);
+        if listed > saved_damage && host.now() >= may_save_damage_at {
             runner.save(host);
+            saved_damage = listed;
+            may_save_damage_at = host.now() + DAMAGE_SAVE_INTERVAL;
         }
-        had_damage = listed > 0;
 
         let newest = host.reader().newest_sequence();
         let local_ms = host.local_ms();
