@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { PATIENCE_MS, folder, until } from './nodes.js';
+import { WAIT_TIMEOUT_MS, folder, until } from './nodes.js';
 import { startProxy } from './proxy.js';
 
 /** A source for ffmpeg of 14 s at 25 frames a second. Each frame shows its number in ten bits. */
@@ -64,6 +64,6 @@ export async function inFirefox(t, site, path, expression) {
   const args = ['--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-')), proxy + path];
   const browser = spawn('firefox-esr', args, { env: { PATH: process.env.PATH, HOME: folder }, detached: true, stdio: 'ignore' });
   t.after(() => process.kill(-browser.pid));
-  await until('a report of Firefox', () => report, 2 * PATIENCE_MS);
+  await until('a report of Firefox', () => report, 2 * WAIT_TIMEOUT_MS);
   return report.split(',').map(Number);
 }

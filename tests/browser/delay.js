@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PATIENCE_MS, until, words } from './nodes.js';
+import { WAIT_TIMEOUT_MS, until, words } from './nodes.js';
 import { launch } from './players.js';
 
 /** The picture has a black or white stripe for each of the lowest bits of the time. */
@@ -53,7 +53,7 @@ async function readClock(video, { bits, ms }) {
 
 const browser = await launch({ isWhole: true });
 const page = await browser.newPage({ viewport: { width: 640, height: 480 } });
-setTimeout(() => assert.fail(`${url} shows no pictures`), 2 * PATIENCE_MS);
+setTimeout(() => assert.fail(`${url} shows no pictures`), 2 * WAIT_TIMEOUT_MS);
 sendClock();
 await sleep(3000);
 await page.goto(url);

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { subtitles, write } from './household.js';
-import { FULL_ONLY, Node, PATIENCE_MS, clock, folder, killNodes, until } from './nodes.js';
+import { FULL_ONLY, Node, WAIT_TIMEOUT_MS, clock, folder, killNodes, until } from './nodes.js';
 import { startProxy } from './proxy.js';
 
 /** Runs in the page, in place of the script that all pages have. */
@@ -59,7 +59,7 @@ test('other engines', FULL_ONLY, async (t) => {
       const env = { PATH: process.env.PATH, HOME: folder };
       const browser = spawn(command, [...args, `${proxy}/watch/${id}`], { env, detached: true, stdio: 'ignore' });
       t.after(() => process.kill(-browser.pid));
-      await until(`a report of ${engine}`, () => reports.length, 2 * PATIENCE_MS);
+      await until(`a report of ${engine}`, () => reports.length, 2 * WAIT_TIMEOUT_MS);
       assert.deepEqual(reports, ['720 wide, says Hello, styled: true']);
     });
   }

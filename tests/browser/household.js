@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { PATIENCE_MS, folder, inRepo, until } from './nodes.js';
+import { WAIT_TIMEOUT_MS, folder, inRepo, until } from './nodes.js';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -128,7 +128,7 @@ export const addProbe = (page) => page.addInitScript({ path: inRepo('tests/brows
 export async function tapToPlay(page) {
   await page.locator('#player.ready video').tap({ position: { x: 30, y: 30 } });
   await until('the tap to start the video', () => page.locator('video').evaluate((video) => video.played.length));
-  await page.evaluate((ms) => probe.start(null, ms), PATIENCE_MS);
+  await page.evaluate((ms) => probe.start(null, ms), WAIT_TIMEOUT_MS);
 }
 
 /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { Node, PATIENCE_MS, clock, folder, inRepo } from './nodes.js';
+import { Node, WAIT_TIMEOUT_MS, clock, folder, inRepo } from './nodes.js';
 import { scenario, visit } from './players.js';
 
 const PASSWORD = 'correct-horse-battery';
@@ -10,7 +10,7 @@ const PROFILE = { ignoreHTTPSErrors: true };
 async function assertPlays(page) {
   await page.locator('video').waitFor();
   await page.waitForLoadState();
-  await page.evaluate((ms) => probe.start(null, ms).then(() => probe.playTo(1)), PATIENCE_MS);
+  await page.evaluate((ms) => probe.start(null, ms).then(() => probe.playTo(1)), WAIT_TIMEOUT_MS);
   assert.deepEqual(await page.evaluate(() => probe.errors), []);
 }
 
@@ -19,7 +19,7 @@ scenario('a viewer logs in, watches and logs out, and a link plays without an ac
   await node.vsctl('cluster', 'secure', '--yes');
   const id = await node.upload(await clock('shared.mp4', 6));
   const vsctl = inRepo(process.env.CARGO_TARGET_DIR || 'target', 'debug', 'vsctl');
-  const options = { input: PASSWORD, env: { HOME: folder }, timeout: PATIENCE_MS };
+  const options = { input: PASSWORD, env: { HOME: folder }, timeout: WAIT_TIMEOUT_MS };
   const added = spawnSync(vsctl, ['user', 'add', 'eva', '--password-stdin'], options);
   assert.equal(added.status, 0, String(added.stderr));
 

@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 
 export const IS_FULL = process.env.VS_BROWSERS === 'all';
 export const FULL_ONLY = { skip: !IS_FULL && 'only in `make browsers`' };
-export const PATIENCE_MS = 60_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 export const LONG_MS = 900_000;
 export const inRepo = (...path) => resolve(fileURLToPath(new URL('../..', import.meta.url)), ...path);
 export const folder = mkdtempSync(join(tmpdir(), 'vs-browser-'));
@@ -29,10 +29,10 @@ process.on('exit', () => {
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 export const words = (text) => text.trim().split(/\s+/);
-export const run = (name, args, timeout = PATIENCE_MS) =>
+export const run = (name, args, timeout = WAIT_TIMEOUT_MS) =>
   promisify(execFile)(name, args, { cwd: folder, env, timeout, killSignal: 'SIGKILL' });
 
-export async function until(what, check, ms = PATIENCE_MS) {
+export async function until(what, check, ms = WAIT_TIMEOUT_MS) {
   for (const end = Date.now() + ms; Date.now() < end; await sleep(100)) {
     const found = await check();
     if (found) return found;

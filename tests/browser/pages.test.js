@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, createReadStream, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
 import { chooseFiles } from './household.js';
-import { IS_FULL, LONG_MS, Node, PATIENCE_MS, clock, until } from './nodes.js';
+import { IS_FULL, LONG_MS, Node, WAIT_TIMEOUT_MS, clock, until } from './nodes.js';
 import { scenario, visit } from './players.js';
 
-const [BYTES, UPLOAD_MS] = IS_FULL ? [5e9, LONG_MS] : [64e6, PATIENCE_MS];
+const [BYTES, UPLOAD_MS] = IS_FULL ? [5e9, LONG_MS] : [64e6, WAIT_TIMEOUT_MS];
 
 // Appends a `free` box. It is sparse, but no two chunks of it are equal.
 function inflate(file) {

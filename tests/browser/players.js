@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { chromium } from 'playwright-core';
-import { IS_FULL, PATIENCE_MS, inRepo, killNodes, run, words } from './nodes.js';
+import { IS_FULL, WAIT_TIMEOUT_MS, inRepo, killNodes, run, words } from './nodes.js';
 
 // A name of the nodes that Chromium does not take for its own machine.
 export const OTHER_MACHINE = 'library.test';
@@ -32,7 +32,7 @@ export const scenario = (name, options, body) => test(name, options, async (t) =
 // Runs `body` with a tab of a new profile. No script may throw, and nothing may violate the Content-Security-Policy.
 export async function visit(options, body) {
   const [context, problems] = [await browser.newContext({ viewport: { width: 480, height: 640 }, ...options }), []];
-  context.setDefaultTimeout(PATIENCE_MS);
+  context.setDefaultTimeout(WAIT_TIMEOUT_MS);
   context.on('weberror', (error) => problems.push(error.error().stack));
   context.on('console', (message) => /Content.Security.Policy/.test(message.text()) && problems.push(message.text()));
   const result = await body(await context.newPage()).finally(() => context.close());
@@ -45,7 +45,7 @@ export const watch = (player, node, id, body) => visit({ bypassCSP: player === '
   await page.addInitScript({ path: inRepo('tests/browser/probe.js') });
   await page.goto(node.url + (player === 'hls.js' ? `/watch/${id}?t=0` : '/upload'));
   if (player === 'dash.js') await page.addScriptTag({ path: inRepo('tests/browser/node_modules/dashjs/dist/modern/umd/dash.all.min.js') });
-  await page.evaluate(([url, ms]) => probe.start(url, ms), [`${node.url}/videos/${id}/manifest.mpd`, PATIENCE_MS]);
+  await page.evaluate(([url, ms]) => probe.start(url, ms), [`${node.url}/videos/${id}/manifest.mpd`, WAIT_TIMEOUT_MS]);
   const result = await body(page);
   assert.deepEqual(await page.evaluate(() => probe.errors), []);
   return result;

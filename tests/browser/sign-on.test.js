@@ -3,7 +3,7 @@ import { createPublicKey } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRemoteJWKSet, jwtVerify } from 'jose';
-import { Node, PATIENCE_MS, clock, folder, until } from './nodes.js';
+import { Node, WAIT_TIMEOUT_MS, clock, folder, until } from './nodes.js';
 import { scenario, visit } from './players.js';
 import { CLIENT_SECRET, Provider, newKey } from './provider.js';
 
@@ -144,7 +144,7 @@ scenario('the tokens of the provider work by its published keys, and ours by our
   // Long answers check their token again, and must know this kind.
   const events = await fetch(`${node.url}/events/stream`, {
     headers: { authorization: `Bearer ${await provider.token('bot')}` },
-    signal: AbortSignal.timeout(PATIENCE_MS),
+    signal: AbortSignal.timeout(WAIT_TIMEOUT_MS),
   });
   await node.upload(await clock('news.mp4', 1));
   let received = '';

@@ -115,7 +115,7 @@ pub enum StoreError {
     Withheld(Failure),
     /// Another attempt may succeed.
     #[error("{0}")]
-    Passing(Failure),
+    Transient(Failure),
     /// Somebody has to correct the keys, the address or the bucket.
     #[error("{0}")]
     Lasting(Failure),
@@ -128,7 +128,7 @@ impl From<StoreError> for Failure {
                 Self::new(ErrorCode::Integrity, error.to_string())
             }
             StoreError::Withheld(failure)
-            | StoreError::Passing(failure)
+            | StoreError::Transient(failure)
             | StoreError::Lasting(failure) => failure,
         }
     }
@@ -177,16 +177,16 @@ pub async fn put_checked(store: &dyn Store, key: &str, bytes: Bytes) -> Result<(
 /// The pauses between the attempts at one request.
 #[derive(Debug)]
 pub struct Backoff {
-    patience: Duration,
+    retry_timeout: Duration,
     pause: Duration,
     wrong_reads: u32,
 }
 
 impl Backoff {
-    /// No attempt begins later than `patience` after the first, unless the bytes were wrong.
+    /// No attempt begins later than `retry_timeout` after the first, unless the bytes were wrong.
     #[must_use]
-    pub fn new(patience: Duration) -> Self {
-        Self { patience, pause: FIRST_PAUSE, wrong_reads: 0 }
+    pub fn new(retry_timeout: Duration) -> Self {
+        Self { retry_timeout, pause: FIRST_PAUSE, wrong_reads: 0 }
     }
 
     /// How long to wait after this error.
@@ -202,7 +202,7 @@ impl Backoff {
         self.wrong_reads += u32::from(error == StoreError::Changed);
         match error {
             StoreError::Changed if self.wrong_reads < WRONG_READS_MAX => Ok(FIRST_PAUSE),
-            StoreError::Passing(_) if elapsed + pause < self.patience => {
+            StoreError::Transient(_) if elapsed + pause < self.retry_timeout => {
                 self.pause = (2 * pause).min(PAUSE_MAX);
                 Ok(pause)
             }

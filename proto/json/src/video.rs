@@ -67,14 +67,14 @@ keyed_row! {
         recorded_on: Option<String> = recorded_on(video),
         owner: Option<String> = non_empty(&video.owner),
         #[serde(flatten)]
-        liking: Liking = Liking::new(video),
+        liking: FavouriteStats = FavouriteStats::new(video),
     }
 }
 
 keyed_row! {
     /// Who has a video as a favourite.
     #[derive(PartialEq, JsonSchema)]
-    pub struct Liking(video: &v1::Video) {
+    pub struct FavouriteStats(video: &v1::Video) {
         /// How many accounts do.
         favourites: u64 = video.favourites,
         /// Whether the caller does.
@@ -239,7 +239,7 @@ row! {
         /// The most viewers that it has had at one time as a stream, for those who may change it.
         peak_viewers: Option<u64> = video.settings.as_ref().and_then(|it| it.facts.as_ref()?.peak_viewers),
         #[serde(flatten)]
-        liking: Liking = Liking::new(&video),
+        liking: FavouriteStats = FavouriteStats::new(&video),
         /// Whether it is in the caller's Watch later.
         watch_later: bool = detail.is_for_later,
         marks: Vec<MarkRow> = detail.marks.iter().map(MarkRow::new).collect(),

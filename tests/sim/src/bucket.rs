@@ -166,7 +166,7 @@ fn take_effect(world: &World, key: String, bytes: Option<Bytes>) {
 }
 
 fn no_answer() -> StoreError {
-    StoreError::Passing(Failure::new(ErrorCode::OtherServer, "the store does not answer"))
+    StoreError::Transient(Failure::new(ErrorCode::OtherServer, "the store does not answer"))
 }
 
 impl Store for SimStore {

@@ -40,7 +40,7 @@ pub enum Request {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: vsd_core_cluster::cluster::PutTerms,
+        terms: vsd_core_cluster::cluster::PutOptions,
     },
     Get {
         to: NodeId,

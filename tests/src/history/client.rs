@@ -51,7 +51,7 @@ const CALL_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long an operation is repeated before its outcome counts as unknown. The first client never
 /// repeats, so that there are such outcomes.
 const OPERATION_TIMEOUT: Duration = Duration::from_secs(5);
-const IMPATIENT_CLIENT: usize = 0;
+const ZERO_TIMEOUT_CLIENT: usize = 0;
 /// Wait before another node is asked.
 const PAUSE: Duration = Duration::from_millis(30);
 /// One in so many operations goes to another node without need.
@@ -266,7 +266,8 @@ impl Client {
         call_id: Option<&CallId>,
     ) -> Outcome {
         let began = Instant::now();
-        let timeout = if self.no == IMPATIENT_CLIENT { Duration::ZERO } else { OPERATION_TIMEOUT };
+        let timeout =
+            if self.no == ZERO_TIMEOUT_CLIENT { Duration::ZERO } else { OPERATION_TIMEOUT };
         loop {
             match self.attempt(video, request, call_id).await {
                 Ok(outcome) => return outcome,

@@ -184,11 +184,11 @@ impl State {
             Mode::Faulty if !line.contains(TOKEN) => {
                 let range =
                     head.lines().find(|header| header.starts_with("range")).unwrap_or_default();
-                let passing =
+                let transient =
                     [Fault::Unavailable, Fault::SlowDown, Fault::CutBody][self.attempts.len() % 3];
                 let attempts = self.attempts.entry(format!("{line}{range}")).or_default();
                 *attempts += 1;
-                return (self.mode, [passing, Fault::FlippedByte].get(*attempts - 1).copied());
+                return (self.mode, [transient, Fault::FlippedByte].get(*attempts - 1).copied());
             }
             _ => {}
         }

@@ -37,7 +37,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "system",
             "poll",
             "steps",
-            "at_once",
+            "concurrency_limit",
             "opaque_debug",
         ],
     ),

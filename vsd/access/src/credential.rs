@@ -23,15 +23,15 @@ use crate::{
 };
 
 /// What was found in a request.
-pub enum Shown {
+pub enum PresentedCredential {
     Secret(Credential),
     /// It becomes a credential once its signature is checked.
     Jwt(String),
 }
 
-opaque_debug!(Shown);
+opaque_debug!(PresentedCredential);
 
-impl Shown {
+impl PresentedCredential {
     /// A bearer token, or else the cookie of a session.
     pub fn in_headers(
         headers: &HeaderMap,
@@ -174,7 +174,7 @@ impl Credential {
         let account = token.account.map(|id| view.account(id)).transpose()?.flatten();
         Ok(match account {
             Some(account) => Caller::Token(Box::new(TokenHolder { token, account })),
-            None => Caller::Nobody,
+            None => Caller::Unauthenticated,
         })
     }
 
@@ -209,7 +209,7 @@ fn external_in(
     role: AccountRole,
     expires_ms: u64,
 ) -> Result<Caller, Failure> {
-    let Some(account) = view.account(id)? else { return Ok(Caller::Nobody) };
+    let Some(account) = view.account(id)? else { return Ok(Caller::Unauthenticated) };
 
     let grant = Grant::Api { scopes: role.scopes() };
     let token = TokenRecord {

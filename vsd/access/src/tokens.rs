@@ -169,7 +169,8 @@ pub(crate) async fn create(
     let Some(asked) = request.grant else {
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
-    let Granted { grant, account, name, notices } = granted(&view, library, caller, asked).await?;
+    let ResolvedGrant { grant, account, name, notices } =
+        granted(&view, library, caller, asked).await?;
     let label = if request.label.is_empty() { name } else { request.label };
 
     let frame_sites = FrameSite::parse_all(&request.frame_sites)?;
@@ -200,7 +201,7 @@ pub(crate) async fn create(
 }
 
 /// What a new token allows, and whose it is.
-struct Granted {
+struct ResolvedGrant {
     grant: Grant,
     account: Option<AccountId>,
     /// The name of what a link shares, which is its label unless it is given another.
@@ -215,11 +216,17 @@ async fn granted(
     library: &Library,
     caller: &Caller,
     asked: Asked,
-) -> Result<Granted, Failure> {
-    let token =
-        |grant, account| Ok(Granted { grant, account, name: String::new(), notices: Vec::new() });
+) -> Result<ResolvedGrant, Failure> {
+    let token = |grant, account| {
+        Ok(ResolvedGrant { grant, account, name: String::new(), notices: Vec::new() })
+    };
     let link = |grant, name| {
-        Ok(Granted { grant, account: Some(own_account(caller)?.id), name, notices: Vec::new() })
+        Ok(ResolvedGrant {
+            grant,
+            account: Some(own_account(caller)?.id),
+            name,
+            notices: Vec::new(),
+        })
     };
 
     match asked {
@@ -255,7 +262,7 @@ async fn granted(
             require_all_sharing(caller)?;
             let (playlist, notices) = library.playlist_to_share(caller, &asked.playlist).await?;
             let grant = Grant::PlaylistLink { playlist: playlist.id, may_download: asked.download };
-            Ok(Granted { notices, ..link(grant, playlist.name)? })
+            Ok(ResolvedGrant { notices, ..link(grant, playlist.name)? })
         }
         Asked::ChannelLink(asked) => {
             let channel = find_own_channel(view, caller, &asked.channel)?;

@@ -51,7 +51,7 @@ pub struct Call {
 impl Default for Call {
     fn default() -> Self {
         Self {
-            caller: Caller::Nobody,
+            caller: Caller::Unauthenticated,
             from: None,
             uses_tls: false,
             is_on_web_port: false,

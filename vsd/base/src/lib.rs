@@ -1,9 +1,9 @@
 //! What every part of the daemon needs: the configuration, the log, metrics, the `Call` of a request,
 //! and what all gRPC services and HTTP routes share.
 
-pub mod at_once;
 pub mod call;
 pub mod checked_toml;
+pub mod concurrency_limit;
 pub mod config;
 pub mod files;
 pub mod http;

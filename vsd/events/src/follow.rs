@@ -115,15 +115,15 @@ impl Follower {
     /// A stream may last for months. In that time the library can be secured, and an account can lose
     /// its role or its token.
     fn caller_now(&self, view: &View<'_>) -> Result<Caller, Failure> {
-        if matches!(self.caller, Caller::Anybody) && !self.meta.tls().is_open() {
-            return Ok(Caller::Nobody);
+        if matches!(self.caller, Caller::AuthDisabled) && !self.meta.tls().is_open() {
+            return Ok(Caller::Unauthenticated);
         }
 
         let Some(holder) = self.caller.holder() else { return Ok(self.caller.clone()) };
         let token = holder.token_in(view)?.filter(|token| token.ended_ms(wall_ms()).is_none());
         Ok(match token.zip(view.account(holder.account.id)?) {
             Some((token, account)) => Caller::Token(Box::new(TokenHolder { token, account })),
-            None => Caller::Nobody,
+            None => Caller::Unauthenticated,
         })
     }
 }

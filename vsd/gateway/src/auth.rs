@@ -49,7 +49,8 @@ struct Refresh {
 /// It has either a name or an invitation.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct Newcomer {
+#[schemars(rename = "Newcomer")]
+struct RegisterRequest {
     name: Option<String>,
     /// Its URL, or the last part of that.
     invitation: Option<String>,
@@ -72,7 +73,7 @@ pub(crate) fn routes() -> Vec<Route<Arc<Gateway>>> {
             .answers(StatusCode::NO_CONTENT, "It has ended"),
         Route::new("POST /auth/register", Need::Nothing, register)
             .summary("Get an account and a session, if the setting accounts.registration allows it")
-            .takes::<Newcomer>(JSON)
+            .takes::<RegisterRequest>(JSON)
             .answers_json::<SessionTokens>(StatusCode::CREATED),
         Route::new("GET /.well-known/jwks.json", Need::Nothing, keys)
             .summary("The public key of access tokens")
@@ -99,7 +100,7 @@ async fn logout(State(gateway): Shared, call: Call) -> Reply {
 async fn register(
     State(gateway): Shared,
     call: Call,
-    JsonBody(Newcomer { name, invitation, password }): JsonBody<Newcomer>,
+    JsonBody(RegisterRequest { name, invitation, password }): JsonBody<RegisterRequest>,
 ) -> Reply {
     let meta = &gateway.node.meta;
     let registrations = &gateway.access.logins.registrations;

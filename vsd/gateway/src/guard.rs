@@ -92,7 +92,7 @@ impl AllowedNames {
     /// Refuses a request of another site, or says whose pages may read its answer.
     fn check(&self, call: &Call, request: &Request) -> Result<Readers, Failure> {
         // With accounts, a site that points its name here gets nothing, because it has no cookie.
-        let has_accounts = !matches!(call.caller, Caller::Anybody);
+        let has_accounts = !matches!(call.caller, Caller::AuthDisabled);
         let host = host_of(request);
         if !has_accounts {
             self.check_name(&host.map(name_of).unwrap_or_default())?;

@@ -32,7 +32,7 @@ use crate::{
 };
 
 #[derive(Debug, Deserialize, JsonSchema)]
-pub(crate) struct Wanted {
+pub(crate) struct OembedParams {
     /// A link to a video, a stream, a playlist or a channel. Without accounts it is the address of its page.
     url: String,
     maxwidth: Option<u32>,
@@ -57,7 +57,7 @@ pub(crate) struct Embedding {
 
 /// What an address plays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Shown {
+enum EmbedTarget {
     Video(Uuid),
     Channel(Uuid),
     Playlist(Uuid),
@@ -66,28 +66,28 @@ enum Shown {
 pub(crate) async fn describe(
     State(gateway): Shared,
     call: Call,
-    Params(wanted): Params<Wanted>,
+    Params(params): Params<OembedParams>,
 ) -> Reply {
-    if wanted.format.is_some_and(|format| format != "json") {
+    if params.format.is_some_and(|format| format != "json") {
         let failure = Failure::new(ErrorCode::NotSupported, "oEmbed is given only as JSON");
         return Err(Problem(StatusCode::NOT_IMPLEMENTED, failure));
     }
 
-    let address: Uri = wanted.url.parse().map_err(|_| nothing_to_embed())?;
+    let address: Uri = params.url.parse().map_err(|_| nothing_to_embed())?;
     let (visitor, below_link) = visitor_of(&gateway, &call, address.path()).await?;
     let grant = visitor.caller.holder().map(|holder| &holder.token.grant);
 
-    let (title, path) = match shown_at(below_link, grant).ok_or_else(nothing_to_embed)? {
-        Shown::Video(id) => {
+    let (title, path) = match embed_target_at(below_link, grant).ok_or_else(nothing_to_embed)? {
+        EmbedTarget::Video(id) => {
             let video = gateway.library().find(&visitor.caller, &id.to_string()).await?;
             (video.naming().title, urls::embedded_video(&visitor, &id.to_string()))
         }
-        Shown::Playlist(id) => {
+        EmbedTarget::Playlist(id) => {
             let playlist =
                 gateway.library().playlist(&visitor.caller, &id.to_string()).await?.described;
             (playlist.name, urls::embedded_playlist(&visitor, &playlist.id))
         }
-        Shown::Channel(id) => {
+        EmbedTarget::Channel(id) => {
             let channel = gateway.node.live.channel(&visitor, &id.to_string()).await?;
             (channel.name, urls::embedded_channel(&visitor, &channel.id))
         }
@@ -97,7 +97,7 @@ pub(crate) async fn describe(
         address.query().and_then(|query| query.split('&').find(|pair| pair.starts_with("t=")));
     let query = start.map(|pair| format!("?{pair}")).unwrap_or_default();
     let url = format!("{}{path}{query}", gateway.access.link_base(&call).url);
-    let size = PlayerSize::within(wanted.maxwidth, wanted.maxheight);
+    let size = PlayerSize::within(params.maxwidth, params.maxheight);
     Ok(json(&Embedding {
         version: "1.0",
         kind: "video",
@@ -117,7 +117,7 @@ async fn visitor_of<'a>(
 ) -> Result<(Call, &'a str), Failure> {
     let mut visitor = call.clone();
     let Some(rest) = path.strip_prefix("/s/") else {
-        if !matches!(call.caller, Caller::Anybody) {
+        if !matches!(call.caller, Caller::AuthDisabled) {
             let failure = Failure::new(ErrorCode::Unauthenticated, "this address needs a log-in");
             return Err(failure.hint("share the video, and embed that link"));
         }
@@ -134,19 +134,25 @@ async fn visitor_of<'a>(
     Ok((visitor, below_link))
 }
 
-fn shown_at(path: &str, grant: Option<&Grant>) -> Option<Shown> {
+fn embed_target_at(path: &str, grant: Option<&Grant>) -> Option<EmbedTarget> {
     let segments: Vec<_> = path.split('/').filter(|segment| !segment.is_empty()).collect();
     match (&segments[..], grant) {
-        ([] | ["embed"], Some(&Grant::Link { video: VideoId(id), .. })) => Some(Shown::Video(id)),
+        ([] | ["embed"], Some(&Grant::Link { video: VideoId(id), .. })) => {
+            Some(EmbedTarget::Video(id))
+        }
         ([] | ["embed"], Some(Grant::ChannelLink { channel, .. })) => {
-            Some(Shown::Channel(channel.0))
+            Some(EmbedTarget::Channel(channel.0))
         }
         ([] | ["embed"], Some(Grant::PlaylistLink { playlist, .. })) => {
-            Some(Shown::Playlist(playlist.0))
+            Some(EmbedTarget::Playlist(playlist.0))
         }
-        (["playlist", id] | ["playlists", id, "embed"], _) => id.parse().ok().map(Shown::Playlist),
-        (["watch", id] | ["videos", id, "embed"], _) => id.parse().ok().map(Shown::Video),
-        (["channel", id] | ["channels", id, "embed"], _) => id.parse().ok().map(Shown::Channel),
+        (["playlist", id] | ["playlists", id, "embed"], _) => {
+            id.parse().ok().map(EmbedTarget::Playlist)
+        }
+        (["watch", id] | ["videos", id, "embed"], _) => id.parse().ok().map(EmbedTarget::Video),
+        (["channel", id] | ["channels", id, "embed"], _) => {
+            id.parse().ok().map(EmbedTarget::Channel)
+        }
         _ => None,
     }
 }

@@ -156,7 +156,7 @@ fn library_routes() -> Routes {
             .answers(StatusCode::NO_CONTENT, "It has ended"),
         Route::new("GET /oembed", Need::Nothing, oembed::describe)
             .summary("oEmbed: the HTML that shows the player of a link")
-            .query::<oembed::Wanted>()
+            .query::<oembed::OembedParams>()
             .gives_json::<oembed::Embedding>()
             .answers(StatusCode::NOT_IMPLEMENTED, "Another format than JSON was asked for"),
         Route::new("GET /series", READ, lists::series)
@@ -258,7 +258,7 @@ fn playback_routes() -> Routes {
             .gives("image/*"),
         Route::new("GET /videos/{id}/thumbnail.jpg", Need::Play, thumbnails::thumbnail)
             .summary("The same as a JPEG of at most 640 pixels, for lists")
-            .query::<thumbnails::WantedPicture>()
+            .query::<thumbnails::ThumbnailParams>()
             .gives("image/jpeg"),
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
             .summary("The same in a few pixels, for terminals")
@@ -269,7 +269,7 @@ fn playback_routes() -> Routes {
             .gives("text/vtt"),
         Route::new("GET /videos/{id}/master.m3u8", Need::Play, streams::hls_for_browsers)
             .summary("HLS of what browsers play, with all renditions")
-            .query::<live::media::Watching>()
+            .query::<live::media::LiveParams>()
             .gives(HLS),
         Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
             .summary("HLS of the tracks of the file")

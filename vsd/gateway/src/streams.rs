@@ -32,7 +32,7 @@ use vsd_library::library::{media::Media, unfinished::UnfinishedRendition};
 use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use crate::{
-    live::{self, media::Watching},
+    live::{self, media::LiveParams},
     state::{Gateway, Shared},
 };
 
@@ -45,7 +45,7 @@ pub(crate) async fn hls_for_browsers(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(watching): Params<Watching>,
+    Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
     master_playlist(&gateway, &call, &name, Audience::Browsers, watching.for_player(&headers)).await
@@ -57,7 +57,7 @@ pub(crate) async fn hls_of_source(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(watching): Params<Watching>,
+    Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
     master_playlist(&gateway, &call, &name, Audience::Source, watching.for_player(&headers)).await
@@ -68,7 +68,7 @@ pub(crate) async fn hls_of_all(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(watching): Params<Watching>,
+    Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
     master_playlist(&gateway, &call, &name, Audience::All, watching.for_player(&headers)).await
@@ -81,7 +81,7 @@ async fn master_playlist(
     call: &Call,
     name: &str,
     audience: Audience,
-    watching: Watching,
+    watching: LiveParams,
 ) -> Reply {
     // A recording that grows is in no cache, so it is not opened for each new viewer.
     let found = gateway.library().freshest().await.find_playable(&call.caller, name)?;

@@ -47,7 +47,7 @@ pub(crate) struct TerminalSize {
 
 /// The query string of a thumbnail.
 #[derive(Debug, Deserialize, JsonSchema)]
-pub(crate) struct WantedPicture {
+pub(crate) struct ThumbnailParams {
     /// `poster`, `still` or `backdrop`, in place of the thumbnail. A backdrop has up to 1,920 pixels.
     #[schemars(with = "Option<String>", extend("enum" = PICTURES.map(PictureRole::as_str)))]
     picture: Option<PictureRole>,
@@ -77,7 +77,7 @@ pub(crate) async fn thumbnail(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(WantedPicture { picture }): Params<WantedPicture>,
+    Params(ThumbnailParams { picture }): Params<ThumbnailParams>,
     headers: HeaderMap,
 ) -> Reply {
     // The page that has asked for it has just brought this node up to date.

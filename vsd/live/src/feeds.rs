@@ -57,7 +57,7 @@ impl Hub {
             Variant { quality: Quality::Low, .. } => {
                 Some(self.feed(video, publisher, Quality::Source.into())?)
             }
-            _ => return lock(&self.receptions).get(&take).map(|reception| reception.feed.clone()),
+            _ => return lock(&self.ingests).get(&take).map(|ingest| ingest.feed.clone()),
         };
 
         let mut feeds = lock(&self.feeds);

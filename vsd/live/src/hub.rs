@@ -89,7 +89,7 @@ pub struct Hub {
     pub ffmpeg: FfmpegRunner,
     pub(crate) presence: Arc<Presence>,
     pub(crate) counters: Counters,
-    pub(crate) receptions: Mutex<BTreeMap<TakeId, Arc<Reception>>>,
+    pub(crate) ingests: Mutex<BTreeMap<TakeId, Arc<IngestSession>>>,
     /// Relays and conversions, for as long as somebody reads them.
     pub(crate) feeds: Mutex<BTreeMap<(TakeId, Variant), Weak<Feed>>>,
 }
@@ -105,7 +105,7 @@ pub(crate) struct Counters {
 
 /// A take that this node receives, until all of it is recorded.
 #[derive(Debug)]
-pub(crate) struct Reception {
+pub(crate) struct IngestSession {
     pub(crate) feed: Arc<Feed>,
     pub(crate) last_input: Mutex<Instant>,
     pub(crate) stopping: CancellationToken,
@@ -113,7 +113,7 @@ pub(crate) struct Reception {
     pub(crate) finished: CancellationToken,
 }
 
-impl Reception {
+impl IngestSession {
     pub(crate) fn new(feed: Arc<Feed>) -> Self {
         Self {
             feed,
@@ -166,7 +166,7 @@ impl Hub {
                     .account(holder.account.id)?
                     .ok_or_else(|| failure_of(Reason::NoAccount))?;
             }
-            Caller::Anybody if !self.meta.tls().is_open() => caller = Caller::Nobody,
+            Caller::AuthDisabled if !self.meta.tls().is_open() => caller = Caller::Unauthenticated,
             _ => {}
         }
         Ok(caller)
@@ -219,18 +219,18 @@ impl Hub {
     }
 
     pub(crate) async fn release_here(&self, take: TakeId, when: Release) -> bool {
-        let Some(reception) = lock(&self.receptions).get(&take).cloned() else { return true };
+        let Some(ingest) = lock(&self.ingests).get(&take).cloned() else { return true };
 
         // A publisher whose network has changed comes back before its old connection is known to be dead.
         if when == Release::IfSilent {
-            let is_closed = timeout(GIVE_WAY_AFTER, reception.stopping.cancelled()).await.is_ok();
-            if !is_closed && reception.silence() < GIVE_WAY_AFTER {
+            let is_closed = timeout(GIVE_WAY_AFTER, ingest.stopping.cancelled()).await.is_ok();
+            if !is_closed && ingest.silence() < GIVE_WAY_AFTER {
                 return false;
             }
         }
 
-        reception.stop(Failure::new(ErrorCode::Fenced, "the library has closed this connection"));
-        timeout(FLUSH_TIMEOUT, reception.finished.cancelled()).await.is_ok()
+        ingest.stop(Failure::new(ErrorCode::Fenced, "the library has closed this connection"));
+        timeout(FLUSH_TIMEOUT, ingest.finished.cancelled()).await.is_ok()
     }
 }
 

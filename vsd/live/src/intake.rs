@@ -15,7 +15,7 @@ use vsd_core_media::{
 use vsd_core_state::stream_format::{AudioFormat, Format, VideoFormat};
 use vsd_library::ffmpeg::runner::FfmpegRunner;
 
-use crate::{beginning::Beginning, convert::Converter, feed::FeedWriter};
+use crate::{convert::Converter, feed::FeedWriter, preamble::StreamPreamble};
 
 pub(crate) struct Intake<'a> {
     ffmpeg: &'a FfmpegRunner,
@@ -67,23 +67,23 @@ impl<'a> Intake<'a> {
     /// passed on.
     pub(crate) async fn run(
         mut self,
-        beginning: Beginning,
+        preamble: StreamPreamble,
         inputs: &mut mpsc::Receiver<Input>,
     ) -> Result<(), Failure> {
-        let outcome = self.take_all(beginning, inputs).await;
+        let outcome = self.take_all(preamble, inputs).await;
         self.outlet.pass_on(self.sequencer.finish()).await;
         outcome
     }
 
     async fn take_all(
         &mut self,
-        beginning: Beginning,
+        preamble: StreamPreamble,
         inputs: &mut mpsc::Receiver<Input>,
     ) -> Result<(), Failure> {
-        if let Some(audio) = beginning.format.audio {
+        if let Some(audio) = preamble.format.audio {
             self.set_audio(audio).await?;
         }
-        for picture in beginning.pictures {
+        for picture in preamble.pictures {
             self.push(picture).await?;
         }
 

@@ -9,7 +9,6 @@
 //! - No viewer slows a publisher down. One that falls too far behind loses its place.
 //! - A stream key is in no log, error or record. Only its hash is stored.
 
-mod beginning;
 mod channels;
 pub mod chat;
 mod convert;
@@ -23,6 +22,7 @@ mod intake;
 pub(crate) mod manage;
 mod peaks;
 mod ports;
+mod preamble;
 pub mod presence;
 mod publication;
 mod relay;

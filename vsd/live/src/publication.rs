@@ -30,10 +30,10 @@ use vsd_core_state::{
 use vsd_library::library::find::find_own_video;
 
 use crate::{
-    beginning::Beginning,
     feed::{Feed, FeedWriter},
-    hub::{Hub, POLL_INTERVAL, Reception, Release, failure_of, in_one_line},
+    hub::{Hub, IngestSession, POLL_INTERVAL, Release, failure_of, in_one_line},
     intake::Intake,
+    preamble::StreamPreamble,
 };
 
 const QUEUED_INPUTS_MAX: usize = 16;
@@ -49,7 +49,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(15);
 pub(crate) struct Publication {
     hub: Arc<Hub>,
     inputs: mpsc::Sender<Input>,
-    reception: Arc<Reception>,
+    ingest: Arc<IngestSession>,
 }
 
 impl Publication {
@@ -66,19 +66,19 @@ impl Publication {
         })?;
 
         let (feed, writer) = Feed::new();
-        let reception = Arc::new(Reception::new(feed));
-        lock(&hub.receptions).insert((recorder.video(), recorder.ballot), reception.clone());
+        let ingest = Arc::new(IngestSession::new(feed));
+        lock(&hub.ingests).insert((recorder.video(), recorder.ballot), ingest.clone());
 
         let (inputs, queued) = mpsc::channel(QUEUED_INPUTS_MAX);
-        let task = Receiver { hub: hub.clone(), recorder, caller, reception: reception.clone() };
+        let task = Receiver { hub: hub.clone(), recorder, caller, ingest: ingest.clone() };
         tokio::spawn(task.run(queued, writer));
-        Ok(Self { hub: hub.clone(), inputs, reception })
+        Ok(Self { hub: hub.clone(), inputs, ingest })
     }
 
     pub(crate) async fn push(&self, input: Input) -> Result<(), Failure> {
         if let Input::Frame(frame) = &input {
             self.hub.counters.received_bytes.fetch_add(frame.data.len() as u64, Relaxed);
-            *lock(&self.reception.last_input) = Instant::now();
+            *lock(&self.ingest.last_input) = Instant::now();
         }
 
         match timeout(BACKLOG_TIMEOUT, self.inputs.send(input)).await {
@@ -92,19 +92,19 @@ impl Publication {
 
     /// Why the connection has to end, once it has to.
     pub(crate) async fn stopped(&self) -> Failure {
-        self.reception.stopping.cancelled().await;
-        self.reception.stop_reason.get().cloned().unwrap_or_else(|| failure_of(Reason::StreamEnded))
+        self.ingest.stopping.cancelled().await;
+        self.ingest.stop_reason.get().cloned().unwrap_or_else(|| failure_of(Reason::StreamEnded))
     }
 
     /// Ends it, with a reason that `vsctl live show` will have.
     pub(crate) fn fail(self, failure: Failure) {
-        self.reception.stop(failure);
+        self.ingest.stop(failure);
     }
 }
 
 impl Drop for Publication {
     fn drop(&mut self) {
-        self.reception.stopping.cancel();
+        self.ingest.stopping.cancel();
     }
 }
 
@@ -164,7 +164,7 @@ struct Receiver {
     hub: Arc<Hub>,
     recorder: Recorder,
     caller: Option<Caller>,
-    reception: Arc<Reception>,
+    ingest: Arc<IngestSession>,
 }
 
 impl Receiver {
@@ -179,13 +179,13 @@ impl Receiver {
         let is_recorded = recorded.is_ok();
         if let Err(failure) = recorded {
             tracing::warn!(%video, %failure, "the last seconds of a publisher were not recorded");
-            self.reception.stop(failure);
+            self.ingest.stop(failure);
         }
         drop(inputs);
 
         let is_trouble =
             |failure: &&Failure| !matches!(failure.code, ErrorCode::Fenced | ErrorCode::Conflict);
-        let trouble = self.reception.stop_reason.get().filter(is_trouble).map(in_one_line);
+        let trouble = self.ingest.stop_reason.get().filter(is_trouble).map(in_one_line);
         if let Some(trouble) = &trouble {
             self.hub.counters.failed_publishers.fetch_add(1, Relaxed);
             tracing::warn!(%video, trouble, "a publisher was disconnected");
@@ -202,18 +202,18 @@ impl Receiver {
         inputs: &mut mpsc::Receiver<Input>,
         feed: FeedWriter,
     ) -> Result<(), Failure> {
-        let Some(beginning) = Beginning::receive(inputs).await? else { return Ok(()) };
+        let Some(preamble) = StreamPreamble::receive(inputs).await? else { return Ok(()) };
         let audio = match self.recorder.recorded_format() {
             Some(recorded) => {
-                check_video_fits(recorded, &beginning.format.video)?;
+                check_video_fits(recorded, &preamble.format.video)?;
                 recorded.audio.clone()
             }
-            None => beginning.audio_to_record(),
+            None => preamble.audio_to_record(),
         };
 
-        let format = Format { video: beginning.format.video.clone(), audio };
+        let format = Format { video: preamble.format.video.clone(), audio };
         let start = self.recorder.start();
-        let take = self.recorder.take(format.clone(), wall_ms() - beginning.waited_ms());
+        let take = self.recorder.take(format.clone(), wall_ms() - preamble.waited_ms());
         feed.open(Opening {
             take: take.clone(),
             sequence: take.first_sequence,
@@ -223,10 +223,10 @@ impl Receiver {
         let (slices, queued) = mpsc::channel(QUEUED_SLICES_MAX);
         let taking_in = async {
             if let Err(failure) = Intake::new(&self.hub.ffmpeg, format, start, feed, slices)
-                .run(beginning, inputs)
+                .run(preamble, inputs)
                 .await
             {
-                self.reception.stop(failure);
+                self.ingest.stop(failure);
             }
             Ok(())
         };
@@ -241,16 +241,16 @@ impl Receiver {
             if let Err(failure) = self.recorder.check_is_publisher(&*self.hub.host) {
                 return failure;
             }
-            if !self.reception.stopping.is_cancelled()
+            if !self.ingest.stopping.is_cancelled()
                 && let Err(failure) = self.check_may_go_on()
             {
-                self.reception.stop(failure);
+                self.ingest.stop(failure);
             }
         }
     }
 
     fn check_may_go_on(&self) -> Result<(), Failure> {
-        if self.reception.silence() > SILENCE_MAX {
+        if self.ingest.silence() > SILENCE_MAX {
             let what = format!("nothing has come for {} s", SILENCE_MAX.as_secs());
             return Err(Failure::new(ErrorCode::Timeout, what));
         }
@@ -267,8 +267,8 @@ impl Receiver {
 
 impl Drop for Receiver {
     fn drop(&mut self) {
-        lock(&self.hub.receptions).remove(&(self.recorder.video(), self.recorder.ballot));
-        self.reception.stopping.cancel();
-        self.reception.finished.cancel();
+        lock(&self.hub.ingests).remove(&(self.recorder.video(), self.recorder.ballot));
+        self.ingest.stopping.cancel();
+        self.ingest.finished.cancel();
     }
 }

@@ -10,7 +10,7 @@ use tokio::{
 };
 use vs_client::connect::connection::NodeStream;
 use vs_core::error::{ErrorCode, Failure};
-use vsd_base::at_once::AtOnce;
+use vsd_base::concurrency_limit::ConcurrencyLimit;
 use vsd_core_media::rtmp::{Event, Session};
 use vsd_core_state::access::limits::{RateLimit, address_group};
 use vsd_meta::tls::node::TLS_HANDSHAKE;
@@ -37,7 +37,7 @@ const READ_BYTES: usize = 16 << 10;
 /// Accepts connections for ever. One that shows no key within `key_timeout` is closed.
 pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener, key_timeout: Duration) {
     let strangers = Arc::new(Semaphore::new(STRANGERS_MAX));
-    let of_address = AtOnce::new(STRANGERS_OF_ADDRESS_MAX);
+    let of_address = ConcurrencyLimit::new(STRANGERS_OF_ADDRESS_MAX);
     let mut rate = RateLimit::new(CONNECTIONS_PER_MINUTE, Duration::from_secs(60));
     let began = Instant::now();
 

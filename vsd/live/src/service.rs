@@ -19,8 +19,8 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::{
-    at_once::AtOnce, boxed, call::Call, config::Config, metrics::Metrics, poll::BEAT,
-    web_address::WebAddress,
+    boxed, call::Call, concurrency_limit::ConcurrencyLimit, config::Config, metrics::Metrics,
+    poll::BEAT, web_address::WebAddress,
 };
 use vsd_cluster::DaemonHost;
 use vsd_core_state::{
@@ -70,8 +70,8 @@ pub struct LiveService {
     pub began: Instant,
     /// By asset, so that a video that is trimmed is no longer played from what an edge has kept.
     edges: Mutex<BTreeMap<(AssetId, Quality), Arc<Edge>>>,
-    viewers: AtOnce<()>,
-    viewers_of_address: AtOnce<Option<IpAddr>>,
+    viewers: ConcurrencyLimit<()>,
+    viewers_of_address: ConcurrencyLimit<Option<IpAddr>>,
 }
 
 /// Whose messages count together.
@@ -109,7 +109,7 @@ impl LiveService {
             ffmpeg: convert::runner(config),
             presence,
             counters: Default::default(),
-            receptions: Mutex::default(),
+            ingests: Mutex::default(),
             feeds: Mutex::default(),
         };
 
@@ -122,8 +122,8 @@ impl LiveService {
                 .into(),
             began: Instant::now(),
             edges: Mutex::default(),
-            viewers: AtOnce::new(VIEWERS_MAX),
-            viewers_of_address: AtOnce::new(VIEWERS_OF_ADDRESS_MAX),
+            viewers: ConcurrencyLimit::new(VIEWERS_MAX),
+            viewers_of_address: ConcurrencyLimit::new(VIEWERS_OF_ADDRESS_MAX),
         })
     }
 
@@ -166,7 +166,7 @@ impl LiveService {
     #[boxed]
     pub async fn stop(&self) {
         lock(&self.ports).close(&self.hub);
-        let takes = Vec::from_iter(lock(&self.hub.receptions).keys().copied());
+        let takes = Vec::from_iter(lock(&self.hub.ingests).keys().copied());
         join_all(takes.into_iter().map(|take| self.hub.release_here(take, Release::Now))).await;
     }
 
@@ -336,7 +336,7 @@ impl LiveService {
     }
 
     pub fn metrics(&self, to: &mut Metrics) {
-        let Hub { meta, presence, counters, receptions, .. } = &*self.hub;
+        let Hub { meta, presence, counters, ingests, .. } = &*self.hub;
         let streams = meta.local().view().open_streams().unwrap_or_default();
         let count = |state| streams.iter().filter(|stream| stream.state() == state).count() as u64;
         let by_state =
@@ -346,11 +346,7 @@ impl LiveService {
         to.total("live_channels", "Channels of the cluster.", channels.len() as u64);
 
         let connections = lock(&self.ports).webrtc().map_or(0, |port| port.connections());
-        to.total(
-            "live_publishers",
-            "Streams that this node receives.",
-            lock(receptions).len() as u64,
-        );
+        to.total("live_publishers", "Streams that this node receives.", lock(ingests).len() as u64);
         to.total(
             "live_viewers",
             "Viewers of streams at this node.",

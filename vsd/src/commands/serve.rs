@@ -32,8 +32,8 @@ use vsd_cluster::{
         ephemeral,
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
+        recovery_method::RecoveryMethod,
         request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster, source_ip},
-        way_back::WayBack,
     },
     journal::{
         absent_dirs,
@@ -251,7 +251,7 @@ async fn find_cluster(
 async fn open_meta(config: &Config, options: MetaOptions) -> Result<Meta, Failure> {
     Meta::open(options).await.map_err(|error| {
         if error.needs_recovery() {
-            Failure::from(error).hint(WayBack::of(config).hint())
+            Failure::from(error).hint(RecoveryMethod::of(config).hint())
         } else {
             error.into()
         }

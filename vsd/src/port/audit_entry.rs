@@ -63,7 +63,7 @@ impl<'a> PendingEntry<'a> {
             _ if LOGIN_ROUTES.contains(&self.pass.route) || self.pass.route == PASSWORD_LOGIN => {
                 self.call.audit_subject().unwrap_or("").to_owned()
             }
-            Caller::Nobody | Caller::Anybody => String::new(),
+            Caller::Unauthenticated | Caller::AuthDisabled => String::new(),
         }
     }
 }
@@ -72,7 +72,7 @@ impl Drop for PendingEntry<'_> {
     fn drop(&mut self) {
         // A stranger that hangs up on a log-in counts as a refusal, whose rate is limited.
         // Otherwise it could fill the log.
-        let is_stranger = matches!(self.call.caller, Caller::Nobody);
+        let is_stranger = matches!(self.call.caller, Caller::Unauthenticated);
         self.write("unknown", is_stranger && self.call.audit_subject().is_some());
     }
 }

@@ -20,8 +20,8 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{failure_from_status, status_from_failure};
 use vsd_access::logins::Logins;
 use vsd_base::{
-    at_once::{AtOnce, Counted},
     call::Call,
+    concurrency_limit::{ConcurrencyLimit, ConcurrencyPermit},
     config::{Config, parse_network},
     http::{
         problem::Problem,
@@ -68,7 +68,7 @@ pub(crate) struct Gate {
     pub(crate) routers: OnceLock<Routers>,
     rules: Arc<Rules>,
     proxies: Vec<IpNet>,
-    connections: AtOnce<IpAddr>,
+    connections: ConcurrencyLimit<IpAddr>,
     service_levels: ServiceLevels,
 }
 
@@ -81,14 +81,17 @@ impl Gate {
             meta,
             routers: OnceLock::new(),
             proxies: proxies.collect(),
-            connections: AtOnce::new(config.limits.address_connections),
+            connections: ConcurrencyLimit::new(config.limits.address_connections),
             service_levels: ServiceLevels::default(),
         }
     }
 
     /// Counts a connection against the limit for its address. That keeps one stranger from taking
     /// all connections, which the other nodes need too.
-    pub(super) fn count_connection(&self, peer: IpAddr) -> Result<Option<Counted<IpAddr>>, ()> {
+    pub(super) fn count_connection(
+        &self,
+        peer: IpAddr,
+    ) -> Result<Option<ConcurrencyPermit<IpAddr>>, ()> {
         if self.meta.tls().is_open() || self.proxies.iter().any(|network| network.contains(&peer)) {
             return Ok(None);
         }

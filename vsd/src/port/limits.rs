@@ -10,7 +10,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_base::{
-    at_once::{AtOnce, Counted},
+    concurrency_limit::{ConcurrencyLimit, ConcurrencyPermit},
     config::ByteRate,
 };
 use vsd_core_state::access::limits::RateLimit;
@@ -22,7 +22,7 @@ pub(super) struct Limits<K> {
     began: Instant,
     requests: Mutex<RateLimit<K>>,
     bytes: Mutex<RateLimit<K>>,
-    uploads: AtOnce<K>,
+    uploads: ConcurrencyLimit<K>,
 }
 
 impl<K: Ord + Copy> Limits<K> {
@@ -38,7 +38,7 @@ impl<K: Ord + Copy> Limits<K> {
             began: Instant::now(),
             requests: rate(requests_per_s),
             bytes: rate(bandwidth.0),
-            uploads: AtOnce::new(uploads),
+            uploads: ConcurrencyLimit::new(uploads),
         }
     }
 
@@ -48,7 +48,7 @@ impl<K: Ord + Copy> Limits<K> {
             .map_err(|_| self.exceeded("requests", "requests_per_s"))
     }
 
-    pub(super) fn count_upload(&self, key: K) -> Result<Counted<K>, Failure> {
+    pub(super) fn count_upload(&self, key: K) -> Result<ConcurrencyPermit<K>, Failure> {
         self.uploads.count(key).ok_or_else(|| self.exceeded("uploads at once", "uploads"))
     }
 

@@ -23,7 +23,7 @@ use hyper::body::{Frame, SizeHint};
 const LINGER_BYTES_MAX: usize = 16 << 20;
 const LINGER_TIME_MAX: Duration = Duration::from_secs(5);
 
-struct Lingering {
+struct LingeringBody {
     body: Body,
     /// Whether the client is sending the body. It is false while the client waits for `100
     /// Continue`, which reading would send, and after the end.
@@ -33,10 +33,10 @@ struct Lingering {
 /// Makes the request's body outlast a handler that drops it unread.
 pub(super) fn lingering(request: Request) -> Request {
     let is_arriving = !request.headers().contains_key(header::EXPECT);
-    request.map(|body| Body::new(Lingering { body, is_arriving }))
+    request.map(|body| Body::new(LingeringBody { body, is_arriving }))
 }
 
-impl HttpBody for Lingering {
+impl HttpBody for LingeringBody {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -58,7 +58,7 @@ impl HttpBody for Lingering {
     }
 }
 
-impl Drop for Lingering {
+impl Drop for LingeringBody {
     fn drop(&mut self) {
         if self.is_arriving
             && !self.body.is_end_stream()

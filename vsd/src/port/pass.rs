@@ -15,10 +15,10 @@ use vs_core::{
 };
 use vsd_access::{
     basic::BasicLogins,
-    credential::{Credential, Shown},
+    credential::{Credential, PresentedCredential},
     logins::Logins,
 };
-use vsd_base::{at_once::Counted, call::Call, config::Config};
+use vsd_base::{call::Call, concurrency_limit::ConcurrencyPermit, config::Config};
 use vsd_core_state::{
     access::{
         caller::{Caller, LOGIN_HINT},
@@ -146,7 +146,7 @@ pub(super) struct Pass {
     /// The group of addresses that the caller's limits are counted for.
     address: IpAddr,
     /// Its places among the uploads of its token and of its address.
-    upload_slots: Option<(Counted<Hash>, Counted<IpAddr>)>,
+    upload_slots: Option<(ConcurrencyPermit<Hash>, ConcurrencyPermit<IpAddr>)>,
 }
 
 impl Pass {
@@ -218,19 +218,19 @@ impl Pass {
             if !self.rules.is_insecure && !is_probe {
                 check_not_proxied(request, &self.rules.own_hosts)?;
             }
-            call.caller = Caller::Anybody;
+            call.caller = Caller::AuthDisabled;
             return Ok(());
         }
 
         // A malformed token counts against its address too.
         self.rules.addresses.count_request(self.address)?;
         self.credential = match shown? {
-            Some(Shown::Secret(credential)) => Some(credential),
+            Some(PresentedCredential::Secret(credential)) => Some(credential),
             // An application may send its expired token along when it asks for a new one.
-            Some(Shown::Jwt(jwt)) if self.need != Need::Nothing => {
+            Some(PresentedCredential::Jwt(jwt)) if self.need != Need::Nothing => {
                 Some(self.rules.logins.credential_of_jwt(&self.rules.meta, &jwt).await?)
             }
-            Some(Shown::Jwt(_)) | None => None,
+            Some(PresentedCredential::Jwt(_)) | None => None,
         };
         if self.credential.is_none() && self.route == DAV {
             let Rules { meta, basic_logins, .. } = &*self.rules;
@@ -283,7 +283,7 @@ impl Pass {
         request: &Request,
         link: Option<&LinkPath<'_>>,
         uses_tls: bool,
-    ) -> Result<Option<Shown>, Failure> {
+    ) -> Result<Option<PresentedCredential>, Failure> {
         let meta = &self.rules.meta;
         // A library without an authority has no tokens, and ignores those of others.
         if meta.tls().authority().is_none() || WEBRTC.contains(&self.route) {
@@ -291,15 +291,15 @@ impl Pass {
         }
 
         match link {
-            Some(link) => Ok(Some(Shown::Secret(Credential::link(link.secret)?))),
-            None => Shown::in_headers(request.headers(), uses_tls, meta.cluster_id()),
+            Some(link) => Ok(Some(PresentedCredential::Secret(Credential::link(link.secret)?))),
+            None => PresentedCredential::in_headers(request.headers(), uses_tls, meta.cluster_id()),
         }
     }
 
     async fn authenticate(&self, credential: Credential) -> Result<Caller, Failure> {
         match credential.authenticate(&self.rules.meta, &self.rules.callers).await {
             // The log-in page is for those whose session has ended.
-            Err(_) if self.need == Need::Nothing => Ok(Caller::Nobody),
+            Err(_) if self.need == Need::Nothing => Ok(Caller::Unauthenticated),
             caller => caller,
         }
     }

@@ -48,7 +48,7 @@ use vsplay_core::{
 use super::{
     clip::{self, Marks},
     keep,
-    live::Conversation,
+    live::ChatSession,
     outbox::Outbox,
     outputs::Outputs,
     presenter::Presenter,
@@ -80,7 +80,7 @@ pub(crate) struct Engine {
     outputs: Outputs,
     pub(crate) presenter: Option<Presenter>,
     /// A headless playback of a finished video has none.
-    pub(crate) conversation: Option<Conversation>,
+    pub(crate) chat_session: Option<ChatSession>,
     /// The user has chosen no subtitles, so the forced ones of the audio are shown.
     pub(crate) subtitles_follow_audio: bool,
     /// It has begun at a match of a search, or elsewhere than where the video was left.
@@ -151,8 +151,8 @@ impl Engine {
         if manifest.video.stream().is_open() {
             player.expect_growth();
         }
-        let conversation = (player.is_live() || !options.headless).then(|| {
-            Conversation::follow(cluster.clone(), outbox.clone(), manifest.clone(), events.clone())
+        let chat_session = (player.is_live() || !options.headless).then(|| {
+            ChatSession::follow(cluster.clone(), outbox.clone(), manifest.clone(), events.clone())
         });
 
         let mut ticks = interval(TICK);
@@ -163,7 +163,7 @@ impl Engine {
 
         Ok(Self {
             player,
-            conversation,
+            chat_session,
             nodes: manifest.nodes.clone(),
             manifest,
             reader,

@@ -23,7 +23,7 @@ const COMMENTS_POLL: Duration = Duration::from_secs(3);
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]
-pub(crate) struct Conversation {
+pub(crate) struct ChatSession {
     /// With all its messages, in the order of the video.
     pub(crate) chat: watch::Receiver<v1::Chat>,
     video: String,
@@ -33,7 +33,7 @@ pub(crate) struct Conversation {
     _following: AbortOnDropHandle<()>,
 }
 
-impl Conversation {
+impl ChatSession {
     pub(super) fn follow(
         cluster: FailoverClient,
         outbox: Outbox,

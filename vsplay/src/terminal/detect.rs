@@ -28,7 +28,7 @@ const VTE_WITH_OCTANTS: u32 = 7800;
 
 /// What a terminal can draw.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Abilities {
+pub(crate) struct Capabilities {
     pub(crate) best: VideoMode,
     /// The best mode without images, for a connection that is too slow for them.
     pub(crate) best_of_characters: VideoMode,
@@ -41,9 +41,9 @@ pub(crate) fn detect(
     variable: impl Fn(&str) -> Option<String>,
     has_color: bool,
     has_sixel: bool,
-) -> Abilities {
+) -> Capabilities {
     if !has_color {
-        return Abilities { best: Ascii, best_of_characters: Ascii, palette: Palette::None };
+        return Capabilities { best: Ascii, best_of_characters: Ascii, palette: Palette::None };
     }
 
     let is = |name: &str, start: &str| variable(name).is_some_and(|value| value.starts_with(start));
@@ -75,7 +75,7 @@ pub(crate) fn detect(
     let is_known_and_direct = known.is_some() && !is_multiplexed;
     let has_true_color =
         is("COLORTERM", "truecolor") || is("COLORTERM", "24bit") || is_known_and_direct;
-    Abilities {
+    Capabilities {
         best,
         best_of_characters,
         palette: if has_true_color { Palette::True } else { Palette::Indexed },

@@ -34,8 +34,8 @@ pub(crate) struct ChatScene {
 
 impl ChatScene {
     pub(super) fn of(engine: &Engine, draft: Option<&str>) -> Self {
-        let Some(conversation) = &engine.conversation else { return Self::default() };
-        let chat = conversation.chat.borrow();
+        let Some(chat_session) = &engine.chat_session else { return Self::default() };
+        let chat = chat_session.chat.borrow();
         let until_ms = position_ms(engine).unwrap_or(u64::MAX);
         let due = chat.messages.partition_point(|message| message.position_ms <= until_ms);
         let shown = chat.messages[due.saturating_sub(SHOWN_MAX)..due].iter();
@@ -97,7 +97,7 @@ pub(super) fn edit_draft(mut draft: String, key: KeyEvent, engine: &Engine) -> O
         KeyCode::Esc => return None,
         KeyCode::Enter => {
             if !draft.trim().is_empty() {
-                engine.conversation.as_ref()?.post(draft, position_ms(engine));
+                engine.chat_session.as_ref()?.post(draft, position_ms(engine));
             }
             return None;
         }

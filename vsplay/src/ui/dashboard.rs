@@ -31,7 +31,7 @@ use super::{
     painter::{Content, Painter},
     picture::{CELL_PIXELS, PictureArea, StillMode, mode_name},
     scene::{Scene, VideoContent, View},
-    skipping::Skipping,
+    skipping::SkipState,
 };
 use crate::{
     decode::ffmpeg::find_ffmpeg,
@@ -44,7 +44,7 @@ use crate::{
         report::write_report,
     },
     terminal::{
-        detect::{Abilities, detect},
+        detect::{Capabilities, detect},
         line::Terminal,
     },
 };
@@ -81,7 +81,7 @@ pub(crate) struct Dashboard {
     hung_up: Signal,
     aborted: Signal,
     options: Arc<Options>,
-    abilities: Abilities,
+    capabilities: Capabilities,
     /// What the user chose.
     mode: VideoMode,
     context: Option<String>,
@@ -103,7 +103,7 @@ pub(crate) struct Dashboard {
     /// The message for the chat that is being typed. It takes all keys.
     draft: Option<String>,
     marks: Marks,
-    skipping: Skipping,
+    skipping: SkipState,
     /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
 }
@@ -122,7 +122,7 @@ impl Dashboard {
         let (terminal, line) = Terminal::open().map_err(failed)?;
 
         Ok(Self {
-            abilities: abilities(&terminal, has_color),
+            capabilities: capabilities(&terminal, has_color),
             painter: Painter::start(line).map_err(failed)?,
             terminal,
             resized: resized?,
@@ -144,7 +144,7 @@ impl Dashboard {
             message: None,
             draft: None,
             marks: Marks::default(),
-            skipping: Skipping::default(),
+            skipping: SkipState::default(),
             drawn: None,
         })
     }
@@ -154,7 +154,7 @@ impl Dashboard {
     pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>, has_next: bool) {
         let manifest = &engine.manifest;
         self.skipping =
-            Skipping::new(&manifest.marks, &manifest.skips, manifest.video.duration_ms, has_next);
+            SkipState::new(&manifest.marks, &manifest.skips, manifest.video.duration_ms, has_next);
         self.place = place;
         self.marks = Marks::default();
         self.draft = None;
@@ -191,7 +191,7 @@ impl Dashboard {
     }
 
     pub(crate) fn palette(&self) -> Palette {
-        self.abilities.palette
+        self.capabilities.palette
     }
 
     /// Shows a screen that somebody else has drawn, while nothing plays.
@@ -201,7 +201,8 @@ impl Dashboard {
 
     /// How such a screen can have pictures. `None` if they would be without colours, or are off.
     pub(crate) fn still_mode(&mut self) -> Option<StillMode> {
-        self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
+        self.capabilities =
+            capabilities(&self.terminal, self.capabilities.palette != Palette::None);
 
         let mode = self.mode();
         let has_pictures = self.palette() != Palette::None && mode < VideoMode::Ascii;
@@ -342,7 +343,7 @@ impl Dashboard {
             .find(|mode| *mode > self.mode());
 
         // Modes are ordered best first.
-        let best = self.abilities.best.min(VideoMode::Octant);
+        let best = self.capabilities.best.min(VideoMode::Octant);
         let first = match self.options.mode {
             VideoMode::Auto => best,
             asked => asked.min(best),
@@ -369,9 +370,9 @@ impl Dashboard {
     fn mode(&self) -> VideoMode {
         match self.mode {
             VideoMode::Auto if self.painter.is_too_slow_for_images() => {
-                self.abilities.best_of_characters
+                self.capabilities.best_of_characters
             }
-            VideoMode::Auto => self.abilities.best,
+            VideoMode::Auto => self.capabilities.best,
             mode => mode,
         }
     }
@@ -389,7 +390,8 @@ impl Dashboard {
     /// Works out where the picture goes, and tells the core its height.
     fn place_picture(&mut self, engine: &mut Engine) {
         // A distant terminal may report its abilities after the dashboard has opened.
-        self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
+        self.capabilities =
+            capabilities(&self.terminal, self.capabilities.palette != Palette::None);
 
         if !self.is_view_chosen {
             let needs_room = engine.node_infos().len() == 1 || !has_room_for_all_panes(self.screen);
@@ -499,7 +501,9 @@ impl Dashboard {
             spilled_bytes: engine.spilled_bytes(),
             video: self.picture.filter(|_| self.has_frame).map_or_else(text, VideoContent::Picture),
             may_step_down: self.mode == VideoMode::Auto
-                && self.picture.is_some_and(|area| area.mode != self.abilities.best_of_characters),
+                && self
+                    .picture
+                    .is_some_and(|area| area.mode != self.capabilities.best_of_characters),
             subtitles: self.subtitles.clone(),
             nodes,
             marked_node: self.marked_node,
@@ -509,12 +513,12 @@ impl Dashboard {
             log: engine.log.iter().cloned().collect(),
             message: self.message.as_ref().map(|(_, text)| text.clone()).or(offer),
             view: self.view,
-            palette: self.abilities.palette,
+            palette: self.capabilities.palette,
         }
     }
 }
 
-fn abilities(terminal: &Terminal, has_color: bool) -> Abilities {
+fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
     detect(
         |name| std::env::var(name).ok(),
         has_color,

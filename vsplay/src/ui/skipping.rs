@@ -8,7 +8,7 @@ use crate::playback::control::Control;
 const END_MARGIN_MS: u64 = 500;
 
 #[derive(Debug, Default)]
-pub(super) struct Skipping {
+pub(super) struct SkipState {
     marks: Vec<Mark>,
     /// Each is skipped only once, so that whoever goes back can watch it.
     to_skip: Vec<Mark>,
@@ -33,7 +33,7 @@ impl Skip {
     }
 }
 
-impl Skipping {
+impl SkipState {
     pub(super) fn new(marks: &[Mark], skips: &Skips, duration_ms: u64, has_next: bool) -> Self {
         let to_skip = marks.iter().filter(|mark| skips.contains(&mark.kind)).copied().collect();
         Self { marks: marks.to_vec(), to_skip, duration_ms, has_next }
@@ -74,7 +74,7 @@ mod tests {
     #[test]
     fn the_key_skips_a_mark_and_leaves_at_the_credits() {
         let control = |has_next, position_ms| {
-            Skipping::new(&[INTRO, CREDITS], &Skips::new(), 100_000, has_next)
+            SkipState::new(&[INTRO, CREDITS], &Skips::new(), 100_000, has_next)
                 .at(position_ms)
                 .map(|skip| skip.control)
         };
@@ -88,7 +88,7 @@ mod tests {
     #[test]
     fn a_chosen_kind_is_skipped_once_and_a_last_scene_is_kept() {
         let mut skipping =
-            Skipping::new(&[INTRO, CREDITS], &[MarkKind::Credits].into(), 100_000, true);
+            SkipState::new(&[INTRO, CREDITS], &[MarkKind::Credits].into(), 100_000, true);
 
         assert_eq!(skipping.due_at(12_000), None);
         assert_eq!(skipping.due_at(80_100).unwrap().control, Control::Seek { position_ms: 95_000 });

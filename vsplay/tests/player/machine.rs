@@ -20,7 +20,7 @@ use nix::{
 use tempfile::TempDir;
 use vs_core::sync::{read_lock, write_lock};
 
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Tests that measure time hold it alone.
 static CORES: RwLock<()> = RwLock::new(());
@@ -111,7 +111,7 @@ pub(crate) fn wait_until<T, E: Display>(mut attempt: impl FnMut() -> Result<T, E
     loop {
         match attempt() {
             Ok(value) => return value,
-            Err(why) => assert!(began.elapsed() < PATIENCE, "waited in vain: {why}"),
+            Err(why) => assert!(began.elapsed() < WAIT_TIMEOUT, "waited in vain: {why}"),
         }
         std::thread::sleep(Duration::from_millis(20));
     }

@@ -10,7 +10,7 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::machine::{PATIENCE, Process, is_reaped, wait_until};
+use crate::machine::{Process, WAIT_TIMEOUT, is_reaped, wait_until};
 
 pub(crate) struct Served {
     pub(crate) process: Process,
@@ -44,7 +44,7 @@ impl Served {
         let Ok(mut stream) = TcpStream::connect(&self.addr) else {
             panic!("the player is gone: {}", self.stderr())
         };
-        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+        stream.set_read_timeout(Some(WAIT_TIMEOUT)).expect("a timeout");
         let text = format!(
             "{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: \
              {}\r\n\r\n{body}",

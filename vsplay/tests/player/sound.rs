@@ -12,7 +12,7 @@ use std::{
 use crate::{
     clips,
     fake::{FakeCluster, OTHER_ID, VIDEO_ID},
-    machine::{Machine, PATIENCE, Process, has_tools, wait_until},
+    machine::{Machine, Process, WAIT_TIMEOUT, has_tools, wait_until},
     served::{Served, number},
     terminal::Terminal,
 };
@@ -68,7 +68,7 @@ fn listen(machine: &Machine, programs: &Path) -> ([Process; 2], Receiver<Instant
 fn offsets_ms(terminal: &Terminal, heard: &Receiver<Instant>) -> [f64; 5] {
     let began = Instant::now();
     heard.try_iter().for_each(drop);
-    let beeps = [(); 5].map(|()| heard.recv_timeout(PATIENCE).expect("a beep"));
+    let beeps = [(); 5].map(|()| heard.recv_timeout(WAIT_TIMEOUT).expect("a beep"));
     thread::sleep(Duration::from_millis(200));
     let colors = terminal.screen().colors.clone();
     let flashes = colors

@@ -30,7 +30,7 @@ impl OriginalRebuilder {
         lists: &BTreeMap<String, ChunkList>,
     ) -> Result<Self, Failure> {
         let original = DerivedOriginal::new(original, lists)?;
-        let cache_bytes = original.ingredients.cache_bytes();
+        let cache_bytes = original.inputs.cache_bytes();
         Ok(Self {
             original,
             hashed: ChunkCache::new(cache_bytes),

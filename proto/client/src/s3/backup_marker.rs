@@ -7,7 +7,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
 };
 
-use super::bucket::{Bucket, SHORT_PATIENCE, retry};
+use super::bucket::{Bucket, SHORT_RETRY_TIMEOUT, retry};
 
 pub const BACKUP_MARKER_KEY: &str = "v-stack-backup.json";
 pub const BACKUP_HEADER_KEY: &str = "v-stack/backup.json";
@@ -53,7 +53,7 @@ impl Bucket {
     #[inline(never)]
     pub fn backup_marker(&self) -> BoxFuture<'_, Result<Option<BackupMarker>, Failure>> {
         Box::pin(async move {
-            match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_PATIENCE).await {
+            match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_RETRY_TIMEOUT).await {
                 Ok(text) => serde_json::from_slice(&text).map_err(|error| {
                     Failure::new(
                         ErrorCode::Integrity,
@@ -75,6 +75,7 @@ impl Bucket {
 
     pub async fn put_backup_marker(&self, key_id: Option<String>) -> Result<(), StoreError> {
         let text = format!("{}\n", serde_json::json!(BackupMarker { format: FORMAT, key_id }));
-        retry(SHORT_PATIENCE, || put_checked(self, BACKUP_MARKER_KEY, text.clone().into())).await
+        retry(SHORT_RETRY_TIMEOUT, || put_checked(self, BACKUP_MARKER_KEY, text.clone().into()))
+            .await
     }
 }

@@ -30,7 +30,7 @@ use super::{
 use crate::outbound::http::HttpClient;
 
 /// For how long requests are retried while a person waits to hear whether the settings are right.
-pub const SHORT_PATIENCE: Duration = Duration::from_secs(4);
+pub const SHORT_RETRY_TIMEOUT: Duration = Duration::from_secs(4);
 const URL_BYTES_MAX: usize = 512;
 const REGION_BYTES_MAX: usize = 64;
 
@@ -84,11 +84,11 @@ impl Bucket {
     /// A whole object, or `None` if it is missing.
     ///
     /// # Errors
-    /// When the store does not tell within [`SHORT_PATIENCE`].
+    /// When the store does not tell within [`SHORT_RETRY_TIMEOUT`].
     #[inline(never)]
     pub fn find<'a>(&'a self, key: &'a str) -> BoxFuture<'a, Result<Option<Bytes>, StoreError>> {
         Box::pin(async move {
-            match retry(SHORT_PATIENCE, || self.get(key, None)).await {
+            match retry(SHORT_RETRY_TIMEOUT, || self.get(key, None)).await {
                 Err(StoreError::Missing) => Ok(None),
                 found => found.map(Some),
             }
@@ -98,17 +98,18 @@ impl Bucket {
     /// Bytes that have no checksum. They are read until the same have come twice.
     ///
     /// # Errors
-    /// When it is missing, or the store does not tell with this patience.
+    /// When it is missing, or the store does not tell within `retry_timeout`.
     #[inline(never)]
     pub fn get_agreed<'a>(
         &'a self,
         key: &'a str,
         range: Option<Range<u64>>,
-        patience: Duration,
+        retry_timeout: Duration,
     ) -> BoxFuture<'a, Result<Bytes, StoreError>> {
         Box::pin(async move {
-            let seen = Mutex::new(vec![retry(patience, || self.get(key, range.clone())).await?]);
-            retry(patience, || async {
+            let seen =
+                Mutex::new(vec![retry(retry_timeout, || self.get(key, range.clone())).await?]);
+            retry(retry_timeout, || async {
                 let bytes = self.get(key, range.clone()).await?;
                 let mut seen = lock(&seen);
                 if seen.contains(&bytes) {
@@ -206,11 +207,11 @@ impl Store for Bucket {
 /// # Errors
 /// That of the last attempt.
 pub async fn retry<T, F: Future<Output = Result<T, StoreError>>>(
-    patience: Duration,
+    retry_timeout: Duration,
     attempt: impl Fn() -> F,
 ) -> Result<T, StoreError> {
     let began = Instant::now();
-    let mut backoff = Backoff::new(patience);
+    let mut backoff = Backoff::new(retry_timeout);
     loop {
         match attempt().await {
             Err(error) => sleep(backoff.pause_after(error, began.elapsed())?).await,
@@ -222,19 +223,19 @@ pub async fn retry<T, F: Future<Output = Result<T, StoreError>>>(
 /// All objects whose keys begin with `start`, or a little more than `count_max` of them.
 ///
 /// # Errors
-/// When a page cannot be had with this patience.
+/// When a page cannot be had within `retry_timeout`.
 #[inline(never)]
 pub fn list_all<'a>(
     store: &'a dyn Store,
     start: &'a str,
     count_max: usize,
-    patience: Duration,
+    retry_timeout: Duration,
 ) -> BoxFuture<'a, Result<Vec<ListedObject>, StoreError>> {
     Box::pin(async move {
         let mut all = Vec::new();
         let mut token = None;
         loop {
-            let page = retry(patience, || store.list(start, token.clone())).await?;
+            let page = retry(retry_timeout, || store.list(start, token.clone())).await?;
             all.extend(page.objects);
             token = page.next_token;
             if token.is_none() || all.len() > count_max {

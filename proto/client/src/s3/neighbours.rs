@@ -10,7 +10,7 @@ use vs_core::{
 
 use super::{
     backup_marker::{BACKUP_HEADER_KEY, BACKUP_MARKER_KEY},
-    bucket::{Bucket, SHORT_PATIENCE, list_all},
+    bucket::{Bucket, SHORT_RETRY_TIMEOUT, list_all},
 };
 
 /// A new prefix with more objects of other programs is refused, and not searched.
@@ -25,7 +25,7 @@ impl Bucket {
     pub fn check_unused(&self) -> BoxFuture<'_, Result<(), Failure>> {
         Box::pin(async move {
             let place = &self.spec.place;
-            let below = list_all(self, "", FOREIGN_OBJECTS_MAX, SHORT_PATIENCE).await?;
+            let below = list_all(self, "", FOREIGN_OBJECTS_MAX, SHORT_RETRY_TIMEOUT).await?;
             for (marker, kind) in MARKERS {
                 if let Some(way) = below.iter().find_map(|object| object.key.strip_suffix(marker)) {
                     let other = Place { prefix: format!("{}{way}", place.prefix), ..place.clone() };

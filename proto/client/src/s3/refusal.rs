@@ -25,8 +25,9 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
 
     let said = format!("it answered {status} {code} {}", field("Message").unwrap_or_default());
     let said: String = sanitize(said.trim()).chars().take(QUOTED_CHARS_MAX).collect();
-    let passing =
-        |what: &str| StoreError::Passing(Failure::new(ErrorCode::OtherServer, what).because(&said));
+    let transient = |what: &str| {
+        StoreError::Transient(Failure::new(ErrorCode::OtherServer, what).because(&said))
+    };
     let lasting = |what: &str, hint: &str| {
         StoreError::Lasting(Failure::new(ErrorCode::Config, what).because(&said).hint(hint))
     };
@@ -56,13 +57,13 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
         | "IncompleteBody"
         | "BadDigest"
         | "InvalidDigest"
-        | "XAmzContentSHA256Mismatch" => passing("the store has not taken a request"),
+        | "XAmzContentSHA256Mismatch" => transient("the store has not taken a request"),
         _ if status == StatusCode::NOT_IMPLEMENTED => lasting(
             "the store does not support a request",
             "if you have asked for `--sse`, leave that out",
         ),
         _ if status.is_server_error() || matches!(status.as_u16(), 408 | 429) => {
-            passing("the store is failing, full or busy")
+            transient("the store is failing, full or busy")
         }
         _ if code == "RequestTimeTooSkewed" || skew.is_some() => lasting(
             &format!(

@@ -140,8 +140,8 @@ async fn copy_body(mut body: Incoming, mut to: impl Write) -> Result<(), StoreEr
 
 fn unreachable(failure: Failure) -> StoreError {
     match failure.code {
-        ErrorCode::OtherServer if failure.hint.is_some() => StoreError::Passing(failure),
-        ErrorCode::OtherServer => StoreError::Passing(
+        ErrorCode::OtherServer if failure.hint.is_some() => StoreError::Transient(failure),
+        ErrorCode::OtherServer => StoreError::Transient(
             failure.hint("check that the store runs, and its address in `--url`"),
         ),
         _ => StoreError::Lasting(failure),

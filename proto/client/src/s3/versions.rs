@@ -9,7 +9,7 @@ use roxmltree::{Document, Node};
 use vs_core::bucket::StoreError;
 
 use super::{
-    bucket::{Bucket, SHORT_PATIENCE, retry},
+    bucket::{Bucket, SHORT_RETRY_TIMEOUT, retry},
     refusal::child_text,
     transport::unwrapped,
 };
@@ -47,16 +47,17 @@ impl Bucket {
     /// `None` if the bucket does not have it, or the store does not tell these keys.
     async fn setting(&self, name: &str) -> Result<Option<String>, StoreError> {
         let target = format!("?{name}=");
-        match retry(SHORT_PATIENCE, || self.get_xml(&target)).await {
+        match retry(SHORT_RETRY_TIMEOUT, || self.get_xml(&target)).await {
             Ok(text) => Ok(Some(text)),
-            Err(error @ StoreError::Passing(_)) => Err(error),
+            Err(error @ StoreError::Transient(_)) => Err(error),
             Err(_) => Ok(None),
         }
     }
 
     async fn has_version(&self, key: &str) -> Result<bool, StoreError> {
         let path = self.path(key)?;
-        match retry(SHORT_PATIENCE, || async { self.s3.get(&path).await.map_err(unwrapped) }).await
+        match retry(SHORT_RETRY_TIMEOUT, || async { self.s3.get(&path).await.map_err(unwrapped) })
+            .await
         {
             Ok(answer) => Ok(answer.meta.version.is_some_and(|version| version != "null")),
             Err(StoreError::Missing) => Ok(false),

@@ -23,7 +23,7 @@ use crate::{
 
 /// Stored chunks that one rebuild reads at a time.
 const READS_AT_ONCE: usize = 4;
-/// Bounds of [`Ingredients::cache_bytes`].
+/// Bounds of [`RebuildInputs::cache_bytes`].
 const CACHE_BYTES_MIN: u64 = 24 << 20;
 const CACHE_BYTES_MAX: u64 = 128 << 20;
 
@@ -50,7 +50,7 @@ impl<S: StoredChunks> StoredChunks for Cached<'_, S> {
 
 /// The stored tracks that an original is rebuilt from.
 #[derive(Clone, Debug)]
-pub struct Ingredients {
+pub struct RebuildInputs {
     /// The recipes.
     pub rest: ChunkList,
     /// In the order of [`Track::sources`].
@@ -85,7 +85,7 @@ impl Rebuilt {
     }
 }
 
-impl Ingredients {
+impl RebuildInputs {
     /// Rebuilds a chunk of this length from the recipe in this range of [`Self::rest`].
     ///
     /// # Errors
@@ -188,7 +188,7 @@ impl Ingredients {
 /// A derived original, ready to be read.
 #[derive(Clone, Debug)]
 pub struct DerivedOriginal {
-    pub ingredients: Ingredients,
+    pub inputs: RebuildInputs,
     /// Equal chunks need only one.
     recipes: BTreeMap<ChunkHash, RecipePlace>,
 }
@@ -218,12 +218,12 @@ impl DerivedOriginal {
         };
         let sources = original.sources.iter().map(|source| list_of(&source.name).cloned());
         let sources = sources.collect::<Result<_, _>>()?;
-        let ingredients = Ingredients { rest: list_of(REST_TRACK)?.clone(), sources };
+        let inputs = RebuildInputs { rest: list_of(REST_TRACK)?.clone(), sources };
 
         let by_part =
             list_of(&original.name)?.chunks().chunk_by(|a, b| a.part.index == b.part.index);
         let recipes = by_part.flat_map(|chunks| recipes_of(&chunks[0].part)).collect();
-        Ok(Self { ingredients, recipes })
+        Ok(Self { inputs, recipes })
     }
 
     /// The chunk of the original that has this hash.
@@ -241,14 +241,14 @@ impl DerivedOriginal {
     /// Rebuilds one of its chunks.
     ///
     /// # Errors
-    /// As for [`Ingredients::rebuild`].
+    /// As for [`RebuildInputs::rebuild`].
     pub async fn rebuild(
         &self,
         chunk: &ChunkRef,
         stored: &impl StoredChunks,
     ) -> Result<Rebuilt, Failure> {
         let recipe = self.recipes.get(&chunk.hash).ok_or_else(|| no_recipe(chunk))?;
-        self.ingredients.rebuild(recipe.in_rest.clone(), recipe.chunk_bytes, stored).await
+        self.inputs.rebuild(recipe.in_rest.clone(), recipe.chunk_bytes, stored).await
     }
 
     /// Rebuilds as much of a chunk as its sources still give.
@@ -263,7 +263,7 @@ impl DerivedOriginal {
     ) -> Result<SalvagedChunk, Failure> {
         let recipe = self.recipes.get(&chunk.hash).ok_or_else(|| no_recipe(chunk))?;
         let salvaged = self
-            .ingredients
+            .inputs
             .assemble(recipe.in_rest.clone(), recipe.chunk_bytes, stored, is_gap)
             .await?;
         if salvaged.gaps.is_empty() {

@@ -97,27 +97,27 @@ impl<'a> Script<'a> {
         let end_ms = time_ms(self.field(fields, "End")?)?;
         let style = self.field(fields, "Style").and_then(|name| self.style(name));
 
-        let mut pen = Pen::new(style.unwrap_or_default());
+        let mut builder = CueBuilder::new(style.unwrap_or_default());
         let mut rest = self.field(fields, "Text")?;
         while let Some((text, behind)) = rest.split_once('{')
             && let Some((block, behind)) = behind.split_once('}')
         {
-            pen.write(text);
+            builder.write(text);
             // What stands before the first backslash is a comment.
-            block.split('\\').skip(1).for_each(|tag| pen.apply(tag.trim(), self));
+            block.split('\\').skip(1).for_each(|tag| builder.apply(tag.trim(), self));
             rest = behind;
         }
-        pen.write(rest);
+        builder.write(rest);
 
-        let is_at_top = pen.y.map_or(pen.is_aligned_top, |y| y < self.height / 3.0);
-        let text = pen.into_text();
+        let is_at_top = builder.y.map_or(builder.is_aligned_top, |y| y < self.height / 3.0);
+        let text = builder.into_text();
         (start_ms < end_ms && !text.is_empty()).then_some(Cue { start_ms, end_ms, text, is_at_top })
     }
 }
 
 /// Collects the text of one dialogue while its tags change how it is written.
 #[derive(Debug)]
-struct Pen {
+struct CueBuilder {
     style: Style,
     emphasis: Emphasis,
     is_drawing: bool,
@@ -127,7 +127,7 @@ struct Pen {
     runs: Vec<(Emphasis, String)>,
 }
 
-impl Pen {
+impl CueBuilder {
     fn new(style: Style) -> Self {
         Self {
             style,

@@ -13,11 +13,11 @@ use vs_core::{
 };
 use vsd_core_cluster::{
     cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
+        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutOptions,
         RepairEvent, Unavailable, io::OpenTier,
     },
     tier::{
-        client::{SHORT_PATIENCE, TierClient},
+        client::{SHORT_RETRY_TIMEOUT, TierClient},
         objects::objects_of,
     },
 };
@@ -60,7 +60,7 @@ impl Node {
     async fn await_leader(&self, until: Duration) -> KnownLeader {
         loop {
             match self.known_leader() {
-                KnownLeader::Nobody if self.kernel().now() < until => {
+                KnownLeader::Unknown if self.kernel().now() < until => {
                     self.kernel().sleep(POLL_INTERVAL).await
                 }
                 known_leader => return known_leader,
@@ -85,7 +85,7 @@ impl Node {
                 KnownLeader::Other(leader) => {
                     self.forward(leader, client, command.clone(), until).await
                 }
-                KnownLeader::Nobody => return Err(no_quorum()),
+                KnownLeader::Unknown => return Err(no_quorum()),
             };
             match attempt {
                 Ok(response) => return Ok(response),
@@ -138,7 +138,7 @@ impl Node {
             let index = match self.await_leader(leaderless_until).await {
                 KnownLeader::Me(_) => self.own_index(),
                 KnownLeader::Other(leader) => self.ask_index(leader, until).await,
-                KnownLeader::Nobody => return Err(no_quorum()),
+                KnownLeader::Unknown => return Err(no_quorum()),
             };
 
             let now = self.kernel().now();
@@ -170,7 +170,7 @@ impl Node {
         let Ok(Some(asset)) = state.view().asset(asset) else { return Err(Refused::Absent) };
         for object in objects_of(&state.view(), &asset, TIER).map_err(|_| Refused::Failed)? {
             if let Some(chunk) = object.chunks.iter().find(|chunk| chunk.hash == hash) {
-                let client = TierClient::open(self, TIER, SHORT_PATIENCE)
+                let client = TierClient::open(self, TIER, SHORT_RETRY_TIMEOUT)
                     .await
                     .map_err(|_| Refused::Failed)?;
                 return client.read_chunk(&object, *chunk).await.map_err(|_| Refused::Failed);
@@ -321,7 +321,7 @@ impl NodeHost for Node {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
         within: Duration,
     ) -> Result<(), PutError> {
         if let Ok(Some(current)) = self.layouts.current(&self.snapshot().view()) {

@@ -36,7 +36,7 @@ impl Node {
             return if is_heard {
                 KnownLeader::Other(leadership.term.node)
             } else {
-                KnownLeader::Nobody
+                KnownLeader::Unknown
             };
         }
 
@@ -51,7 +51,7 @@ impl Node {
         if voters.iter().filter(answers).count() > voters.len() / 2 {
             KnownLeader::Me(leadership.term)
         } else {
-            KnownLeader::Nobody
+            KnownLeader::Unknown
         }
     }
 
@@ -295,7 +295,7 @@ impl Node {
         let (leader, is_told) = match self.known_leader() {
             KnownLeader::Me(_) => return reported,
             KnownLeader::Other(leader) => (Some(leader), true),
-            KnownLeader::Nobody => (None, false),
+            KnownLeader::Unknown => (None, false),
         };
         let mut cluster = ClusterView::clone(&reported);
         cluster.leader = leader;

@@ -59,7 +59,7 @@ const SILENCE_MAX: Duration = Duration::from_millis(1_300);
 pub enum KnownLeader {
     Me(LeaderTerm),
     Other(NodeId),
-    Nobody,
+    Unknown,
 }
 
 /// What the node knows about leaders.

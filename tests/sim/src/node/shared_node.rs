@@ -11,7 +11,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core_cluster::cluster::{
-    ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
+    ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
     Unavailable, io::OpenTier,
 };
 use vsd_core_state::{
@@ -111,7 +111,7 @@ impl NodeHost for SharedNode {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
         within: Duration,
     ) -> Result<(), PutError> {
         self.0.put_chunk(node, asset, chunk, bytes, terms, within).await

@@ -23,7 +23,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_core_cluster::{
-    cluster::PutTerms,
+    cluster::PutOptions,
     gc::fence::{DeleteDecision, GcFence},
 };
 use vsd_core_engine::{
@@ -71,7 +71,7 @@ pub(super) enum DeleteOutcome {
     Absent,
 }
 
-enum Ask {
+enum StoreRequest {
     Write(WriteOp, Answer<WriteOutcome>),
     Drop { key: ChunkKey, decided_at: u64, answer: Answer<DeleteOutcome> },
     Retire(Compaction<SimDisk>, oneshot::Sender<Result<u64, RetireError>>),
@@ -83,7 +83,7 @@ pub struct Dir {
     pub(super) drive: usize,
     pub reader: EngineReader<SimDisk>,
     engine: Mutex<Engine<SimDisk>>,
-    asked: Mutex<VecDeque<Ask>>,
+    asked: Mutex<VecDeque<StoreRequest>>,
     arrived: Watched<u64>,
     /// Changes that its writer has started.
     under_way: Mutex<Vec<WriteOp>>,
@@ -140,7 +140,7 @@ impl Dir {
         }
     }
 
-    fn ask(&self, ask: Ask) {
+    fn ask(&self, ask: StoreRequest) {
         lock(&self.asked).push_back(ask);
         self.arrived.change(|arrived| *arrived += 1);
     }
@@ -148,14 +148,14 @@ impl Dir {
     /// Fails if the writer has stopped.
     pub(super) async fn change(&self, op: WriteOp) -> Result<WriteOutcome, WriteError> {
         let (answer, answered) = oneshot::channel();
-        self.ask(Ask::Write(op, answer));
+        self.ask(StoreRequest::Write(op, answer));
         answered.await.unwrap_or(Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)))
     }
 
     /// Removes an emptied superblock. Returns the freed bytes.
     pub(super) async fn retire(&self, emptied: Compaction<SimDisk>) -> Result<u64, RetireError> {
         let (answer, answered) = oneshot::channel();
-        self.ask(Ask::Retire(emptied, answer));
+        self.ask(StoreRequest::Retire(emptied, answer));
         answered.await.unwrap_or_else(|_| Err(WriteError::ReadOnly(ReadOnlyReason::Stopped).into()))
     }
 
@@ -235,11 +235,11 @@ impl Store {
             let arrived = dir.arrived.get();
             let next = lock(&dir.asked).pop_front();
             match next {
-                Some(Ask::Write(op, answer)) => self.write_batch(&dir, op, answer).await,
-                Some(Ask::Drop { key, decided_at, answer }) => {
+                Some(StoreRequest::Write(op, answer)) => self.write_batch(&dir, op, answer).await,
+                Some(StoreRequest::Drop { key, decided_at, answer }) => {
                     self.drop_group(&dir, key, decided_at, answer).await
                 }
-                Some(Ask::Retire(emptied, answer)) => {
+                Some(StoreRequest::Retire(emptied, answer)) => {
                     self.take_half(dir.drive, WRITE_MAX).await;
                     let retired = lock(&dir.engine).retire(&emptied);
                     self.take_half(dir.drive, WRITE_MAX).await;
@@ -259,8 +259,8 @@ impl Store {
         let mut answers = vec![answer];
         {
             let mut asked = lock(&dir.asked);
-            while let Some(Ask::Write(..)) = asked.front() {
-                let Some(Ask::Write(op, answer)) = asked.pop_front() else { break };
+            while let Some(StoreRequest::Write(..)) = asked.front() {
+                let Some(StoreRequest::Write(op, answer)) = asked.pop_front() else { break };
                 ops.push(op);
                 answers.push(answer);
             }
@@ -288,8 +288,10 @@ impl Store {
         let mut answers = vec![answer];
         {
             let mut asked = lock(&dir.asked);
-            while let Some(Ask::Drop { .. }) = asked.front() {
-                let Some(Ask::Drop { key, decided_at, answer }) = asked.pop_front() else { break };
+            while let Some(StoreRequest::Drop { .. }) = asked.front() {
+                let Some(StoreRequest::Drop { key, decided_at, answer }) = asked.pop_front() else {
+                    break;
+                };
                 keys.push((key, decided_at));
                 answers.push(answer);
             }
@@ -385,7 +387,7 @@ impl Store {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        PutTerms { frees_space, crc, .. }: PutTerms,
+        PutOptions { frees_space, crc, .. }: PutOptions,
     ) -> Result<WriteOutcome, Refused> {
         let Ok(chunk) = VerifiedChunk::receive(bytes, chunk, crc) else {
             return Err(Refused::Corrupt);
@@ -509,7 +511,7 @@ impl Store {
             .map(|(key, dir)| {
                 self.machine.drives()[dir.drive].dropping.insert(key);
                 let (answer, answered) = oneshot::channel();
-                dir.ask(Ask::Drop { key, decided_at, answer });
+                dir.ask(StoreRequest::Drop { key, decided_at, answer });
                 async move {
                     (
                         key,

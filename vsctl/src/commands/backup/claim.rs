@@ -10,7 +10,7 @@ use vs_json::values::timestamp;
 use super::{
     contents::Backup,
     history::History,
-    known::Knowledge,
+    known::BackupRegistration,
     medium::{files::Medium, place::BackupPlace},
     runs::Run,
 };
@@ -35,7 +35,7 @@ pub(crate) struct ClaimArgs {
 /// Runs `vsctl backup claim`.
 pub(super) async fn run(args: &ClaimArgs, app: &App) -> anyhow::Result<Exit> {
     let backup = Backup::open(args.place.open().await?)?;
-    let library = Knowledge::fetch(&backup.medium.place, app).await?;
+    let library = BackupRegistration::fetch(&backup.medium.place, app).await?;
     let cluster = find_cluster(app).await?;
     let place = sanitize(&backup.medium.place);
 
@@ -74,7 +74,11 @@ pub(super) async fn run(args: &ClaimArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 /// Returns the time of the last run, which is kept.
-async fn claim(medium: Medium, library: &Knowledge, app: &App) -> Result<Option<u64>, Failure> {
+async fn claim(
+    medium: Medium,
+    library: &BackupRegistration,
+    app: &App,
+) -> Result<Option<u64>, Failure> {
     let mut backup = Backup::open(medium)?;
     let mut history = History::read(&backup)?;
 

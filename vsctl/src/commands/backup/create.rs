@@ -20,7 +20,7 @@ use super::{
     copier::Copier,
     guards, heal,
     history::History,
-    known::{self, Knowledge},
+    known::{self, BackupRegistration},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     medium::{files::Medium, place::BackupPlace},
     playlists,
@@ -91,7 +91,7 @@ async fn run_locked(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     let settings = fetch_settings(app).await?;
     if let Some(folder) = args.place.as_folder().filter(|_| !args.new) {
-        guards::check_not_gone(&folder, &Knowledge::fetch(&folder.place, app).await?)?;
+        guards::check_not_gone(&folder, &BackupRegistration::fetch(&folder.place, app).await?)?;
     }
 
     let mut orphaned = pin!(supervised::orphaned());
@@ -118,7 +118,7 @@ async fn update(
 ) -> anyhow::Result<Exit> {
     let cluster = find_cluster(app).await?;
     // It is fetched again under the lock, since another run may have ended after the first check.
-    let library = Knowledge::fetch(&medium.place, app).await?;
+    let library = BackupRegistration::fetch(&medium.place, app).await?;
     let began = SystemTime::now();
     let videos = all_videos(&Default::default(), app).await?;
     let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
@@ -222,7 +222,7 @@ impl<'a> Update<'a> {
     /// Decides on the time of the run, and on the videos whose files it reads. Nothing is written.
     fn begin(
         backup: Backup,
-        library: Knowledge,
+        library: BackupRegistration,
         has_quorum: bool,
         args: &CreateArgs,
         app: &'a App,

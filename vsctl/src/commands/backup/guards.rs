@@ -14,13 +14,13 @@ use vs_wire::v1;
 use super::{
     access,
     contents::{Backup, LogPosition},
-    known::Knowledge,
+    known::BackupRegistration,
     medium::files::Medium,
 };
 use crate::{app::App, commands::ls::all_videos};
 
 /// An empty folder where the library had a backup is most likely a disk that is not mounted.
-pub(super) fn check_not_gone(folder: &Medium, library: &Knowledge) -> Result<(), Failure> {
+pub(super) fn check_not_gone(folder: &Medium, library: &BackupRegistration) -> Result<(), Failure> {
     if library.backup.is_none() || Backup::exists(folder) {
         return Ok(());
     }
@@ -53,7 +53,7 @@ pub(super) async fn warn_if_on_own_disk(folder: &Path, app: &App) -> Result<bool
 pub(super) fn check_claimed(
     backup: &Backup,
     cluster: &str,
-    library: &Knowledge,
+    library: &BackupRegistration,
 ) -> Result<(), Failure> {
     if !library.needs_claim(&backup.header, cluster) {
         return Ok(());

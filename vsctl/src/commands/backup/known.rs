@@ -9,7 +9,7 @@ use crate::app::App;
 
 /// The library's side of the backup at one place.
 #[derive(Debug)]
-pub(super) struct Knowledge {
+pub(super) struct BackupRegistration {
     /// None if the library runs a release that does not tell.
     pub(super) incarnation: Option<Incarnation>,
     /// None if it remembers no backup there.
@@ -18,7 +18,7 @@ pub(super) struct Knowledge {
     completed_at_ms: u64,
 }
 
-impl Knowledge {
+impl BackupRegistration {
     pub(super) async fn fetch(place: &str, app: &App) -> Result<Self, Failure> {
         let list = app.query(v1::ListBackupsRequest {}, rpc!(backup.list_backups));
         let list = match list.await {
@@ -97,9 +97,9 @@ mod tests {
         }
     }
 
-    fn library((number, began_at_ms): (u64, u64), completed_at_ms: u64) -> Knowledge {
+    fn library((number, began_at_ms): (u64, u64), completed_at_ms: u64) -> BackupRegistration {
         let incarnation = Some(Incarnation { number, began_at_ms });
-        Knowledge { incarnation, backup: None, completed_at_ms }
+        BackupRegistration { incarnation, backup: None, completed_at_ms }
     }
 
     #[test]

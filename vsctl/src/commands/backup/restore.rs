@@ -16,7 +16,7 @@ use vs_wire::v1;
 use super::{
     access, channels,
     contents::Backup,
-    known::Knowledge,
+    known::BackupRegistration,
     medium::place::BackupPlace,
     playlists,
     report::Report,
@@ -62,7 +62,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let version = check_release(&place.dir, app).await?;
     let current_settings = settings::fetch_settings(app).await?;
     let cluster = find_cluster(app).await?;
-    let library = Knowledge::fetch(&backup.medium.place, app).await?;
+    let library = BackupRegistration::fetch(&backup.medium.place, app).await?;
     let is_other_cluster = cluster != backup.header.cluster;
     let is_unclaimed = library.needs_claim(&backup.header, &cluster);
 

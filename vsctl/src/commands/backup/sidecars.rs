@@ -20,7 +20,7 @@ use super::{
 use crate::app::App;
 
 /// A video takes no track while a worker writes another, as one may right after an upload.
-const WORKER_PATIENCE: Duration = Duration::from_secs(120);
+const WORKER_WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Reads a file into memory, and verifies it.
@@ -88,7 +88,7 @@ async fn add(request: v1::AddTrackRequest, app: &App) -> Result<(), Failure> {
     loop {
         match app.mutate(request.clone(), rpc!(meta.add_track)).await {
             Err(failure)
-                if failure.code == ErrorCode::Conflict && began.elapsed() < WORKER_PATIENCE =>
+                if failure.code == ErrorCode::Conflict && began.elapsed() < WORKER_WAIT_TIMEOUT =>
             {
                 sleep(RETRY_INTERVAL).await;
             }

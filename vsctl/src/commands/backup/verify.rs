@@ -14,7 +14,7 @@ use super::{
     channels,
     contents::{Backup, Record, TrackFile},
     history::History,
-    known::{self, Knowledge},
+    known::{self, BackupRegistration},
     medium::{files::damaged_or_missing, place::BackupPlace},
     playlists,
     reading::Reading,
@@ -125,7 +125,7 @@ async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, app: &App) {
     }
 
     let tell_library = async {
-        let library = Knowledge::fetch(&backup.medium.place, app).await.ok()?;
+        let library = BackupRegistration::fetch(&backup.medium.place, app).await.ok()?;
         let known = library.backup?;
         if find_cluster(app).await.ok()? == backup.header.cluster {
             let all_read_at_ms = app.style.now_ms;

@@ -12,12 +12,12 @@ use vs_wire::v1;
 
 use super::{
     entry::{Entry, Source},
-    known::Known,
+    known::ImportIndex,
     lists::Subscription,
     playlist,
     report::Report,
     work_dir::{Pending, WorkDir},
-    yt_dlp::{Ending, Message, YtDlp},
+    yt_dlp::{Message, RunOutcome, YtDlp},
 };
 use crate::{
     app::App,
@@ -39,7 +39,7 @@ pub(super) struct Importer<'a> {
     pub(super) app: &'a App,
     pub(super) yt_dlp: YtDlp,
     pub(super) work_dir: WorkDir,
-    pub(super) known: Known,
+    pub(super) known: ImportIndex,
     pub(super) report: Report<'a>,
     pub(super) progress: ProgressReporter,
     pub(super) cluster: String,
@@ -107,7 +107,7 @@ impl Importer<'_> {
         Ok(())
     }
 
-    async fn list(&self, subscription: &Subscription) -> Result<(Vec<Entry>, Ending), Failure> {
+    async fn list(&self, subscription: &Subscription) -> Result<(Vec<Entry>, RunOutcome), Failure> {
         let url = &subscription.shown_url();
         let task = self.progress.task(url);
         let mut entries = Vec::new();
@@ -141,7 +141,7 @@ impl Importer<'_> {
         &mut self,
         subscription: &Subscription,
         entries: &mut Vec<Entry>,
-    ) -> anyhow::Result<Ending> {
+    ) -> anyhow::Result<RunOutcome> {
         let archive = self.work_dir.write_archive(&self.known.as_archive())?;
         let mut run = self.yt_dlp.fetch(&subscription.url, &archive, &self.work_dir)?;
         let mut download: Option<(String, ProgressTask)> = None;
@@ -294,13 +294,13 @@ impl Importer<'_> {
 }
 
 /// A video for which the library has no room ends its address, since those of the next may be smaller.
-fn ending_without_space(error: anyhow::Error) -> anyhow::Result<Ending> {
+fn ending_without_space(error: anyhow::Error) -> anyhow::Result<RunOutcome> {
     match error.downcast_ref::<Failure>() {
         Some(failure) if failure.code == ErrorCode::NoSpace => {
             let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
-            Ok(Ending {
+            Ok(RunOutcome {
                 errors: vec![format!("{failure}{hint}; the videos after it were not tried")],
-                ..Ending::default()
+                ..RunOutcome::default()
             })
         }
         _ => Err(error),

@@ -11,7 +11,7 @@ use super::{
 use crate::{app::App, commands::listing::sources};
 
 #[derive(Debug, Default)]
-pub(super) struct Known {
+pub(super) struct ImportIndex {
     /// The ids of the videos in the library, by the lines of their sources.
     videos: HashMap<String, String>,
     /// The lines of what is in the trash, purged, or in the user's archive file.
@@ -21,7 +21,7 @@ pub(super) struct Known {
     pub(super) notes: Notes,
 }
 
-impl Known {
+impl ImportIndex {
     pub(super) async fn fetch(
         archived: HashSet<String>,
         notes: Notes,

@@ -27,7 +27,7 @@ use vs_core::{error::Exit, library::folder::FolderPath};
 use super::upload::find_cluster;
 use crate::app::App;
 use importer::Importer;
-use known::Known;
+use known::ImportIndex;
 use lists::{Subscription, read_archive, read_subscriptions};
 use report::Report;
 use work_dir::WorkDir;
@@ -91,7 +91,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
     let cluster = find_cluster(app).await?;
     // What the library has is asked only now, since the import that was waited for has added to it.
     let work_dir = WorkDir::open(args.work_dir, &cluster, app).await?;
-    let known = Known::fetch(archived, work_dir.read_notes(), args.again, app).await?;
+    let known = ImportIndex::fetch(archived, work_dir.read_notes(), args.again, app).await?;
 
     let progress = app.progress_reporter();
     let mut importer = Importer {

@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{entry::Source, work_dir::Pending, yt_dlp::Ending};
+use super::{entry::Source, work_dir::Pending, yt_dlp::RunOutcome};
 use crate::{
     app::App,
     commands::{
@@ -115,7 +115,7 @@ impl<'a> Report<'a> {
     pub(super) fn add_ending(
         &mut self,
         url: &str,
-        Ending { errors, warnings, .. }: Ending,
+        RunOutcome { errors, warnings, .. }: RunOutcome,
     ) -> anyhow::Result<()> {
         if !errors.is_empty() {
             self.warnings.extend(warnings);

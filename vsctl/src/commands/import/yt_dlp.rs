@@ -126,7 +126,7 @@ pub(super) struct Run {
 
 /// How a run has ended.
 #[derive(Debug, Default)]
-pub(super) struct Ending {
+pub(super) struct RunOutcome {
     /// Whether it has got through all that the address has.
     pub(super) is_whole: bool,
     /// In its own words, like `warnings`.
@@ -235,10 +235,10 @@ impl Run {
         }
     }
 
-    pub(super) async fn end(mut self, work_dir: &WorkDir) -> Result<Ending, Failure> {
+    pub(super) async fn end(mut self, work_dir: &WorkDir) -> Result<RunOutcome, Failure> {
         let status = self.child.wait().await.map_err(lost)?;
         let mut ending =
-            Ending { is_whole: status.success(), ..Ending::of_log(&work_dir.read_log()?) };
+            RunOutcome { is_whole: status.success(), ..RunOutcome::of_log(&work_dir.read_log()?) };
 
         if ending.errors.is_empty() && !status.success() && status.code() != Some(STOPPED_AS_ASKED)
         {
@@ -248,7 +248,7 @@ impl Run {
     }
 }
 
-impl Ending {
+impl RunOutcome {
     fn of_log(log: &str) -> Self {
         let mut ending = Self::default();
         for line in log.split(['\n', '\r']).map(str::trim) {

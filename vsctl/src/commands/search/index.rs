@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// An outside engine refuses requests for a moment while it starts the shards of an index.
-const FAILURE_PATIENCE: Duration = Duration::from_secs(5);
+const ENGINE_FAILURE_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// A node may itself wait for an engine that is away.
 const NODE_TIMEOUT: Duration = Duration::from_secs(8);
@@ -87,7 +87,7 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
 
         match behind.iter().find(|index| index.state() == IndexState::Failing) {
             None => was_well_at = Instant::now(),
-            Some(_) if was_well_at.elapsed() <= FAILURE_PATIENCE => {}
+            Some(_) if was_well_at.elapsed() <= ENGINE_FAILURE_TIMEOUT => {}
             Some(index) => {
                 let what = format!("{} cannot build the search index now", NodeId(index.node));
                 return Err(Failure::new(ErrorCode::OtherServer, what)

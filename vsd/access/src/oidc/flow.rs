@@ -55,12 +55,12 @@ impl Ticket for Attempt {
 }
 
 /// Where the browser goes, and what it has to bring back.
-pub struct Departure {
+pub struct AuthRedirect {
     pub url: String,
     pub cookie: String,
 }
 
-opaque_debug!(Departure);
+opaque_debug!(AuthRedirect);
 
 /// The query with which the provider sends the browser back.
 #[derive(Default, Deserialize, JsonSchema)]
@@ -76,7 +76,7 @@ opaque_debug!(Callback);
 
 /// What a provider that works says of itself.
 #[derive(Debug)]
-pub struct Probed {
+pub struct ProviderProbe {
     pub keys: usize,
     /// Those of `oidc.scopes` that it does not list. Some providers refuse every log-in that asks
     /// for one of them.
@@ -112,7 +112,7 @@ impl Provider {
     }
 
     #[boxed]
-    pub async fn begin(&self, meta: &Meta, next: &str) -> Result<Departure, Failure> {
+    pub async fn begin(&self, meta: &Meta, next: &str) -> Result<AuthRedirect, Failure> {
         let attempt = Attempt {
             state: random_text(),
             nonce: random_text(),
@@ -136,7 +136,10 @@ impl Provider {
 
         let endpoint = &self.published(None).await?.discovery.authorization_endpoint;
         let separator = if endpoint.contains('?') { '&' } else { '?' };
-        Ok(Departure { url: format!("{endpoint}{separator}{query}"), cookie: attempt.write(meta)? })
+        Ok(AuthRedirect {
+            url: format!("{endpoint}{separator}{query}"),
+            cookie: attempt.write(meta)?,
+        })
     }
 
     /// Asks the provider who has logged in.
@@ -188,7 +191,7 @@ impl Provider {
 
     /// Checks now that the provider answers and knows this client.
     #[boxed]
-    pub async fn probe(&self) -> Result<Probed, Failure> {
+    pub async fn probe(&self) -> Result<ProviderProbe, Failure> {
         let published = self.fetch().await?;
 
         // The code is made up, so the provider refuses either the code or the client.
@@ -209,7 +212,7 @@ impl Provider {
         let mut unknown_scopes = self.config.scopes.clone();
         let supported = &published.discovery.scopes_supported;
         unknown_scopes.retain(|scope| supported.as_ref().is_some_and(|all| !all.contains(scope)));
-        Ok(Probed { keys: published.keys.len(), unknown_scopes })
+        Ok(ProviderProbe { keys: published.keys.len(), unknown_scopes })
     }
 
     async fn redeem(

@@ -44,13 +44,13 @@ struct RawKeys {
     keys: Vec<serde_json::Value>,
 }
 
-pub(super) struct Published {
+pub(super) struct ProviderMetadata {
     pub(super) discovery: Discovery,
     pub(super) keys: Vec<Jwk>,
     fetched_at: Instant,
 }
 
-impl Published {
+impl ProviderMetadata {
     /// A provider with one key need not name it.
     fn key(&self, id: Option<&str>) -> Option<&Jwk> {
         self.keys.iter().find(|key| id.is_none() || key.common.key_id.as_deref() == id)
@@ -59,7 +59,7 @@ impl Published {
 
 struct Fetch {
     ended_at: Instant,
-    result: Result<Arc<Published>, Failure>,
+    result: Result<Arc<ProviderMetadata>, Failure>,
 }
 
 pub struct Provider {
@@ -68,7 +68,7 @@ pub struct Provider {
     pub site: String,
     pub(super) client_secret: Option<String>,
     pub(super) authorities_pem: String,
-    published: Mutex<Option<Arc<Published>>>,
+    published: Mutex<Option<Arc<ProviderMetadata>>>,
     /// Locked while a fetch is under way.
     last_fetch: tokio::sync::Mutex<Option<Fetch>>,
 }
@@ -116,7 +116,10 @@ impl Provider {
     }
 
     /// What the provider publishes. It is fetched again if it is old, or does not have this key.
-    pub(super) async fn published(&self, key_id: Option<&str>) -> Result<Arc<Published>, Failure> {
+    pub(super) async fn published(
+        &self,
+        key_id: Option<&str>,
+    ) -> Result<Arc<ProviderMetadata>, Failure> {
         let known = lock(&self.published).clone();
         let known = known
             .filter(|known| known.key(key_id).is_some() && known.fetched_at.elapsed() < STALE_MAX);
@@ -134,7 +137,7 @@ impl Provider {
         self.last_fetch.try_lock().is_err()
     }
 
-    async fn fetch_unless_just_done(&self) -> Result<Arc<Published>, Failure> {
+    async fn fetch_unless_just_done(&self) -> Result<Arc<ProviderMetadata>, Failure> {
         let mut last = self.last_fetch.lock().await;
         if let Some(recent) = last.as_ref().filter(|last| last.ended_at.elapsed() < FETCH_PAUSE) {
             return recent.result.clone();
@@ -155,7 +158,7 @@ impl Provider {
         result
     }
 
-    pub(super) async fn fetch(&self) -> Result<Published, Failure> {
+    pub(super) async fn fetch(&self) -> Result<ProviderMetadata, Failure> {
         let issuer = &self.config.issuer;
         let url = &format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
         let discovery: Discovery = fetch_document(url, &self.authorities_pem).await?;
@@ -174,6 +177,6 @@ impl Provider {
         if keys.is_empty() {
             return Err(failed("it publishes no key for signatures"));
         }
-        Ok(Published { discovery, keys, fetched_at: Instant::now() })
+        Ok(ProviderMetadata { discovery, keys, fetched_at: Instant::now() })
     }
 }

@@ -56,12 +56,12 @@ impl Household {
             logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
             web_address: WebAddress::new(config),
         };
-        let call = call_of(Caller::Anybody);
+        let call = call_of(Caller::AuthDisabled);
         service
             .store_viewers(&call, party, chosen(&["ana", "ben"]), false)
             .await
             .expect("accepted");
-        Self { service, call: call_of(Caller::Anybody), library }
+        Self { service, call: call_of(Caller::AuthDisabled), library }
     }
 
     async fn edit(&self, edit: Edit, viewers: NewViewers) -> Result<(), Failure> {
@@ -70,7 +70,7 @@ impl Household {
 
     /// Who sees the video with this title.
     async fn viewers(&self, title: &str) -> Vec<String> {
-        let video = self.library.find(&Caller::Anybody, title).await.expect("it is there");
+        let video = self.library.find(&Caller::AuthDisabled, title).await.expect("it is there");
         let Some(ids) = &video.access.viewers else { return vec!["everyone".to_owned()] };
         viewer_names(&self.service.meta.local().view(), ids).expect("readable").names
     }

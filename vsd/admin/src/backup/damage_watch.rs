@@ -25,7 +25,7 @@ impl DamageWatch {
         let mut has_new = false;
         let mut next = Some(0);
         while let Some(after) = next {
-            let page = library.list_healable_videos(&Caller::Anybody, after).await?;
+            let page = library.list_healable_videos(&Caller::AuthDisabled, after).await?;
             for video in page.items {
                 has_new |= self.seen_at.insert(video.id, Instant::now()).is_none();
             }

@@ -39,7 +39,7 @@ const TOKEN_LIFETIME_MS: u64 = 86_400_000;
 
 /// What this node has to do with the nightly backup now.
 #[derive(Clone, Debug, PartialEq)]
-enum Duty {
+enum NightlyTask {
     /// Another node has it.
     None,
     /// It leads, and no node can make a backup: there is no schedule, or its node is down.
@@ -146,21 +146,21 @@ impl BackupScheduler {
         // A run of an earlier release that was killed has left its secrets there.
         let _ = fs::remove_dir_all(config.node.data_dir.join(HOME_FOLDER));
 
-        let mut known = Duty::None;
+        let mut known = NightlyTask::None;
         let mut damage = DamageWatch::default();
         loop {
             self.meta.poller().sleep(self.meta.timing().migration_scan).await;
-            if let Err(failure) = self.do_duty(&mut known, &mut damage, &config).await {
+            if let Err(failure) = self.run_task(&mut known, &mut damage, &config).await {
                 tracing::warn!(%failure, "cannot run or record the nightly backup; will retry");
-                known = Duty::None;
+                known = NightlyTask::None;
                 sleep(self.meta.timing().migration_retry).await;
             }
         }
     }
 
-    fn duty(&self) -> Result<Duty, Failure> {
+    fn task(&self) -> Result<NightlyTask, Failure> {
         let term = self.meta.leader_term();
-        let clean_up = term.map_or(Duty::None, Duty::CleanUp);
+        let clean_up = term.map_or(NightlyTask::None, NightlyTask::CleanUp);
         let Some(schedule) = self.meta.local().view().backup_schedule()? else {
             return Ok(clean_up);
         };
@@ -171,30 +171,30 @@ impl BackupScheduler {
             matches!(state, None | Some(NodeState::Down | NodeState::Out))
         };
         Ok(match schedule.folder.as_ref().map(|folder| folder.node) {
-            None if term.is_some() => Duty::BackUp(Box::new(schedule), term),
-            Some(node) if node == self.meta.node() => Duty::BackUp(Box::new(schedule), None),
+            None if term.is_some() => NightlyTask::BackUp(Box::new(schedule), term),
+            Some(node) if node == self.meta.node() => NightlyTask::BackUp(Box::new(schedule), None),
             Some(node) if is_gone(node) => clean_up,
-            None | Some(_) => Duty::None,
+            None | Some(_) => NightlyTask::None,
         })
     }
 
     /// Does one round of what this node is on duty for. `known` is the duty of the last round.
-    async fn do_duty(
+    async fn run_task(
         &self,
-        known: &mut Duty,
+        known: &mut NightlyTask,
         damage: &mut DamageWatch,
         config: &Config,
     ) -> Result<(), Failure> {
-        let duty = self.duty()?;
-        if duty != *known && duty != Duty::None {
+        let task = self.task()?;
+        if task != *known && task != NightlyTask::None {
             self.revoke_tokens().await?;
         }
-        known.clone_from(&duty);
+        known.clone_from(&task);
 
-        let Duty::BackUp(schedule, _) = &duty else { return Ok(()) };
+        let NightlyTask::BackUp(schedule, _) = &task else { return Ok(()) };
         let now_ms = wall_ms();
         if damage.has_new(&self.library).await? || schedule.next_run_ms(now_ms) <= now_ms {
-            self.back_up(schedule, &duty, config).await?;
+            self.back_up(schedule, &task, config).await?;
         }
         Ok(())
     }
@@ -204,12 +204,12 @@ impl BackupScheduler {
     async fn back_up(
         &self,
         schedule: &BackupSchedule,
-        duty: &Duty,
+        task: &NightlyTask,
         config: &Config,
     ) -> Result<(), Failure> {
         let token = self.issue_token().await?;
         let superseded = async {
-            while self.duty().is_ok_and(|now| now == *duty) {
+            while self.task().is_ok_and(|now| now == *task) {
                 self.meta.poller().sleep(self.meta.timing().migration_scan).await;
             }
         };

@@ -12,13 +12,13 @@ const LAG_MAX: Duration = Duration::from_secs(300);
 const SKIP_MEMORY: Duration = Duration::from_secs(86_400);
 
 pub(crate) fn run(sinks: &[v1::Sink], now_ms: u64) -> Check {
-    let troubles: Vec<_> =
-        sinks.iter().flat_map(|sink| troubles_of(sink, now_ms)).flatten().collect();
+    let problems: Vec<_> =
+        sinks.iter().flat_map(|sink| problems_of(sink, now_ms)).flatten().collect();
     let all_well = if sinks.is_empty() { "there are none" } else { "all keep up" };
-    Check::new("sinks", list_or(&troubles, all_well)).warn_if(!troubles.is_empty(), "vsctl sink ls")
+    Check::new("sinks", list_or(&problems, all_well)).warn_if(!problems.is_empty(), "vsctl sink ls")
 }
 
-fn troubles_of(sink: &v1::Sink, now_ms: u64) -> [Option<String>; 2] {
+fn problems_of(sink: &v1::Sink, now_ms: u64) -> [Option<String>; 2] {
     let name = &sink.name;
     let lag = Duration::from_millis(sink.lag_ms);
     let behind = format!("{} behind", counted(sink.lag, "event"));

@@ -46,7 +46,7 @@ impl AdminService {
             .iter()
             .rfind(|layout| ids.iter().any(|id| layout.contains(*id)))
             .map(|layout| layout.epoch);
-        let context = self.library.describe_context(&view, &Caller::Nobody)?;
+        let context = self.library.describe_context(&view, &Caller::Unauthenticated)?;
 
         let mut lost = Vec::new();
         let mut after = None;

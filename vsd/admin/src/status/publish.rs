@@ -26,7 +26,7 @@ impl AdminService {
                 continue;
             }
 
-            match self.survey(&Caller::Anybody).await {
+            match self.survey(&Caller::AuthDisabled).await {
                 Ok(survey) => drop(lists.send_replace(to_list(survey))),
                 Err(failure) => tracing::warn!(%failure, "cannot look for problems; will retry"),
             }

@@ -23,7 +23,7 @@ use vs_core::{
 };
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_base::{boxed, metrics::Metrics, steps};
-use vsd_core_cluster::cluster::{ChunkQuery, PutTerms};
+use vsd_core_cluster::cluster::{ChunkQuery, PutOptions};
 use vsd_meta::Meta;
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
@@ -189,7 +189,7 @@ impl ChunkSender {
         asset: AssetId,
         hash: ChunkHash,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
         deadline: Duration,
     ) -> Result<(), ChunkError> {
         let Some(addr) = self.node_addr(node) else {
@@ -208,7 +208,7 @@ impl ChunkSender {
         };
         steps::record("put", || step(format!("{} bytes", bytes.len())));
 
-        let PutTerms { log_index: index, frees_space, crc } = terms;
+        let PutOptions { log_index: index, frees_space, crc } = terms;
         let headers = PutHeaders { node, index, frees_space, crc };
         let put = self.client.put(&addr, headers, asset, hash, bytes, deadline).await;
         put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;

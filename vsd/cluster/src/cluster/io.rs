@@ -22,7 +22,7 @@ use vs_core::{
 use vsd_base::system::wall_ms;
 use vsd_core_cluster::{
     cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
+        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
         Unavailable, io::OpenTier,
     },
     repair::scheme_policy::scheme_label,
@@ -242,7 +242,7 @@ impl NodeHost for DaemonHost {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
         within: Duration,
     ) -> Result<(), PutError> {
         let put = self.sender.put(node, asset, chunk, bytes, terms, within).await;

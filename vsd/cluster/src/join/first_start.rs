@@ -12,7 +12,7 @@ use vsd_store::storage::identity::DirIdentity;
 use super::{
     data_dir::{self, DataDir, InitMode, NodeStage},
     marker::MarkerFile,
-    way_back::WayBack,
+    recovery_method::RecoveryMethod,
 };
 
 /// How a node with an empty data directory starts.
@@ -92,6 +92,6 @@ fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     ))
     .hint(format!(
         "mount the disk of node.data_dir; if it is lost, {}",
-        WayBack::of(config).hint()
+        RecoveryMethod::of(config).hint()
     )))
 }

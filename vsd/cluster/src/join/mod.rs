@@ -7,6 +7,6 @@ pub mod ephemeral;
 pub mod first_start;
 mod forgotten_dirs;
 pub mod marker;
+pub mod recovery_method;
 pub mod replacement;
 pub mod request;
-pub mod way_back;

@@ -31,7 +31,7 @@ use vsd_meta::{
 use super::{
     data_dir::{DataDir, NodeStage},
     marker::MarkerFile,
-    way_back::WayBack,
+    recovery_method::RecoveryMethod,
 };
 
 /// How long a member may take to answer, and the wait before the next round.
@@ -106,9 +106,9 @@ pub async fn rejoin_cluster(
             format!("{previous} needs the metadata of another node, and knows none"),
         )
         .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
-        .hint(match WayBack::of(config) {
-            WayBack::Rejoin => "name a node of its cluster: `vsd rejoin HOST:PORT`",
-            way_back => way_back.hint(),
+        .hint(match RecoveryMethod::of(config) {
+            RecoveryMethod::Rejoin => "name a node of its cluster: `vsd rejoin HOST:PORT`",
+            recovery_method => recovery_method.hint(),
         }));
     }
 
@@ -138,14 +138,16 @@ pub fn members_for_rejoin(
     named: &[String],
     marker: Option<&MarkerFile>,
 ) -> Result<Vec<String>, Failure> {
-    if other_nodes(config, named).is_empty() && WayBack::of(config) == WayBack::FromDisks {
+    if other_nodes(config, named).is_empty()
+        && RecoveryMethod::of(config) == RecoveryMethod::FromDisks
+    {
         let what = "this node was the only voter, so no other node can give it its metadata";
         return Err(Failure::new(ErrorCode::DataDir, what)
             .because(format!(
                 "that belongs in {}; the chunks are untouched",
                 config.node.data_dir.join("meta").display()
             ))
-            .hint(WayBack::FromDisks.hint()));
+            .hint(RecoveryMethod::FromDisks.hint()));
     }
     Ok([named, &marker.map(MarkerFile::members).unwrap_or_default()].concat())
 }

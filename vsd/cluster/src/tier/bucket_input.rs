@@ -5,7 +5,7 @@ use uuid::Uuid;
 use vs_client::{
     outbound::tls::check_authorities,
     s3::{
-        bucket::{Bucket, SHORT_PATIENCE, retry},
+        bucket::{Bucket, SHORT_RETRY_TIMEOUT, retry},
         credentials::Credentials,
     },
 };
@@ -101,7 +101,7 @@ impl BucketInput {
 
     pub async fn probe(&self) -> Result<(), Failure> {
         let name = Uuid::new_v4().to_string();
-        Ok(retry(SHORT_PATIENCE, || probe(&self.bucket, &name, 0)).await?)
+        Ok(retry(SHORT_RETRY_TIMEOUT, || probe(&self.bucket, &name, 0)).await?)
     }
 
     pub async fn seal(&self, meta: &Meta) -> Result<BucketAccess, Failure> {

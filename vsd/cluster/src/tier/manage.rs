@@ -1,7 +1,7 @@
 //! What admins do with tiers.
 
 use uuid::Uuid;
-use vs_client::s3::bucket::{SHORT_PATIENCE, list_all, retry};
+use vs_client::s3::bucket::{SHORT_RETRY_TIMEOUT, list_all, retry};
 use vs_core::{
     bucket::{Store, put_checked},
     error::{ErrorCode, Failure},
@@ -83,7 +83,7 @@ impl TierService {
         claims: bool,
     ) -> Result<v1::TierAmount, Failure> {
         let BucketInput { bucket, access, .. } = input;
-        let mut objects = list_all(bucket, OBJECTS_FOLDER, usize::MAX, SHORT_PATIENCE).await?;
+        let mut objects = list_all(bucket, OBJECTS_FOLDER, usize::MAX, SHORT_RETRY_TIMEOUT).await?;
         objects.retain(|object| ObjectKey::parse(&object.key).is_some());
         let marker = bucket.find(MARKER_KEY).await?;
         if marker.is_none() {
@@ -218,7 +218,7 @@ impl TierService {
     ) -> Result<v1::Tier, Failure> {
         // The inventory is that of a new claim, under which nothing was written yet.
         let unclaimed = TierRecord { claim: None, ..self.find(&request.name).await? };
-        let client = TierClient::for_record(&*self.host, unclaimed, SHORT_PATIENCE).await?;
+        let client = TierClient::for_record(&*self.host, unclaimed, SHORT_RETRY_TIMEOUT).await?;
         let unneeded = Some(unneeded_in(&Inventory::take(&client).await?));
 
         if !request.dry_run && !self.is_repeated(call).await? {
@@ -284,7 +284,7 @@ impl TierService {
         let removed_at = self.meta.read().await?.applied()?;
         self.meta.flush_journal(removed_at).await?;
 
-        let client = TierClient::for_record(&*self.host, tier, SHORT_PATIENCE).await?;
+        let client = TierClient::for_record(&*self.host, tier, SHORT_RETRY_TIMEOUT).await?;
         client.delete(&Vec::from_iter(client.list(OBJECTS_FOLDER).await?.into_keys())).await?;
 
         let store = self.host.open_tier(&client.tier).await?.store;
@@ -295,7 +295,7 @@ impl TierService {
 
     async fn write_marker(&self, store: &dyn Store, claim: u64) -> Result<(), Failure> {
         let marker = Marker::new(self.meta.cluster_id(), claim).encode();
-        Ok(retry(SHORT_PATIENCE, || put_checked(store, MARKER_KEY, marker.clone())).await?)
+        Ok(retry(SHORT_RETRY_TIMEOUT, || put_checked(store, MARKER_KEY, marker.clone())).await?)
     }
 
     /// Whether an earlier attempt of this call has succeeded. Fails as that one has.
@@ -309,7 +309,7 @@ impl TierService {
     }
 
     async fn client(&self, name: &str) -> Result<TierClient<'_, DaemonHost>, Failure> {
-        TierClient::open(&*self.host, self.find(name).await?.id, SHORT_PATIENCE).await
+        TierClient::open(&*self.host, self.find(name).await?.id, SHORT_RETRY_TIMEOUT).await
     }
 
     pub(super) async fn describe(&self, call: &Call, name: &str) -> Result<v1::Tier, Failure> {

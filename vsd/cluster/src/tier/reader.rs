@@ -21,7 +21,7 @@ use vsd_core_cluster::{
     cluster::NodeHost,
     tier::{
         check::{Loss, record_failed_read},
-        client::{SHORT_PATIENCE, TierClient},
+        client::{SHORT_RETRY_TIMEOUT, TierClient},
     },
 };
 use vsd_core_engine::storage::ChunkKey;
@@ -122,7 +122,7 @@ impl TierReader {
         };
 
         let _slot = self.fetches.acquire().await;
-        let client = TierClient::open(&*self.host, tiered.tier, SHORT_PATIENCE).await?;
+        let client = TierClient::open(&*self.host, tiered.tier, SHORT_RETRY_TIMEOUT).await?;
         let error = match client.read_chunk(&object, *chunk).await {
             Ok(bytes) => return Ok(bytes),
             Err(error) => error,

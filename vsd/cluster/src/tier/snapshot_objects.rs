@@ -16,7 +16,7 @@ use std::{
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::task::block_in_place;
-use vs_client::s3::bucket::{SHORT_PATIENCE, list_all, retry};
+use vs_client::s3::bucket::{SHORT_RETRY_TIMEOUT, list_all, retry};
 use vs_core::{
     bucket::{Store, StoreError, put_checked},
     cipher::{KeyId, StorageKey},
@@ -30,7 +30,7 @@ const FOLDER: &str = "snapshots/";
 const HEAD: &str = "head";
 const BLOCK_BYTES: u64 = 8 << 20;
 /// For how long a request is repeated.
-const PATIENCE: Duration = Duration::from_secs(30);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The name of a snapshot. Names sort by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -107,7 +107,7 @@ impl StoredSnapshot {
     #[boxed]
     pub async fn list(store: &dyn Store) -> Result<Vec<Self>, StoreError> {
         let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for object in list_all(store, FOLDER, usize::MAX, SHORT_PATIENCE).await? {
+        for object in list_all(store, FOLDER, usize::MAX, SHORT_RETRY_TIMEOUT).await? {
             if let Some(name) = SnapshotName::of_key(&object.key) {
                 by_name.entry(name).or_default().push(object.key);
             }
@@ -181,11 +181,11 @@ async fn write_object(
 ) -> Result<(), Failure> {
     let sealed = block_in_place(|| key.seal(name.as_bytes(), plain));
     let stored = Bytes::from([&key.id().0[..], &sealed].concat());
-    Ok(retry(PATIENCE, || put_checked(store, name, stored.clone())).await?)
+    Ok(retry(RETRY_TIMEOUT, || put_checked(store, name, stored.clone())).await?)
 }
 
 async fn read_object(store: &dyn Store, key: &StorageKey, name: &str) -> Result<Vec<u8>, Failure> {
-    let read = retry(PATIENCE, || async {
+    let read = retry(RETRY_TIMEOUT, || async {
         let stored = store.get(name, None).await?;
         let (id, sealed) = stored.split_first_chunk().ok_or(StoreError::Changed)?;
         match key.open(name.as_bytes(), sealed) {

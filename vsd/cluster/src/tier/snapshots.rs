@@ -8,7 +8,7 @@
 //! written under that same claim. An earlier owner's may be the only ones that know some videos.
 
 use tokio::time::sleep;
-use vs_client::s3::bucket::SHORT_PATIENCE;
+use vs_client::s3::bucket::SHORT_RETRY_TIMEOUT;
 use vs_core::{
     bucket::Store,
     cipher::StorageKey,
@@ -124,7 +124,7 @@ impl TierService {
     }
 
     async fn write_snapshot(&self, tier: &TierRecord, key: &SealedKey) -> Result<(), Failure> {
-        let client = TierClient::open(&*self.host, tier.id, SHORT_PATIENCE).await?;
+        let client = TierClient::open(&*self.host, tier.id, SHORT_RETRY_TIMEOUT).await?;
         let claim = client.check_claim().await?;
         let store = self.host.open_tier(&client.tier).await?.store;
         let Hash(secret) = self.host.buckets.unseal_key(key).await?;

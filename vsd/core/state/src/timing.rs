@@ -53,7 +53,7 @@ pub struct Timing {
     /// The shortest pause between two searches for videos without a thumbnail.
     pub thumbnail_scan: Duration,
     /// For how long a move repeats a request to a tier, before it gives way to other work.
-    pub tier_patience: Duration,
+    pub tier_retry_timeout: Duration,
     /// How often the leader looks whether a tier that works still does.
     pub tier_watch: Duration,
     /// The shortest time between two snapshots in a tier.
@@ -85,7 +85,7 @@ impl Timing {
         encode_retry: Duration::from_secs(5),
         probe_retry: Duration::from_secs(3_600),
         thumbnail_scan: Duration::from_secs(3),
-        tier_patience: Duration::from_secs(300),
+        tier_retry_timeout: Duration::from_secs(300),
         // Backblaze answers 2,500 reads a day for free.
         tier_watch: Duration::from_secs(60),
         tier_snapshot: Duration::from_secs(600),
@@ -115,7 +115,7 @@ impl Timing {
         probe_retry: Duration::from_secs(3),
         // Tests upload thousands of videos that nobody looks at. They get thumbnails on demand.
         thumbnail_scan: Duration::from_secs(3_600),
-        tier_patience: Duration::from_secs(4),
+        tier_retry_timeout: Duration::from_secs(4),
         tier_watch: Duration::from_secs(1),
         tier_snapshot: Duration::from_secs(2),
         disk_sorting: Duration::from_millis(500),

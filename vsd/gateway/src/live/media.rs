@@ -35,7 +35,7 @@ pub(super) const QUALITIES: [&str; 2] = ["source", "low"];
 /// Only a live stream takes notice of these.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Watching {
+pub(crate) struct LiveParams {
     /// `low` for 360p, while a stream is live.
     #[schemars(extend("enum" = QUALITIES))]
     quality: String,
@@ -45,7 +45,7 @@ pub(crate) struct Watching {
     parts: Option<bool>,
 }
 
-impl Watching {
+impl LiveParams {
     /// The same with what suits the player that sends these headers.
     pub(crate) fn for_player(self, headers: &HeaderMap) -> Self {
         // Safari on a Mac plays under its own name, and is known only by the other header.
@@ -107,7 +107,7 @@ pub(crate) async fn multivariant(
     gateway: &Gateway,
     call: &Call,
     name: &str,
-    watching: Watching,
+    watching: LiveParams,
 ) -> Reply {
     let quality = watching.quality()?;
     let edge = gateway.node.live.edge(&call.caller, name, quality, None).await?;
@@ -181,7 +181,7 @@ pub(super) async fn whep(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(watching): Params<Watching>,
+    Params(watching): Params<LiveParams>,
     Offer(offer): Offer,
 ) -> Reply {
     created(

@@ -18,7 +18,7 @@ use crate::state::{Gateway, Shared};
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct Since {
+pub(super) struct ChatPollParams {
     /// The number of the last message that the caller has.
     after: u64,
     /// As for master.m3u8.
@@ -50,7 +50,7 @@ pub(super) async fn read(
     State(gateway): Shared,
     call: Call,
     InPath(video): InPath,
-    Params(Since { after, viewer }): Params<Since>,
+    Params(ChatPollParams { after, viewer }): Params<ChatPollParams>,
 ) -> Reply {
     let request = v1::ReadChatRequest { video, after, viewer };
     Ok(json(&ChatPage::new(&gateway.node.live.read_chat(&call.caller, &request).await?)))

@@ -96,7 +96,7 @@ fn of_media() -> Routes {
     let offers = [
         Route::new("POST /videos/{id}/whep", Need::Play, media::whep)
             .summary("WHEP: watch a stream")
-            .query::<media::Watching>(),
+            .query::<media::LiveParams>(),
         Route::new("POST /videos/{id}/whip", UPLOAD, media::whip_as_owner)
             .summary("WHIP: send one's own stream, without its key"),
         Route::new("POST /whip/{key}", Need::Nothing, media::whip_with_path)
@@ -125,7 +125,7 @@ fn of_messages() -> Routes {
     vec![
         Route::new("GET /videos/{id}/messages", Need::Play, messages::read)
             .summary("Its chat or comments, and the state of its stream")
-            .query::<messages::Since>()
+            .query::<messages::ChatPollParams>()
             .gives_json::<ChatPage>(),
         Route::new("POST /videos/{id}/messages", Need::Play, messages::post)
             .summary("Write a message")

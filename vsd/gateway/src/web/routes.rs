@@ -42,7 +42,7 @@ fn watching() -> Routes {
     vec![
         Route::new("GET /", READ, library::page)
             .summary("The library page")
-            .query::<library::Shown>()
+            .query::<library::LibraryParams>()
             .gives(HTML),
         Route::new("GET /browse/{list}", READ, lists::page)
             .summary("The page of a list")
@@ -52,7 +52,7 @@ fn watching() -> Routes {
         Route::new("GET /film/{id}", READ, film::page).summary("The page of a film").gives(HTML),
         Route::new("GET /suggestions", READ, suggestions::links)
             .summary("The links below the search box")
-            .query::<suggestions::Typed>()
+            .query::<suggestions::SuggestionParams>()
             .gives(HTML),
         Route::new("GET /watch/{id}", Need::Play, watch::page)
             .summary("The page of a video")
@@ -63,15 +63,15 @@ fn watching() -> Routes {
             .gives(HTML),
         Route::new("GET /channel/{id}", Need::Play, watch::channel::page)
             .summary("The page that shows what is on a channel, or comes next")
-            .query::<watch::channel::Wanted>()
+            .query::<watch::channel::ChannelParams>()
             .gives(HTML),
         Route::new("GET /channels/{id}/embed", Need::Play, watch::channel::embedded)
             .summary("Only its player, for a frame in another site; it takes the whole id")
-            .query::<watch::channel::Wanted>()
+            .query::<watch::channel::ChannelParams>()
             .gives(HTML),
         Route::new("GET /shared", Need::Play, shared::page)
             .summary("The page of a link to a folder")
-            .query::<shared::Shown>()
+            .query::<shared::SharedFolderParams>()
             .gives(HTML),
         Route::new("GET /status", OPERATE, status::page).summary("The status page").gives(HTML),
         Route::new("GET /assets/{version}/{file}", Need::Nothing, assets::asset)
@@ -87,7 +87,7 @@ fn managing() -> Routes {
     vec![
         Route::new("GET /upload", UPLOAD, upload::page)
             .summary("The upload page")
-            .query::<upload::Posted>()
+            .query::<upload::UploadPageParams>()
             .gives(HTML),
         Route::new("POST /watch/{id}", UPLOAD, watch::change)
             .summary("Its forms: save, trash or restore")
@@ -151,7 +151,7 @@ fn keeping_playlists() -> Routes {
     vec![
         Route::new("GET /playlist", READ, playlists::page)
             .summary("The page of all playlists")
-            .query::<playlists::Shown>()
+            .query::<playlists::PlaylistsParams>()
             .gives(HTML),
         Route::new("POST /playlist", READ, playlists::create)
             .summary("Make one")
@@ -159,11 +159,11 @@ fn keeping_playlists() -> Routes {
             .answers(StatusCode::SEE_OTHER, "To its page"),
         Route::new("GET /playlist/{id}", Need::Play, browse::playlist::page)
             .summary("The page of a playlist")
-            .query::<browse::playlist::Shown>()
+            .query::<browse::playlist::PlaylistParams>()
             .gives(HTML),
         Route::new("GET /playlist/{id}/edit", READ, playlist::page)
             .summary("The page that edits it")
-            .query::<playlist::Shown>()
+            .query::<playlist::EditPlaylistParams>()
             .gives(HTML),
         Route::new("POST /playlist/{id}", READ, playlist::change)
             .summary("The forms that change it")
@@ -172,7 +172,7 @@ fn keeping_playlists() -> Routes {
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /playlists/{id}/embed", Need::Play, watch::playlist::embedded)
             .summary("Only its player, for a frame in another site; it takes the whole id")
-            .query::<watch::playlist::Wanted>()
+            .query::<watch::playlist::WatchPlaylistParams>()
             .gives(HTML),
     ]
 }
@@ -272,7 +272,7 @@ fn accounts() -> Routes {
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /people/preview", ADMIN, preview::page)
             .summary("The page of what one account sees")
-            .query::<preview::Previewed>()
+            .query::<preview::PreviewParams>()
             .gives(HTML),
     ]
 }
@@ -281,12 +281,12 @@ fn devices() -> Routes {
     vec![
         Route::new("POST /login/code", Need::Nothing, device::begin)
             .summary("Get a code to log in by")
-            .takes::<device::Afterwards>(FORM)
+            .takes::<device::RedirectParams>(FORM)
             .answers(StatusCode::SEE_OTHER, "To the page with the code")
             .answers(StatusCode::TOO_MANY_REQUESTS, "Too many codes"),
         Route::new("GET /login/code", Need::Nothing, device::code_page)
             .summary("The page with the code")
-            .query::<device::Afterwards>()
+            .query::<device::RedirectParams>()
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "It was confirmed: sets the session cookie"),
         Route::new("GET /code", Need::Account, device::approval_page)

@@ -26,7 +26,7 @@ use crate::state::Shared;
 
 /// The query string of the page.
 #[derive(Deserialize, JsonSchema)]
-pub(crate) struct Posted {
+pub(crate) struct UploadPageParams {
     /// The upload that the form has begun.
     id: Option<String>,
     /// The folder to upload into.
@@ -37,13 +37,13 @@ pub(crate) struct Posted {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
-    Params(posted): Params<Posted>,
+    Params(params): Params<UploadPageParams>,
 ) -> Reply {
-    if let Some(id) = posted.id {
+    if let Some(id) = params.id {
         return progress(&call, gateway.node.uploader.describe_upload(&call, &id).await?);
     }
 
-    let folder = folder_field(&gateway, &call, "folder", &posted.folder).await?;
+    let folder = folder_field(&gateway, &call, "folder", &params.folder).await?;
     let machines = nodes_by_machine(&gateway.node.meta.cluster_state().nodes).len();
     let content = html! {
         @if machines < 2 {

@@ -8,7 +8,7 @@ use vsd_core_cluster::catalog::{
     listings::Listings,
     selection::{Place, Selection, Sorting},
 };
-use vsd_library::library::selection::ShownVideo;
+use vsd_library::library::selection::VisibleVideo;
 
 use crate::{
     items::{
@@ -176,7 +176,7 @@ pub(crate) async fn later_parts(request: AppRequest) -> Reply {
     reply(&List::whole(described(&request, &related.later_parts)?))
 }
 
-fn described(request: &AppRequest, videos: &[ShownVideo]) -> Result<Vec<Item>, Failure> {
+fn described(request: &AppRequest, videos: &[VisibleVideo]) -> Result<Vec<Item>, Failure> {
     let describer = Describer::with_all_fields(request)?;
     Ok(videos.iter().map(|video| describer.video(video)).collect())
 }

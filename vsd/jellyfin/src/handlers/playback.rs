@@ -15,7 +15,7 @@ use vsd_base::http::{
 
 use crate::{
     items::describe::Describer,
-    media::{choice::Wishes, file::File, source::MediaSource},
+    media::{choice::PlaybackOptions, file::File, source::MediaSource},
     protocol::{
         ids::ItemId,
         values::{List, Ticks, reply},
@@ -53,14 +53,14 @@ pub(crate) async fn info(request: AppRequest) -> Reply {
     let video = shown.video.id;
     let describer = Describer::with_all_fields(&request)?;
     let file = File::of(&shown.asset, &shown.video.file_name);
-    let wishes = Wishes::parse(&request.params, &file, &describer.languages)?;
+    let options = PlaybackOptions::parse(&request.params, &file, &describer.languages)?;
 
-    let source = if wishes.are_met_by(&file) {
-        Some(describer.source(&shown, &file, &wishes, None))
+    let source = if options.are_met_by(&file) {
+        Some(describer.source(&shown, &file, &options, None))
     } else {
         let media = request.open_media().await?;
-        let tracks = wishes.hls_tracks(&file, &request.library().offered(&media)?);
-        tracks.map(|tracks| describer.source(&shown, &file, &wishes, Some(tracks)))
+        let tracks = options.hls_tracks(&file, &request.library().offered(&media)?);
+        tracks.map(|tracks| describer.source(&shown, &file, &options, Some(tracks)))
     };
     if source.is_none() {
         let app = &request.client.app;

@@ -18,7 +18,7 @@ use vsd_core_state::{
     access::caller::TokenHolder,
     recorded::{Recording, RecordingDates},
 };
-use vsd_library::library::selection::{ShownEntry, ShownVideo};
+use vsd_library::library::selection::{VisibleEntry, VisibleVideo};
 
 use super::{
     item::{
@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{
     media::{
-        choice::{HlsTracks, Wishes},
+        choice::{HlsTracks, PlaybackOptions},
         file::{File, StreamKind},
         source::{MediaSource, Offer},
     },
@@ -80,16 +80,16 @@ impl<'a> Describer<'a> {
         })
     }
 
-    pub(crate) fn entry(&self, entry: &ShownEntry) -> Item {
+    pub(crate) fn entry(&self, entry: &VisibleEntry) -> Item {
         match entry {
-            ShownEntry::Video(video) => self.video(video),
-            ShownEntry::Series { series, cover } => self.series(series, cover.as_ref()),
-            ShownEntry::Folder { folder, cover } => self.folder(folder, cover.as_ref()),
+            VisibleEntry::Video(video) => self.video(video),
+            VisibleEntry::Series { series, cover } => self.series(series, cover.as_ref()),
+            VisibleEntry::Folder { folder, cover } => self.folder(folder, cover.as_ref()),
         }
     }
 
-    pub(crate) fn video(&self, shown: &ShownVideo) -> Item {
-        let ShownVideo { video, asset, .. } = shown;
+    pub(crate) fn video(&self, shown: &VisibleVideo) -> Item {
+        let VisibleVideo { video, asset, .. } = shown;
         let id = ItemId(video.id.0);
         let naming = video.naming();
         let in_series = self.place_of_episode(&naming, shown);
@@ -134,7 +134,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    fn series(&self, series: &SeriesSummary, cover: Option<&ShownVideo>) -> Item {
+    fn series(&self, series: &SeriesSummary, cover: Option<&VisibleVideo>) -> Item {
         let id = self.id_of(Named::Series, &series.name);
         Item {
             parent_id: Some(View::Series.id()),
@@ -152,7 +152,7 @@ impl<'a> Describer<'a> {
         &self,
         series: &str,
         season: SeasonSummary,
-        cover: Option<&ShownVideo>,
+        cover: Option<&VisibleVideo>,
     ) -> Item {
         let place = InSeries { index_number: Some(season.number), ..self.place_in(series, cover) };
         let id = place.series_id.season(season.number);
@@ -165,7 +165,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    fn folder(&self, folder: &FolderSummary, cover: Option<&ShownVideo>) -> Item {
+    fn folder(&self, folder: &FolderSummary, cover: Option<&VisibleVideo>) -> Item {
         let id = self.folder_id(&folder.path);
         Item {
             parent_id: Some(self.folder_id(&folder.path.parent())),
@@ -174,7 +174,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    pub(crate) fn playlist(&self, playlist: &v1::Playlist, cover: Option<&ShownVideo>) -> Item {
+    pub(crate) fn playlist(&self, playlist: &v1::Playlist, cover: Option<&VisibleVideo>) -> Item {
         let id = playlist.id.parse().unwrap_or_default();
         let videos = usize::try_from(playlist.videos).unwrap_or(usize::MAX);
         Item {
@@ -186,7 +186,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    pub(crate) fn view(&self, view: View, cover: Option<&ShownVideo>) -> Item {
+    pub(crate) fn view(&self, view: View, cover: Option<&VisibleVideo>) -> Item {
         let (r#type, collection_type) = match view {
             View::Films => (ItemType::CollectionFolder, Some("movies")),
             View::Series => (ItemType::CollectionFolder, Some("tvshows")),
@@ -214,16 +214,16 @@ impl<'a> Describer<'a> {
     /// The source of a video: as its file, or with `hls` as a playlist of those tracks.
     pub(crate) fn source(
         &self,
-        shown: &ShownVideo,
+        shown: &VisibleVideo,
         file: &File<'_>,
-        wishes: &Wishes,
+        options: &PlaybackOptions,
         hls: Option<HlsTracks>,
     ) -> MediaSource {
         let key = self.keys.make(self.login.token.hash, shown.video.id.0, Purpose::Media);
 
         // Findroid plays a whole URL as it is given, while Android TV would drop such a source.
         let base_url = self.request.client.is_findroid().then(|| self.request.base_url());
-        Offer { shown, file, wishes, hls, key, base_url }.to_source()
+        Offer { shown, file, options, hls, key, base_url }.to_source()
     }
 
     /// What every item has.
@@ -252,10 +252,10 @@ impl<'a> Describer<'a> {
         }
     }
 
-    fn playable(&self, shown: &ShownVideo) -> Playable {
+    fn playable(&self, shown: &VisibleVideo) -> Playable {
         let file = File::of(&shown.asset, &shown.video.file_name);
-        let wishes = self.with_source.then(|| Wishes::usual(&file, &self.languages));
-        let source = wishes.map(|wishes| self.source(shown, &file, &wishes, None));
+        let options = self.with_source.then(|| PlaybackOptions::usual(&file, &self.languages));
+        let source = options.map(|options| self.source(shown, &file, &options, None));
 
         let chapters =
             if self.with_chapters { shown.video.chapters(shown.asset.chapters()) } else { &[] };
@@ -299,7 +299,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    fn place_of_episode(&self, naming: &Naming, episode: &ShownVideo) -> Option<InSeries> {
+    fn place_of_episode(&self, naming: &Naming, episode: &VisibleVideo) -> Option<InSeries> {
         let place = self.place_in(naming.series.as_ref()?, Some(episode));
         let season = naming.season.unwrap_or(1);
         Some(InSeries {
@@ -311,7 +311,7 @@ impl<'a> Describer<'a> {
         })
     }
 
-    fn place_in(&self, series: &str, episode: Option<&ShownVideo>) -> InSeries {
+    fn place_in(&self, series: &str, episode: Option<&VisibleVideo>) -> InSeries {
         let series_id = self.id_of(Named::Series, series);
         let tag = self.picture_tag(series_id, episode);
         InSeries {
@@ -326,7 +326,7 @@ impl<'a> Describer<'a> {
     }
 
     /// An item has all kinds of pictures or none, since a frame stands in for one that is missing.
-    fn pictures(&self, id: ItemId, cover: Option<&ShownVideo>, shape: f64) -> Pictures {
+    fn pictures(&self, id: ItemId, cover: Option<&VisibleVideo>, shape: f64) -> Pictures {
         let tag = self.picture_tag(id, cover);
         Pictures {
             image_tags: ImageTags { primary: tag.clone(), thumb: tag.clone() },
@@ -336,7 +336,7 @@ impl<'a> Describer<'a> {
     }
 
     /// Apps keep a picture for as long as its tag stays the same, so the tag ends with a version.
-    fn picture_tag(&self, id: ItemId, cover: Option<&ShownVideo>) -> Option<String> {
+    fn picture_tag(&self, id: ItemId, cover: Option<&VisibleVideo>) -> Option<String> {
         let tracks = &cover?.asset.tracks;
         let uploaded = tracks.iter().filter(|track| track.kind == TrackKind::Poster);
         let frames = tracks.iter().find(|track| track.kind == TrackKind::Video);
@@ -365,7 +365,7 @@ fn unplayed(id: ItemId) -> UserData {
     UserData { key: id, item_id: id, ..UserData::default() }
 }
 
-fn user_data_of(ShownVideo { video, asset, progress, is_favourite }: &ShownVideo) -> UserData {
+fn user_data_of(VisibleVideo { video, asset, progress, is_favourite }: &VisibleVideo) -> UserData {
     let duration_ms = asset.duration_ms();
     let position_ms = Some(progress.position_ms).filter(|ms| is_begun(*ms, duration_ms));
     UserData {

@@ -11,7 +11,7 @@ use vsd_core_cluster::catalog::{
     selection::Selection,
 };
 use vsd_core_state::meta::table::IngestStatus;
-use vsd_library::library::selection::{Picker, ShownEntry, ShownVideo, video_of};
+use vsd_library::library::selection::{Picker, VisibleEntry, VisibleVideo, video_of};
 
 use super::{
     describe::Describer,
@@ -27,9 +27,9 @@ use crate::{
 /// What belongs to a film or a series, and is in no list of films.
 #[derive(Debug, Default)]
 pub(crate) struct Related {
-    pub(crate) later_parts: Vec<ShownVideo>,
+    pub(crate) later_parts: Vec<VisibleVideo>,
     /// With the other editions, for which apps have no better place.
-    pub(crate) extras: Vec<ShownVideo>,
+    pub(crate) extras: Vec<VisibleVideo>,
 }
 
 impl AppRequest {
@@ -64,14 +64,14 @@ impl AppRequest {
         Ok(page.entries.iter().filter_map(video_of).collect())
     }
 
-    pub(crate) async fn video(&self, id: ItemId) -> Result<ShownVideo, Failure> {
+    pub(crate) async fn video(&self, id: ItemId) -> Result<VisibleVideo, Failure> {
         self.videos([VideoId(id.0)]).await?.pop().ok_or_else(no_item)
     }
 
     async fn videos(
         &self,
         ids: impl IntoIterator<Item = VideoId>,
-    ) -> Result<Vec<ShownVideo>, Failure> {
+    ) -> Result<Vec<VisibleVideo>, Failure> {
         self.library().shown_videos(self.caller(), &Vec::from_iter(ids)).await
     }
 
@@ -201,7 +201,7 @@ impl AppRequest {
         let mut related = Related::default();
         for entry in self.library().shown_page(self.caller(), &History::new(), &pick).await?.entries
         {
-            let ShownEntry::Video(shown) = entry else { continue };
+            let VisibleEntry::Video(shown) = entry else { continue };
             if shown.asset.status != IngestStatus::Ready {
                 continue;
             }
@@ -243,6 +243,6 @@ fn cover_of_playlist(playlist: &v1::Playlist) -> Option<VideoId> {
     playlist.cover.parse().ok()
 }
 
-fn find(covers: &[ShownVideo], id: Option<VideoId>) -> Option<&ShownVideo> {
+fn find(covers: &[VisibleVideo], id: Option<VideoId>) -> Option<&VisibleVideo> {
     covers.iter().find(|cover| Some(cover.video.id) == id)
 }

@@ -12,7 +12,7 @@ use crate::protocol::params::Params;
 
 /// What an app wants of one playback.
 #[derive(Debug)]
-pub(crate) struct Wishes {
+pub(crate) struct PlaybackOptions {
     pub(crate) profile: DeviceProfile,
     /// The indexes of the streams to play.
     pub(crate) audio: Option<usize>,
@@ -34,7 +34,7 @@ pub(crate) struct HlsTracks {
     pub(crate) has_subtitles: bool,
 }
 
-impl Wishes {
+impl PlaybackOptions {
     /// Those of an app that has not said any yet.
     pub(crate) fn usual(file: &File<'_>, languages: &Languages) -> Self {
         let audio = file.preferred_audio(languages);

@@ -2,10 +2,10 @@
 
 use serde::Serialize;
 use vs_core::media::{details::TrackFlag, language::LanguageTag, menu::labels};
-use vsd_library::library::selection::ShownVideo;
+use vsd_library::library::selection::VisibleVideo;
 
 use super::{
-    choice::{HlsTracks, Wishes},
+    choice::{HlsTracks, PlaybackOptions},
     file::{File, FileStream, StreamKind},
     format::Range,
     profile::codec_names,
@@ -102,9 +102,9 @@ enum Delivery {
 
 /// One video as one app is offered it.
 pub(crate) struct Offer<'a> {
-    pub(crate) shown: &'a ShownVideo,
+    pub(crate) shown: &'a VisibleVideo,
     pub(crate) file: &'a File<'a>,
-    pub(crate) wishes: &'a Wishes,
+    pub(crate) options: &'a PlaybackOptions,
     /// `None` if the app gets the file.
     pub(crate) hls: Option<HlsTracks>,
     /// The item key for its media.
@@ -115,7 +115,7 @@ pub(crate) struct Offer<'a> {
 
 impl Offer<'_> {
     pub(crate) fn to_source(&self) -> MediaSource {
-        let Self { shown: ShownVideo { video, asset, .. }, file, wishes, hls, key, base_url } =
+        let Self { shown: VisibleVideo { video, asset, .. }, file, options, hls, key, base_url } =
             self;
         let id = ItemId(video.id.0);
 
@@ -132,7 +132,8 @@ impl Offer<'_> {
             (None, _) => ("File", format!("/v-stack/{}", video.folder().join(&video.file_name))),
         };
 
-        let subtitles = wishes.subtitles.filter(|index| self.delivery_of(*index) != Delivery::Drop);
+        let subtitles =
+            options.subtitles.filter(|index| self.delivery_of(*index) != Delivery::Drop);
         let is_direct = hls.is_none() && file.bytes.is_some();
         MediaSource {
             id,
@@ -152,7 +153,7 @@ impl Offer<'_> {
                 .enumerate()
                 .map(|(index, it)| self.describe(index, it))
                 .collect(),
-            default_audio_stream_index: wishes.audio,
+            default_audio_stream_index: options.audio,
             default_subtitle_stream_index: subtitles
                 .and_then(|it| it.try_into().ok())
                 .unwrap_or(-1),
@@ -223,7 +224,7 @@ impl Offer<'_> {
     /// Android TV finds subtitles in the file by counting the embedded ones before them. So all up to
     /// the last bitmaps are embedded, which have no other way, and the rest either all or none.
     fn is_read_from_file(&self, index: usize) -> bool {
-        let profile = &self.wishes.profile;
+        let profile = &self.options.profile;
         let is_in_file =
             |stream: &&FileStream<'_>| stream.kind == StreamKind::Subtitle && !stream.is_external;
         let is_read =
@@ -236,7 +237,7 @@ impl Offer<'_> {
 
     /// The codec and the URL of subtitles as a file. Every app reads SubRip, but WebVTT keeps more.
     fn subtitle_file(&self, index: usize) -> (&'static str, Option<String>) {
-        let takes_webvtt = self.wishes.profile.takes_subtitles("webvtt", "External");
+        let takes_webvtt = self.options.profile.takes_subtitles("webvtt", "External");
         let (codec, extension) = if takes_webvtt { ("webvtt", "vtt") } else { ("subrip", "srt") };
 
         let id = ItemId(self.shown.video.id.0);

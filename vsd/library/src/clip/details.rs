@@ -23,7 +23,7 @@ use vsd_core_state::{
     recorded::{Recording, RecordingDates},
 };
 
-use super::service::{Clipper, Uncut};
+use super::service::{ClipSource, Clipper};
 use crate::library::{describe::viewer_names, service::Library};
 
 /// All of the upload of a clip but its bytes.
@@ -36,10 +36,10 @@ pub(super) struct ClipUpload {
 impl ClipUpload {
     pub(super) async fn of(
         clipper: &Clipper,
-        uncut: &Uncut,
+        uncut: &ClipSource,
         asked: &v1::MakeClipRequest,
     ) -> Result<Self, Failure> {
-        let Uncut { video, asset, media, plan } = uncut;
+        let ClipSource { video, asset, media, plan } = uncut;
         let mut sidecars = Vec::new();
         for track in &media.tracks {
             if track.kind == TrackKind::Subtitle {
@@ -166,7 +166,7 @@ pub(super) fn date_to_keep(
 }
 
 /// What the uploaded file has, and a clip of its tracks does not.
-pub(super) fn losses(Uncut { asset, media, plan, .. }: &Uncut) -> Vec<String> {
+pub(super) fn losses(ClipSource { asset, media, plan, .. }: &ClipSource) -> Vec<String> {
     let mut losses = Vec::new();
     for track in plan.tracks.iter().map(|planned| &planned.track) {
         if let Some(codec) = &track.transcoded_from {

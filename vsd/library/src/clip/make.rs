@@ -22,7 +22,7 @@ use vsd_core_state::{
 
 use super::{
     details::{ClipUpload, losses},
-    service::{CLIPS_MAX, Clipper, Uncut},
+    service::{CLIPS_MAX, ClipSource, Clipper},
 };
 use crate::{
     library::{find::find_own_video, media::Media},
@@ -69,7 +69,11 @@ impl Clipper {
         ended.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?
     }
 
-    async fn plan(&self, caller: &Caller, request: &v1::MakeClipRequest) -> Result<Uncut, Failure> {
+    async fn plan(
+        &self,
+        caller: &Caller,
+        request: &v1::MakeClipRequest,
+    ) -> Result<ClipSource, Failure> {
         let state = self.uploader.meta().read().await?;
         state.view().upgrade()?.require_channels()?;
         let video = find_own_video(&state.view(), caller, &request.video)?;
@@ -103,14 +107,14 @@ impl Clipper {
         let in_us = |ms: u64| ms.saturating_mul(1_000).min(u64::MAX / 2);
         let plan =
             ClipPlan::new(media.playable()?, in_us(request.from_ms), request.to_ms.map(in_us))?;
-        Ok(Uncut { video: found.video, asset: found.asset, media, plan })
+        Ok(ClipSource { video: found.video, asset: found.asset, media, plan })
     }
 
     #[boxed]
     async fn cut(
         &self,
         call: &Call,
-        uncut: &Uncut,
+        uncut: &ClipSource,
         request: &v1::MakeClipRequest,
     ) -> Result<v1::Clip, Failure> {
         let mut clip = outline(uncut, request);
@@ -132,7 +136,7 @@ impl Clipper {
 
     async fn copy_messages(
         &self,
-        uncut: &Uncut,
+        uncut: &ClipSource,
         clip: VideoId,
         kept: KeptRange,
     ) -> Result<(), Failure> {
@@ -148,7 +152,7 @@ impl Clipper {
 }
 
 /// All that is known of a clip before it is made.
-fn outline(uncut: &Uncut, request: &v1::MakeClipRequest) -> v1::Clip {
+fn outline(uncut: &ClipSource, request: &v1::MakeClipRequest) -> v1::Clip {
     let kept = uncut.plan.kept;
     v1::Clip {
         start_ms: kept.start_ms(),

@@ -27,7 +27,7 @@ use vsd_core_state::{
 
 use super::{
     details::{as_sidecar, date_to_keep, sizes_of, with_suffix},
-    service::{Clipper, Uncut},
+    service::{ClipSource, Clipper},
 };
 use crate::library::{
     find::{asset_of, find_own_video},
@@ -39,7 +39,7 @@ impl Clipper {
     pub(super) async fn take_place_of(
         &self,
         call: &Call,
-        uncut: &Uncut,
+        uncut: &ClipSource,
         clip: VideoId,
     ) -> Result<VideoId, Failure> {
         let replacing = async {

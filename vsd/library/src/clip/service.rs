@@ -10,7 +10,7 @@ use vs_core::{
     id::{UploadId, VideoId},
 };
 use vs_wire::v1;
-use vsd_base::{at_once::AtOnce, metrics::Metrics};
+use vsd_base::{concurrency_limit::ConcurrencyLimit, metrics::Metrics};
 use vsd_core_media::clip::plan::ClipPlan;
 use vsd_core_state::{
     access::caller::Caller,
@@ -31,15 +31,15 @@ pub struct Clipper {
     pub(super) library: Library,
     pub(super) uploader: Uploader,
     pub(super) reader: Arc<NodeReader>,
-    pub(super) running: AtOnce<()>,
-    pub(super) running_uploads: AtOnce<UploadId>,
+    pub(super) running: ConcurrencyLimit<()>,
+    pub(super) running_uploads: ConcurrencyLimit<UploadId>,
     pub(super) clips_made: AtomicU64,
     pub(super) contents_replaced: AtomicU64,
 }
 
 /// The video that a clip is cut from, as it was when the clip was planned.
 #[derive(Debug)]
-pub(super) struct Uncut {
+pub(super) struct ClipSource {
     pub(super) video: VideoRecord,
     pub(super) asset: AssetRecord,
     pub(super) media: Arc<Media>,
@@ -52,8 +52,8 @@ impl Clipper {
             library,
             uploader,
             reader,
-            running: AtOnce::new(CLIPS_MAX),
-            running_uploads: AtOnce::new(1),
+            running: ConcurrencyLimit::new(CLIPS_MAX),
+            running_uploads: ConcurrencyLimit::new(1),
             clips_made: 0.into(),
             contents_replaced: 0.into(),
         })

@@ -16,7 +16,7 @@ use vsd_core_state::{access::caller::Caller, meta::Command};
 
 use super::{
     details::ClipUpload,
-    service::{Clipper, Uncut},
+    service::{ClipSource, Clipper},
 };
 use crate::library::{find::asset_of, media::ByteStream};
 
@@ -26,7 +26,7 @@ impl Clipper {
     pub(super) async fn write(
         &self,
         call: &Call,
-        uncut: &Uncut,
+        uncut: &ClipSource,
         ClipUpload { request, sidecars }: ClipUpload,
         warnings: &mut Vec<String>,
     ) -> Result<VideoId, Failure> {
@@ -116,7 +116,7 @@ impl Clipper {
     }
 }
 
-impl Uncut {
+impl ClipSource {
     fn reader(&self) -> Result<ClipReader<ByteStream>, Failure> {
         ClipReader::new(&self.plan, |planned| {
             self.media.read(&planned.track, planned.bytes.clone())

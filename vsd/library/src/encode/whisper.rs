@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vsd_base::config::{Config, MediaConfig, SpeechConfig};
 use vsd_core_media::{
-    encode::transcript::{Heard, SAMPLE_RATE, Transcriber, Utterance},
+    encode::transcript::{SAMPLE_RATE, Transcriber, Transcription, Utterance},
     upload::host::ProcessError,
 };
 
@@ -81,7 +81,11 @@ impl Transcriber for Whisper {
         self.what_is_missing().is_none()
     }
 
-    async fn hear(&self, samples: &[u8], language: Option<&LanguageTag>) -> Result<Heard, Failure> {
+    async fn hear(
+        &self,
+        samples: &[u8],
+        language: Option<&LanguageTag>,
+    ) -> Result<Transcription, Failure> {
         let model = self.speech.model.to_string_lossy();
         let language = language.map_or("auto", whisper_code);
         let cue_chars = CUE_CHARS_MAX.to_string();
@@ -105,7 +109,7 @@ impl Transcriber for Whisper {
                         "it may not know the language `{language}`, or be older than 1.8"
                     ))
             })?;
-        Ok(Heard {
+        Ok(Transcription {
             language: LanguageTag::parse(&output.result.language),
             utterances: output.transcription.iter().flat_map(utterances_of).collect(),
         })

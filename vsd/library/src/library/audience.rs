@@ -26,7 +26,7 @@ use vsd_core_state::{
         View,
         table::{
             AccountRecord, Placed, Principals, Scope, VideoAccess,
-            verdict::{Admission, Obstacle, Verdict},
+            verdict::{Admission, DenialReason, Verdict},
         },
     },
 };
@@ -249,7 +249,7 @@ fn account_access(
             ("open", "is limited to folders that include it".to_owned())
         }
         Ok(Admission::Open) => ("open", "is not kept out by anything".to_owned()),
-        Err(obstacle) => (cause_of(obstacle), obstacle_text(obstacle)),
+        Err(denial) => (cause_of(denial), denial_text(denial)),
     };
 
     Ok(v1::AccountAccess {
@@ -261,21 +261,21 @@ fn account_access(
     })
 }
 
-fn cause_of(obstacle: Obstacle<'_>) -> &'static str {
-    match obstacle {
-        Obstacle::Trashed => "trash",
-        Obstacle::NotNamedByVideo => "video",
-        Obstacle::NotNamedByFolder(_) => "folder",
-        Obstacle::OutsideLimit => "limit",
+fn cause_of(denial: DenialReason<'_>) -> &'static str {
+    match denial {
+        DenialReason::Trashed => "trash",
+        DenialReason::NotNamedByVideo => "video",
+        DenialReason::NotNamedByFolder(_) => "folder",
+        DenialReason::OutsideLimit => "limit",
     }
 }
 
 /// The rest of a sentence that begins with the name of the account.
-pub(super) fn obstacle_text(obstacle: Obstacle<'_>) -> String {
-    match obstacle {
-        Obstacle::Trashed => "does not see the trash".to_owned(),
-        Obstacle::NotNamedByVideo => "is no viewer of the video".to_owned(),
-        Obstacle::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
-        Obstacle::OutsideLimit => "is limited to other folders".to_owned(),
+pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
+    match denial {
+        DenialReason::Trashed => "does not see the trash".to_owned(),
+        DenialReason::NotNamedByVideo => "is no viewer of the video".to_owned(),
+        DenialReason::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
+        DenialReason::OutsideLimit => "is limited to other folders".to_owned(),
     }
 }

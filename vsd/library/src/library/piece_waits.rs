@@ -8,8 +8,8 @@ use vs_core::{
     sync::lock,
 };
 use vsd_base::{
-    at_once::{AtOnce, Counted},
     call::Call,
+    concurrency_limit::{ConcurrencyLimit, ConcurrencyPermit},
     metrics::{Histogram, Labels, Metrics, Value},
 };
 
@@ -22,14 +22,14 @@ pub(super) type Waiter = (Option<AccountId>, Option<IpAddr>);
 /// The requests that wait on this node.
 #[derive(Debug)]
 pub struct PieceWaits {
-    at_once: AtOnce<Waiter>,
+    concurrency_limit: ConcurrencyLimit<Waiter>,
     durations: Mutex<Histogram>,
 }
 
 impl Default for PieceWaits {
     fn default() -> Self {
         Self {
-            at_once: AtOnce::new(WAITS_PER_CALLER),
+            concurrency_limit: ConcurrencyLimit::new(WAITS_PER_CALLER),
             durations: Histogram::new(&WAIT_BOUNDS_S).into(),
         }
     }
@@ -40,8 +40,8 @@ impl PieceWaits {
         lock(&self.durations).add(waited);
     }
 
-    pub(super) fn count(&self, call: &Call) -> Result<Counted<Waiter>, Failure> {
-        self.at_once.count((call.caller.account(), call.from)).ok_or_else(|| {
+    pub(super) fn count(&self, call: &Call) -> Result<ConcurrencyPermit<Waiter>, Failure> {
+        self.concurrency_limit.count((call.caller.account(), call.from)).ok_or_else(|| {
             let what = format!("you are waiting for {WAITS_PER_CALLER} pieces already");
             Failure::new(ErrorCode::Limited, what).hint("ask for one after the other")
         })

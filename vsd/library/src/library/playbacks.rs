@@ -22,7 +22,7 @@ const LISTED_MAX: usize = 100;
 
 /// One viewer of one video. All visitors of an account's links count as one.
 #[derive(Debug, PartialEq, Eq, Hash)]
-struct Viewing {
+struct PlaybackKey {
     account: String,
     is_by_link: bool,
     video: VideoId,
@@ -38,7 +38,7 @@ struct Report {
 
 /// The last report of each playback.
 #[derive(Debug, Default)]
-pub struct Playbacks(Mutex<HashMap<Viewing, Report>>);
+pub struct Playbacks(Mutex<HashMap<PlaybackKey, Report>>);
 
 impl Playbacks {
     pub(super) fn note(
@@ -48,7 +48,7 @@ impl Playbacks {
         asset: &AssetRecord,
         position_ms: Option<u64>,
     ) {
-        let viewing = Viewing {
+        let viewing = PlaybackKey {
             account: caller.holder().map(|it| it.account.name.clone()).unwrap_or_default(),
             is_by_link: caller.is_guest(),
             video: video.id,
@@ -77,7 +77,7 @@ impl Playbacks {
         let mut reports = lock(&self.0);
         reports.retain(|_, report| report.at.elapsed() < SILENCE_MAX);
 
-        let to_wire = |(viewing, report): (&Viewing, &Report)| v1::Playback {
+        let to_wire = |(viewing, report): (&PlaybackKey, &Report)| v1::Playback {
             account: viewing.account.clone(),
             is_by_link: viewing.is_by_link,
             video: viewing.video.to_string(),

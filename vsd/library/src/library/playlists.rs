@@ -31,7 +31,7 @@ use super::{describe::viewer_names, service::Library};
 const FIRST_VIDEOS: usize = 8;
 
 /// The playlists of one state, as one caller sees them.
-pub(super) struct ShownPlaylists<'a> {
+pub(super) struct VisiblePlaylists<'a> {
     view: View<'a>,
     caller: &'a Caller,
     visibility: Visibility,
@@ -86,7 +86,7 @@ impl Library {
         caller: &Caller,
         name: &str,
     ) -> Result<(PlaylistRecord, Vec<String>), Failure> {
-        let read = |shown: &ShownPlaylists<'_>| {
+        let read = |shown: &VisiblePlaylists<'_>| {
             let playlist = shown.find(name)?;
             if playlist.is_personal() {
                 return Err(Rejection::from(Reason::PersonalPlaylist).into());
@@ -109,12 +109,12 @@ impl Library {
     pub(super) async fn with_playlists<T>(
         &self,
         caller: &Caller,
-        read: impl FnOnce(&ShownPlaylists<'_>) -> Result<T, Failure>,
+        read: impl FnOnce(&VisiblePlaylists<'_>) -> Result<T, Failure>,
     ) -> Result<(StateRead, T), Failure> {
         let (state, catalog) = self.meta.catalog().await?;
         let found = block_in_place(|| {
             let view = state.view();
-            read(&ShownPlaylists {
+            read(&VisiblePlaylists {
                 view,
                 caller,
                 visibility: Visibility::new(&view, caller)?,
@@ -125,7 +125,7 @@ impl Library {
     }
 }
 
-impl ShownPlaylists<'_> {
+impl VisiblePlaylists<'_> {
     /// The playlist with this id, name or prefix of an id. A name means the caller's own, if there is one.
     pub(super) fn find(&self, name: &str) -> Result<PlaylistRecord, Failure> {
         let is_named = |playlist: &PlaylistRecord| {

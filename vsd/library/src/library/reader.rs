@@ -115,7 +115,7 @@ impl Library {
         video: &VideoRecord,
         asset: &AssetRecord,
     ) -> Result<OpenVideo, Failure> {
-        let manifest = self.manifest_of(view, &Caller::Nobody, video)?;
+        let manifest = self.manifest_of(view, &Caller::Unauthenticated, video)?;
         let manifest =
             VideoManifest::from_wire(manifest, Arc::new(self.clone()), MANIFEST_TIMEOUT)?;
 

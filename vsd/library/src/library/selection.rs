@@ -22,7 +22,7 @@ use super::{describe::is_in_own, find::asset_of, positions::later, service::Libr
 
 /// A video that the caller sees.
 #[derive(Debug)]
-pub struct ShownVideo {
+pub struct VisibleVideo {
     pub video: VideoRecord,
     pub asset: AssetRecord,
     /// In the copy that the caller has played last.
@@ -32,16 +32,16 @@ pub struct ShownVideo {
 
 /// One entry of a list. A cover has the pictures and the details of what it stands for.
 #[derive(Debug)]
-pub enum ShownEntry {
-    Video(ShownVideo),
-    Series { series: SeriesSummary, cover: Option<ShownVideo> },
-    Folder { folder: FolderSummary, cover: Option<ShownVideo> },
+pub enum VisibleEntry {
+    Video(VisibleVideo),
+    Series { series: SeriesSummary, cover: Option<VisibleVideo> },
+    Folder { folder: FolderSummary, cover: Option<VisibleVideo> },
 }
 
 /// A part of a list.
 #[derive(Debug, Default)]
-pub struct ShownPage {
-    pub entries: Vec<ShownEntry>,
+pub struct VisiblePage {
+    pub entries: Vec<VisibleEntry>,
     /// The length of the whole list.
     pub total: usize,
 }
@@ -60,7 +60,7 @@ impl Library {
         caller: &Caller,
         history: &History,
         pick: &dyn Picker,
-    ) -> Result<ShownPage, Failure> {
+    ) -> Result<VisiblePage, Failure> {
         let read = |listings: Listings<'_>| {
             let page = pick(listings);
             let with_copies = |entry: &Entry| {
@@ -79,12 +79,12 @@ impl Library {
                 let shown = video.map(|(id, copies)| self.read_shown(&view, caller, id, &copies));
                 let shown = shown.transpose()?.flatten();
                 entries.extend(match entry {
-                    Entry::Video(_) => shown.map(ShownEntry::Video),
-                    Entry::Series(series) => Some(ShownEntry::Series { series, cover: shown }),
-                    Entry::Folder(folder) => Some(ShownEntry::Folder { folder, cover: shown }),
+                    Entry::Video(_) => shown.map(VisibleEntry::Video),
+                    Entry::Series(series) => Some(VisibleEntry::Series { series, cover: shown }),
+                    Entry::Folder(folder) => Some(VisibleEntry::Folder { folder, cover: shown }),
                 });
             }
-            Ok(ShownPage { entries, total: page.total })
+            Ok(VisiblePage { entries, total: page.total })
         })
     }
 
@@ -94,12 +94,12 @@ impl Library {
         &self,
         caller: &Caller,
         ids: &[VideoId],
-    ) -> Result<Vec<ShownVideo>, Failure> {
+    ) -> Result<Vec<VisibleVideo>, Failure> {
         let pick = |_: Listings<'_>| ShelfPage::whole(ids.iter().copied().map(Entry::Video));
         let entries = self.shown_page(caller, &History::new(), &pick).await?.entries.into_iter();
         let videos = entries.filter_map(|entry| match entry {
-            ShownEntry::Video(video) => Some(video),
-            ShownEntry::Series { .. } | ShownEntry::Folder { .. } => None,
+            VisibleEntry::Video(video) => Some(video),
+            VisibleEntry::Series { .. } | VisibleEntry::Folder { .. } => None,
         });
         Ok(videos.collect())
     }
@@ -125,7 +125,7 @@ impl Library {
         caller: &Caller,
         id: VideoId,
         copies: &[VideoId],
-    ) -> Result<Option<ShownVideo>, Failure> {
+    ) -> Result<Option<VisibleVideo>, Failure> {
         let Some(video) = view.video(id)? else { return Ok(None) };
 
         let mut progress = Progress::default();
@@ -136,7 +136,7 @@ impl Library {
         }
 
         let is_favourite = is_in_own(view, caller, PlaylistKind::Favourites, id)?;
-        Ok(Some(ShownVideo { asset: asset_of(view, &video)?, video, progress, is_favourite }))
+        Ok(Some(VisibleVideo { asset: asset_of(view, &video)?, video, progress, is_favourite }))
     }
 }
 

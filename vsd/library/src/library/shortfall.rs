@@ -9,18 +9,18 @@ use vsd_core_state::{
         View,
         table::{
             AccountRecord, Directory, FolderRename, Placed, Principals, VideoAccess, VideoRecord,
-            verdict::Obstacle,
+            verdict::DenialReason,
         },
     },
 };
 
 use super::{
-    audience::{NO_VIDEO, names_of, obstacle_text},
+    audience::{NO_VIDEO, denial_text, names_of},
     describe::viewer_names,
 };
 
 /// An account that is meant to see a video, and what keeps it out.
-type Blocked<'a> = (&'a AccountRecord, Obstacle<'a>);
+type Blocked<'a> = (&'a AccountRecord, DenialReason<'a>);
 
 /// What is wrong with giving a video these viewers, if anything. `None` stands for every account.
 pub fn shortfall_of_video(
@@ -93,8 +93,8 @@ pub(super) fn shortfall_of_folder(
 /// Those whom `viewers` mean, and who do not see the video. "Every account" does not mean those
 /// that an admin has limited to other folders.
 fn blocked<'a>(audience: &Audience<'a>, viewers: Option<&Principals>) -> Vec<Blocked<'a>> {
-    let is_meant = |(account, obstacle): &Blocked<'_>| match (viewers, obstacle) {
-        (None, Obstacle::OutsideLimit) => false,
+    let is_meant = |(account, denial): &Blocked<'_>| match (viewers, denial) {
+        (None, DenialReason::OutsideLimit) => false,
         (None, _) => true,
         (Some(viewers), _) => account.named_in(viewers).is_some(),
     };
@@ -104,9 +104,9 @@ fn blocked<'a>(audience: &Audience<'a>, viewers: Option<&Principals>) -> Vec<Blo
 
 /// `None` if nobody is blocked.
 fn describe(blocked: &[Blocked<'_>]) -> Option<String> {
-    let (first, obstacle) = blocked.first()?;
+    let (first, denial) = blocked.first()?;
     let names = names_of(blocked.iter().map(|(account, _)| *account));
-    Some(format!("{names} would not see it, since {} {}", first.name, obstacle_text(*obstacle)))
+    Some(format!("{names} would not see it, since {} {}", first.name, denial_text(*denial)))
 }
 
 /// The folders that contain this one, the nearest first and the top last.

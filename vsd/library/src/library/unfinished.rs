@@ -12,7 +12,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, NodeId},
 };
-use vsd_base::{at_once::Counted, boxed, call::Call};
+use vsd_base::{boxed, call::Call, concurrency_limit::ConcurrencyPermit};
 use vsd_core_media::{
     encode::{
         blockers::{DISK_PERCENT_MAX, is_short_of_space},
@@ -108,22 +108,23 @@ impl UnfinishedRendition<'_> {
     #[boxed]
     pub async fn init(&self, call: &Call) -> Result<Bytes, Failure> {
         let began = Instant::now();
-        let mut counted = None;
+        let mut permit = None;
         loop {
             let asset = self.asset_in(&self.library.meta.local().view())?;
             if let Some(init) = init_of(&self.plan, &asset.rendition(&self.key.name)) {
                 return Ok(init);
             }
 
-            let patience = if self.wanted()?.is_empty() { INIT_ALONE } else { INIT_BESIDE_PIECE };
-            if began.elapsed() < patience {
-                if counted.is_none() {
-                    counted = Some(self.library.piece_waits.count(call)?);
+            let init_timeout =
+                if self.wanted()?.is_empty() { INIT_ALONE } else { INIT_BESIDE_PIECE };
+            if began.elapsed() < init_timeout {
+                if permit.is_none() {
+                    permit = Some(self.library.piece_waits.count(call)?);
                 }
                 sleep(CHECK_PAUSE).await;
             } else {
                 // The viewer may begin anywhere, so nothing is wanted after this piece.
-                drop(counted.take());
+                drop(permit.take());
                 self.wait_for(call, 0).await?.withdraw();
             }
         }
@@ -153,13 +154,13 @@ impl UnfinishedRendition<'_> {
         draft.chunks(piece).await
     }
 
-    async fn wait_for(&self, call: &Call, piece: u32) -> Result<Withdrawal, Failure> {
+    async fn wait_for(&self, call: &Call, piece: u32) -> Result<WantGuard, Failure> {
         let waits = &self.library.piece_waits;
-        let counted = waits.count(call)?;
+        let permit = waits.count(call)?;
         self.check_can_be_made().await?;
-        let withdrawal = Withdrawal {
+        let want_guard = WantGuard {
             meta: self.library.meta.clone(),
-            pending: Some((Command::piece(&self.key, PieceCommand::Withdraw { piece }), counted)),
+            pending: Some((Command::piece(&self.key, PieceCommand::Withdraw { piece }), permit)),
         };
 
         let began = Instant::now();
@@ -169,7 +170,7 @@ impl UnfinishedRendition<'_> {
             () = sleep(WAIT_MAX) => Err(not_made("the workers have not got to it in time")),
         };
         waits.record(began.elapsed());
-        ended.map(|()| withdrawal)
+        ended.map(|()| want_guard)
     }
 
     async fn until_stored(&self, piece: u32) -> Result<(), Failure> {
@@ -208,9 +209,9 @@ impl UnfinishedRendition<'_> {
     /// Tells the workers where a viewer is, without waiting for the log.
     fn give_notice(&self, call: &Call, piece: u32) -> Result<(), Failure> {
         let is_known = self.wanted()?.contains(&piece);
-        if !is_known && let Ok(counted) = self.library.piece_waits.count(call) {
+        if !is_known && let Ok(permit) = self.library.piece_waits.count(call) {
             let want = Command::piece(&self.key, PieceCommand::Want { piece });
-            propose_later(self.library.meta.clone(), want, counted);
+            propose_later(self.library.meta.clone(), want, permit);
         }
         Ok(())
     }
@@ -246,12 +247,12 @@ fn not_made(why: &str) -> Failure {
 }
 
 /// Withdraws a want when it is dropped. After a seek, the workers then turn to the new place at once.
-struct Withdrawal {
+struct WantGuard {
     meta: Meta,
-    pending: Option<(Command, Counted<Waiter>)>,
+    pending: Option<(Command, ConcurrencyPermit<Waiter>)>,
 }
 
-impl Withdrawal {
+impl WantGuard {
     fn keep(mut self) {
         self.pending = None;
     }
@@ -261,18 +262,18 @@ impl Withdrawal {
     }
 }
 
-impl Drop for Withdrawal {
+impl Drop for WantGuard {
     fn drop(&mut self) {
-        if let Some((withdraw, counted)) = self.pending.take() {
-            propose_later(self.meta.clone(), withdraw, counted);
+        if let Some((withdraw, permit)) = self.pending.take() {
+            propose_later(self.meta.clone(), withdraw, permit);
         }
     }
 }
 
 /// It counts against its caller until it is done. If it fails, workers only make pieces in a worse order.
-fn propose_later(meta: Meta, command: Command, counted: Counted<Waiter>) {
+fn propose_later(meta: Meta, command: Command, permit: ConcurrencyPermit<Waiter>) {
     tokio::spawn(async move {
         let _ = timeout(WANT_INTERVAL, meta.propose(command)).await;
-        drop(counted);
+        drop(permit);
     });
 }

@@ -68,7 +68,7 @@ impl DaemonUploadHost {
     }
 
     /// ffmpeg does not count as stalled while it waits for a slow client.
-    fn patient_with_client(&self, ffmpeg: Ffmpeg) -> Ffmpeg {
+    fn tolerate_slow_client(&self, ffmpeg: Ffmpeg) -> Ffmpeg {
         match &self.arriving {
             Some(file) => ffmpeg.busy_while_reading(file.bytes_read.clone()),
             None => ffmpeg,
@@ -197,12 +197,12 @@ impl MediaHost for DaemonUploadHost {
     ) -> Result<Ffmpeg, Failure> {
         let ffmpeg =
             self.uploader.inner.ffmpeg.start_pass(self.input().await?, plan, tracks).await?;
-        Ok(self.patient_with_client(ffmpeg))
+        Ok(self.tolerate_slow_client(ffmpeg))
     }
 
     async fn start_excerpt(&self, excerpt: Excerpt<'_>) -> Result<Ffmpeg, Failure> {
         let ffmpeg = self.uploader.inner.ffmpeg.start_excerpt(self.input().await?, excerpt).await?;
-        Ok(self.patient_with_client(ffmpeg))
+        Ok(self.tolerate_slow_client(ffmpeg))
     }
 }
 

@@ -17,11 +17,11 @@ const AGE_MAX: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub struct Memo<K, V> {
     applied: watch::Receiver<u64>,
-    kept: Mutex<Kept<K, V>>,
+    kept: Mutex<MemoEntries<K, V>>,
 }
 
 #[derive(Debug)]
-struct Kept<K, V> {
+struct MemoEntries<K, V> {
     /// Every value was read after the entry with this index was applied.
     applied: u64,
     since: Instant,
@@ -35,7 +35,7 @@ pub struct Miss<K> {
     applied: u64,
 }
 
-impl<K, V> Kept<K, V> {
+impl<K, V> MemoEntries<K, V> {
     fn empty(applied: u64) -> Self {
         Self { applied, since: Instant::now(), values: BTreeMap::new() }
     }
@@ -43,14 +43,14 @@ impl<K, V> Kept<K, V> {
 
 impl<K: Ord, V: Clone> Memo<K, V> {
     pub fn new(applied: watch::Receiver<u64>) -> Self {
-        Self { applied, kept: Kept::empty(0).into() }
+        Self { applied, kept: MemoEntries::empty(0).into() }
     }
 
     pub fn get(&self, key: K) -> Result<V, Miss<K>> {
         let mut kept = lock(&self.kept);
         let applied = *self.applied.borrow();
         if kept.applied != applied || kept.since.elapsed() > AGE_MAX {
-            *kept = Kept::empty(applied);
+            *kept = MemoEntries::empty(applied);
         }
         kept.values.get(&key).cloned().ok_or(Miss { key, applied })
     }

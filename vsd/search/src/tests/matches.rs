@@ -29,7 +29,7 @@ async fn listed(node: &TempSearch, word: &str) -> Vec<String> {
         newest_first: true,
         ..Default::default()
     };
-    let page = node.library.scan(&Caller::Anybody, request).await.expect("it answers");
+    let page = node.library.scan(&Caller::AuthDisabled, request).await.expect("it answers");
     page.items.into_iter().map(|video| video.title).collect()
 }
 

@@ -184,7 +184,7 @@ impl TempSearch {
     }
 
     pub(super) async fn page(&self, request: v1::FindRequest) -> v1::BrowseResponse {
-        self.search.find(&Caller::Anybody, request).await.expect("it answers")
+        self.search.find(&Caller::AuthDisabled, request).await.expect("it answers")
     }
 
     /// The titles of the matches, in their order.
@@ -194,7 +194,7 @@ impl TempSearch {
 }
 
 pub(super) fn anybody() -> Call {
-    call_of(Caller::Anybody)
+    call_of(Caller::AuthDisabled)
 }
 
 pub(super) fn typed(text: &str) -> v1::FindRequest {

@@ -31,7 +31,7 @@ use vsd_base::{
     system::print,
 };
 use vsd_cluster::{
-    join::{data_dir, way_back::WayBack},
+    join::{data_dir, recovery_method::RecoveryMethod},
     journal::survey::DiskSurvey,
 };
 use vsd_core_cluster::journal::reader::ScanDepth;
@@ -90,12 +90,13 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     let config = args.node.config()?;
     let _owner = args.fix.then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
-    let identity = data_dir::load_identity(root).map_err(|failure| match WayBack::of(&config) {
-        way_back @ WayBack::FromDisks if !root.join("node.toml").exists() => {
-            failure.hint(format!("if the data directory is lost, {}", way_back.hint()))
-        }
-        _ => failure,
-    })?;
+    let identity =
+        data_dir::load_identity(root).map_err(|failure| match RecoveryMethod::of(&config) {
+            recovery_method @ RecoveryMethod::FromDisks if !root.join("node.toml").exists() => {
+                failure.hint(format!("if the data directory is lost, {}", recovery_method.hint()))
+            }
+            _ => failure,
+        })?;
     let _lock = lock(root, args.fix)?;
     let found = chunk_dirs(&config)?;
     let _locks = found.dirs.iter().map(lock_dir).collect::<Result<Vec<_>, _>>()?;
@@ -135,7 +136,7 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
         fsck.check_metadata(meta);
     }
     fsck.check_journal(&config);
-    fsck.report.way_back = WayBack::of(&config);
+    fsck.report.recovery_method = RecoveryMethod::of(&config);
     Ok(fsck.report)
 }
 

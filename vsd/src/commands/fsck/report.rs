@@ -4,7 +4,7 @@ use std::{fmt, path::Path};
 
 use serde::Serialize;
 use vs_core::{error::Failure, id::DirId, text::sanitize, unit::human_bytes};
-use vsd_cluster::join::way_back::WayBack;
+use vsd_cluster::join::recovery_method::RecoveryMethod;
 use vsd_core_engine::storage::{self, CheckReport, ChunkKey, SuperblockIssue};
 
 use crate::commands::stopped_node::{ChunkDir, format_table, to_json};
@@ -239,7 +239,7 @@ pub(crate) struct Report {
     pub(crate) dirs: Vec<DirReport>,
     pub(crate) metadata: Option<MetaReport>,
     pub(crate) findings: Vec<Finding>,
-    pub(crate) way_back: WayBack,
+    pub(crate) recovery_method: RecoveryMethod,
 }
 
 #[derive(Serialize)]
@@ -263,7 +263,7 @@ impl Report {
             dirs: Vec::new(),
             metadata: None,
             findings: Vec::new(),
-            way_back: WayBack::Unknown,
+            recovery_method: RecoveryMethod::Unknown,
         }
     }
 
@@ -372,7 +372,7 @@ impl Report {
         if has(&["metadata"]) {
             hints.push(format!(
                 "start the node, which rebuilds a damaged state; if it does not start, {}",
-                self.way_back.hint()
+                self.recovery_method.hint()
             ));
         }
         if has(&["newer"]) {

@@ -129,7 +129,7 @@ pub(crate) fn ladder(length_s: u32, segments_s: [u32; 3]) -> [TrackShape; 5] {
 
 /// A video track is shown from a time until the next one is.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Shown {
+pub(crate) struct DisplayedTrack {
     pub(crate) track: usize,
     pub(crate) from: Duration,
     fed_to: Duration,
@@ -231,7 +231,7 @@ pub(crate) struct PlayerSim {
     /// Everything fed since the last restart of the outputs, by track.
     pub(crate) fed: Vec<Vec<ChunkIndex>>,
     /// Since the last restart.
-    pub(crate) shown: Vec<Shown>,
+    pub(crate) shown: Vec<DisplayedTrack>,
     pub(crate) parts_asked: usize,
     pub(crate) restarts: Vec<Duration>,
     pub(crate) cancelled: u64,
@@ -523,8 +523,9 @@ impl PlayerSim {
                 let videos = tracks
                     .into_iter()
                     .filter(|track| self.player.track(*track).kind == TrackKind::Video);
-                self.shown =
-                    videos.map(|track| Shown { track, from: position, fed_to: position }).collect();
+                self.shown = videos
+                    .map(|track| DisplayedTrack { track, from: position, fed_to: position })
+                    .collect();
                 self.generation = generation;
                 self.restarts.push(position);
                 self.fed.iter_mut().for_each(Vec::clear);
@@ -547,7 +548,7 @@ impl PlayerSim {
                 assert!(from >= self.player.position(), "a switch in the past");
                 self.fed[track].clear();
                 self.shown.retain(|shown| shown.from < from);
-                self.shown.push(Shown { track, from, fed_to: from });
+                self.shown.push(DisplayedTrack { track, from, fed_to: from });
             }
             Effect::CountView => self.views += 1,
             Effect::Log(note) => self.notes.push(note),

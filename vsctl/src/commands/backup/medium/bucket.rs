@@ -25,7 +25,7 @@ use vs_core::{
 use super::source::OWN;
 
 /// For how long a request is repeated, before the run ends.
-pub(super) const PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 const DOCUMENTS_AT_ONCE: usize = 8;
 const SALT_BYTES: usize = 16;
 
@@ -45,7 +45,7 @@ impl BucketFiles {
         bucket: Bucket,
         key: Option<StorageKey>,
     ) -> Result<Self, Failure> {
-        let listed = list_all(&bucket, "", usize::MAX, PATIENCE).await?;
+        let listed = list_all(&bucket, "", usize::MAX, RETRY_TIMEOUT).await?;
         let sizes: BTreeMap<_, _> =
             listed.into_iter().map(|object| (root.join(object.key), object.bytes)).collect();
         let is_document = |path: &&PathBuf| {
@@ -95,10 +95,10 @@ impl BucketFiles {
 
     async fn fetch_document(&self, path: PathBuf) -> Result<(), StoreError> {
         let name = self.key_of(&path);
-        let stored = match self.bucket.get_agreed(&name, None, PATIENCE).await {
+        let stored = match self.bucket.get_agreed(&name, None, RETRY_TIMEOUT).await {
             Err(StoreError::Missing) => return Ok(()),
             // A store that returns another object is up, so this one counts as damaged.
-            Err(StoreError::Passing(_)) if self.bucket.find(BACKUP_MARKER_KEY).await.is_ok() => {
+            Err(StoreError::Transient(_)) if self.bucket.find(BACKUP_MARKER_KEY).await.is_ok() => {
                 lock(&self.documents).insert(path, None);
                 return Ok(());
             }
@@ -123,7 +123,7 @@ impl BucketFiles {
             }
             None => text.into(),
         });
-        retry(PATIENCE, || put_checked(&self.bucket, &name, stored.clone())).await?;
+        retry(RETRY_TIMEOUT, || put_checked(&self.bucket, &name, stored.clone())).await?;
 
         lock(&self.sizes).insert(path.to_owned(), stored.len() as u64);
         lock(&self.documents).insert(path.to_owned(), Some(text.into()));
@@ -132,7 +132,7 @@ impl BucketFiles {
 
     pub(super) async fn copy(&self, from: &Path, to: &Path) -> Result<(), Failure> {
         let [source, target] = [from, to].map(|path| self.key_of(path));
-        retry(PATIENCE, || self.bucket.copy(&source, &target)).await?;
+        retry(RETRY_TIMEOUT, || self.bucket.copy(&source, &target)).await?;
 
         let bytes = self.listed_bytes(from).unwrap_or(0);
         lock(&self.sizes).insert(to.to_owned(), bytes);
@@ -141,7 +141,7 @@ impl BucketFiles {
 
     pub(super) async fn remove(&self, path: &Path) -> Result<(), Failure> {
         let name = self.key_of(path);
-        retry(PATIENCE, || self.bucket.delete(&name)).await?;
+        retry(RETRY_TIMEOUT, || self.bucket.delete(&name)).await?;
 
         lock(&self.sizes).remove(path);
         lock(&self.documents).remove(path);

@@ -14,14 +14,14 @@ use serde::{Deserialize, Serialize};
 use tokio_util::task::AbortOnDropHandle;
 use vs_client::{
     cli::supervised::SUPERVISOR_VARIABLE,
-    s3::bucket::{Bucket, SHORT_PATIENCE, retry},
+    s3::bucket::{Bucket, SHORT_RETRY_TIMEOUT, retry},
 };
 use vs_core::{
     bucket::{Store, StoreError},
     error::{ErrorCode, Failure},
 };
 
-use super::bucket::PATIENCE;
+use super::bucket::RETRY_TIMEOUT;
 
 const KEY: &str = "v-stack/lock";
 const RENEW_INTERVAL: Duration = Duration::from_secs(60);
@@ -71,7 +71,7 @@ pub(crate) struct BucketLock {
 impl BucketLock {
     pub(super) async fn take(bucket: &Bucket) -> Result<Self, Failure> {
         check_free(bucket).await?;
-        retry(PATIENCE, || bucket.put(KEY, Holder::this_process().encode())).await?;
+        retry(RETRY_TIMEOUT, || bucket.put(KEY, Holder::this_process().encode())).await?;
         check_free(bucket).await?;
 
         let renewing = bucket.clone();
@@ -88,12 +88,12 @@ impl BucketLock {
     /// A lock that cannot be deleted expires.
     pub(super) async fn release(self) {
         drop(self.renewal);
-        drop(retry(SHORT_PATIENCE, || self.bucket.delete(KEY)).await);
+        drop(retry(SHORT_RETRY_TIMEOUT, || self.bucket.delete(KEY)).await);
     }
 }
 
 async fn check_free(bucket: &Bucket) -> Result<(), Failure> {
-    let text = match bucket.get_agreed(KEY, None, PATIENCE).await {
+    let text = match bucket.get_agreed(KEY, None, RETRY_TIMEOUT).await {
         Err(StoreError::Missing) => return Ok(()),
         text => text?,
     };

@@ -29,7 +29,7 @@ use vs_core::{
 };
 
 use super::{
-    bucket::{BucketFiles, PATIENCE},
+    bucket::{BucketFiles, RETRY_TIMEOUT},
     scratch::scratch_error,
     source::Content,
 };
@@ -47,7 +47,7 @@ const PORTABLE_PART_BLOCKS_MAX: u64 = 32;
 const WRITES_MAX: u32 = 4;
 
 #[derive(Clone, Copy)]
-enum Reading {
+enum ReadMode {
     Once,
     /// Tells bytes that have changed on their way from a damaged object.
     UntilAgreed,
@@ -159,19 +159,19 @@ impl BucketFiles {
             return Ok(false);
         }
         let name = self.key_of(path);
-        Ok(self.read_blocks(&name, content, Reading::Once, to).await?
-            || self.read_blocks(&name, content, Reading::UntilAgreed, to).await?)
+        Ok(self.read_blocks(&name, content, ReadMode::Once, to).await?
+            || self.read_blocks(&name, content, ReadMode::UntilAgreed, to).await?)
     }
 
     async fn read_blocks(
         &self,
         name: &str,
         content: Content,
-        reading: Reading,
+        mode: ReadMode,
         to: &mut (impl Write + Seek),
     ) -> Result<bool, Failure> {
         to.rewind().map_err(|error| scratch_error(&error))?;
-        let read = |nth| self.read_block(name, content.bytes, nth, reading);
+        let read = |nth| self.read_block(name, content.bytes, nth, mode);
         let mut blocks =
             stream::iter(0..blocks_of(content.bytes)).map(read).buffered(READS_AT_ONCE);
 
@@ -180,7 +180,7 @@ impl BucketFiles {
             let block = match block {
                 Err(StoreError::Missing | StoreError::Changed) => return Ok(false),
                 // A store that returns another object is up, so this one is at fault.
-                Err(StoreError::Passing(_))
+                Err(StoreError::Transient(_))
                     if self.bucket.find(BACKUP_MARKER_KEY).await.is_ok() =>
                 {
                     return Ok(false);
@@ -198,14 +198,14 @@ impl BucketFiles {
         name: &str,
         track_bytes: u64,
         nth: u64,
-        reading: Reading,
+        mode: ReadMode,
     ) -> Result<Bytes, StoreError> {
         let start_of = |block: u64| self.stored_bytes(track_bytes.min(block * BLOCK_BYTES as u64));
         // Some stores answer a range that is the whole object as if none was asked for.
         let range = (blocks_of(track_bytes) > 1).then(|| start_of(nth)..start_of(nth + 1));
-        let stored = match reading {
-            Reading::Once => retry(PATIENCE, || self.bucket.get(name, range.clone())).await?,
-            Reading::UntilAgreed => self.bucket.get_agreed(name, range, PATIENCE).await?,
+        let stored = match mode {
+            ReadMode::Once => retry(RETRY_TIMEOUT, || self.bucket.get(name, range.clone())).await?,
+            ReadMode::UntilAgreed => self.bucket.get_agreed(name, range, RETRY_TIMEOUT).await?,
         };
         match &self.key {
             Some(key) => key
@@ -217,8 +217,8 @@ impl BucketFiles {
     }
 
     pub(super) async fn abort_unfinished(&self) -> Result<(), Failure> {
-        for upload in retry(PATIENCE, || self.bucket.unfinished_uploads("")).await? {
-            retry(PATIENCE, || self.bucket.abort_upload(&upload)).await?;
+        for upload in retry(RETRY_TIMEOUT, || self.bucket.unfinished_uploads("")).await? {
+            retry(RETRY_TIMEOUT, || self.bucket.abort_upload(&upload)).await?;
         }
         Ok(())
     }
@@ -243,7 +243,7 @@ impl<'a> Sender<'a> {
         }
 
         let bucket = &files.bucket;
-        let unfinished = match retry(PATIENCE, || bucket.unfinished_uploads(name)).await {
+        let unfinished = match retry(RETRY_TIMEOUT, || bucket.unfinished_uploads(name)).await {
             // The keys may not allow this listing, which only saves time.
             Err(StoreError::Lasting(_)) => Vec::new(),
             listed => listed?,
@@ -252,9 +252,9 @@ impl<'a> Sender<'a> {
         match &sender.upload {
             Some(upload) => {
                 sender.sent_earlier =
-                    retry(PATIENCE, || bucket.sent_parts(upload)).await.unwrap_or_default()
+                    retry(RETRY_TIMEOUT, || bucket.sent_parts(upload)).await.unwrap_or_default()
             }
-            None => sender.upload = Some(retry(PATIENCE, || bucket.begin_upload(name)).await?),
+            None => sender.upload = Some(retry(RETRY_TIMEOUT, || bucket.begin_upload(name)).await?),
         }
         Ok(sender)
     }
@@ -263,13 +263,13 @@ impl<'a> Sender<'a> {
         let stored = self.encrypt(plain);
         let bucket = &self.files.bucket;
         let Some(upload) = &self.upload else {
-            return retry(PATIENCE, || bucket.put(self.name, vec![stored.clone()])).await;
+            return retry(RETRY_TIMEOUT, || bucket.put(self.name, vec![stored.clone()])).await;
         };
 
         let nth = self.parts.len();
         let sent = match self.sent_earlier.remove(&nth).filter(|part| part.bytes == stored.len()) {
             Some(earlier) => earlier,
-            None => retry(PATIENCE, || bucket.put_part(upload, nth, stored.clone())).await?,
+            None => retry(RETRY_TIMEOUT, || bucket.put_part(upload, nth, stored.clone())).await?,
         };
         self.parts.push(sent);
         Ok(())
@@ -287,7 +287,7 @@ impl<'a> Sender<'a> {
 
     async fn finish(self) -> Result<(), StoreError> {
         let Some(upload) = &self.upload else { return Ok(()) };
-        match retry(PATIENCE, || self.files.bucket.finish_upload(upload, &self.parts)).await {
+        match retry(RETRY_TIMEOUT, || self.files.bucket.finish_upload(upload, &self.parts)).await {
             // An attempt whose answer was lost has finished it. Reading it back will tell.
             Err(StoreError::Missing) => Ok(()),
             finished => finished,

@@ -380,8 +380,8 @@ fn retry_time(failure: &Failure) -> Instant {
 fn why_unreadable(input: &Input) -> Option<String> {
     let Input::File(path, _) = input else { return None };
     let failure = FileSource::open(path).err()?;
-    let is_passing = matches!(failure.code, ErrorCode::NotFound | ErrorCode::MediaRejected);
-    (!is_passing).then(|| failure.to_string())
+    let is_transient = matches!(failure.code, ErrorCode::NotFound | ErrorCode::MediaRejected);
+    (!is_transient).then(|| failure.to_string())
 }
 
 /// `None` for a file that is still empty, or has gone.

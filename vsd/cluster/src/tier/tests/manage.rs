@@ -4,7 +4,7 @@ use vs_core::{error::ErrorCode, hash::Hash};
 use vs_wire::v1::{self, scrub_tier_request::Action};
 use vsd_core_state::{
     access::caller::Caller,
-    meta::{TierCommand, table::tiers::Trouble},
+    meta::{TierCommand, table::tiers::TierError},
 };
 
 use super::support::{SECRET, Tiers, admin, named, refused};
@@ -27,7 +27,7 @@ async fn lose_store(tiers: &Tiers) {
     let meta = &tiers.node.meta;
     let tier = tiers.service.find("cold").await.expect("it exists").id;
     let trouble =
-        Trouble { cause: "nas is away".to_owned(), allows_reads: false, refused_bytes: 0 };
+        TierError { cause: "nas is away".to_owned(), allows_reads: false, refused_bytes: 0 };
     let term = tiers.await_term().await;
     let command = TierCommand::Trouble { tier, trouble: Some(trouble), term };
     meta.change_as_node(command).await.expect("it is recorded");
@@ -193,6 +193,7 @@ async fn only_operators_see_why_a_tier_fails() {
     lose_store(&tiers).await;
 
     assert_eq!(tiers.list().await[0].error, "nas is away");
-    let of_others = tiers.service.list_tiers(&call_of(Caller::Nobody)).await.expect("listed");
+    let of_others =
+        tiers.service.list_tiers(&call_of(Caller::Unauthenticated)).await.expect("listed");
     assert_eq!(of_others.items[0].error, "an operator sees why");
 }

@@ -16,7 +16,7 @@ use crate::{
 
 pub(super) const SECRET: &str = "the-secret-of-the-bucket";
 /// Only a test that fails waits this long.
-const PATIENCE: Duration = Duration::from_secs(60);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(super) struct Tiers {
     pub(super) service: TierService,
@@ -82,7 +82,7 @@ impl Tiers {
 }
 
 pub(super) fn admin() -> Call {
-    call_of(Caller::Anybody)
+    call_of(Caller::AuthDisabled)
 }
 
 pub(super) fn named(name: &str) -> v1::TierRequest {
@@ -98,7 +98,7 @@ pub(super) fn refused<T: Debug>(result: Result<T, Failure>, code: ErrorCode) -> 
 }
 
 pub(super) async fn wait_until(is_met: impl AsyncFn() -> bool) {
-    let until = Instant::now() + PATIENCE;
+    let until = Instant::now() + WAIT_TIMEOUT;
     while !is_met().await {
         assert!(Instant::now() < until, "the condition is never met");
         sleep(Duration::from_millis(10)).await;

@@ -1,13 +1,13 @@
 //! Reads the numbers of a season and an episode in what somebody has typed.
 
-use super::{searchable::Wanted, video::VideoSummary};
+use super::{searchable::WordMatcher, video::VideoSummary};
 
 /// What was typed, read as the description of an episode: `coast season 2 episode 10`, `coast 10`.
 #[derive(Debug)]
 pub(super) struct EpisodeQuery {
-    other_words: Wanted,
+    other_words: WordMatcher,
     /// The end of `s1e10`, which the names of each episode have.
-    label_end: Wanted,
+    label_end: WordMatcher,
     season: Option<u32>,
     episode: Option<u32>,
 }
@@ -47,9 +47,10 @@ impl EpisodeQuery {
             others.pop_if(|_| episode.is_some());
         }
         let is_about_episodes = others.len() < words.len();
-        let label_end = Wanted::new(Vec::from_iter(episode.map(|number| format!("e{number} "))));
+        let label_end =
+            WordMatcher::new(Vec::from_iter(episode.map(|number| format!("e{number} "))));
         is_about_episodes.then(|| Self {
-            other_words: Wanted::new(others),
+            other_words: WordMatcher::new(others),
             label_end,
             season,
             episode,

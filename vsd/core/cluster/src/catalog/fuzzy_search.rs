@@ -11,7 +11,7 @@ use vs_core::words::searchable_words;
 use super::{
     listings::Listings,
     pager::{Entry, Pager, ShelfPage},
-    searchable::Wanted,
+    searchable::WordMatcher,
 };
 use crate::search::query::Query;
 
@@ -31,9 +31,9 @@ impl Listings<'_> {
         };
 
         // As in fzf, the shorter of two titles with the same score comes first.
-        let wanted = Wanted::new(words.split(' ').map(str::to_owned).collect());
+        let prefilter = WordMatcher::new(words.split(' ').map(str::to_owned).collect());
         let mut found = Vec::new();
-        for video in self.videos_where(|video| video.names.may_have_letters_of(&wanted)) {
+        for video in self.videos_where(|video| video.names.may_have_letters_of(&prefilter)) {
             let title = video.title_words();
             found.extend(score(title).map(|score| ((Reverse(score), title.len()), video)));
         }

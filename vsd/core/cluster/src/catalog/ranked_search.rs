@@ -14,13 +14,13 @@ use super::{
     episode_query::EpisodeQuery,
     listings::Listings,
     pager::{Entry, Pager, SeriesSummary, ShelfPage},
-    searchable::Wanted,
+    searchable::WordMatcher,
     video::VideoSummary,
 };
 use crate::search::{
     month::Month,
     query::{Query, Term},
-    typo::Misspelt,
+    typo::TypoMatcher,
 };
 
 /// What a search does with a series that has the words in its name.
@@ -46,8 +46,8 @@ enum Rank {
 
 /// A query, prepared for names.
 struct NameRanker {
-    prefixes: Wanted,
-    whole_words: Wanted,
+    prefixes: WordMatcher,
+    whole_words: WordMatcher,
     phrase: String,
     episode: Option<EpisodeQuery>,
 }
@@ -55,8 +55,8 @@ struct NameRanker {
 impl NameRanker {
     fn new(query: &Query) -> Self {
         Self {
-            prefixes: Wanted::new(query.terms.iter().map(Term::needle).collect()),
-            whole_words: Wanted::new(query.terms.iter().map(Term::whole_needle).collect()),
+            prefixes: WordMatcher::new(query.terms.iter().map(Term::needle).collect()),
+            whole_words: WordMatcher::new(query.terms.iter().map(Term::whole_needle).collect()),
             phrase: query.phrase().needle(),
             episode: EpisodeQuery::parse(&query.words()).filter(EpisodeQuery::narrows),
         }
@@ -104,18 +104,18 @@ fn is_at_most_a_year(rest_of_title: &str) -> bool {
 }
 
 /// One term that may have a typo.
-struct ForgivingTerm<'a> {
-    as_typed: Wanted,
-    misspelt: Option<(Misspelt<'a>, [Wanted; 2])>,
+struct FuzzyTerm<'a> {
+    as_typed: WordMatcher,
+    misspelt: Option<(TypoMatcher<'a>, [WordMatcher; 2])>,
 }
 
-impl<'a> ForgivingTerm<'a> {
+impl<'a> FuzzyTerm<'a> {
     fn new(term: &'a Term) -> Self {
-        let misspelt = Misspelt::new(&term.words).filter(|_| term.is_prefix).map(|word| {
-            let halves = word.halves().map(|half| Wanted::new(vec![half]));
+        let misspelt = TypoMatcher::new(&term.words).filter(|_| term.is_prefix).map(|word| {
+            let halves = word.halves().map(|half| WordMatcher::new(vec![half]));
             (word, halves)
         });
-        Self { as_typed: Wanted::new(vec![term.needle()]), misspelt }
+        Self { as_typed: WordMatcher::new(vec![term.needle()]), misspelt }
     }
 
     fn may_be_in(&self, video: &VideoSummary) -> bool {
@@ -164,7 +164,7 @@ impl Listings<'_> {
     /// The videos of a month that have the other words, in the order of their recording. `zone` gives
     /// the offset of the library's time zone at a wall time.
     pub fn recorded_in(&self, month: &Month, zone: impl Fn(u64) -> i16) -> Vec<VideoId> {
-        let wanted = Wanted::new(month.other_words.clone());
+        let matcher = WordMatcher::new(month.other_words.clone());
         let in_month = |video: &VideoSummary| {
             // Few videos are near enough for their zone to matter.
             let near = month.times_ms.start.saturating_sub(DAY_MS)..month.times_ms.end + DAY_MS;
@@ -176,7 +176,7 @@ impl Listings<'_> {
         };
 
         let with_words =
-            self.videos_where(|video| video.names.has(&wanted) || video.text.has(&wanted));
+            self.videos_where(|video| video.names.has(&matcher) || video.text.has(&matcher));
         let mut found: Vec<_> = with_words.filter_map(in_month).collect();
         found.sort_unstable();
         found.into_iter().map(|(_, id)| id).collect()
@@ -185,7 +185,7 @@ impl Listings<'_> {
     /// The videos that have the words but for typos. The shortest title fits best.
     #[must_use]
     pub fn misspelt(&self, query: &Query) -> Vec<VideoId> {
-        let terms: Vec<_> = query.terms.iter().map(ForgivingTerm::new).collect();
+        let terms: Vec<_> = query.terms.iter().map(FuzzyTerm::new).collect();
         let mut found: Vec<_> = self
             .videos_where(|video| terms.iter().all(|term| term.may_be_in(video)))
             .filter(|video| terms.iter().all(|term| term.is_in(video)))
@@ -202,11 +202,11 @@ impl Listings<'_> {
     /// inside their names.
     #[must_use]
     pub fn with_substrings(&self, text: &str, query: &Query, count: usize) -> Vec<VideoId> {
-        let as_typed = Wanted::new(text.split_whitespace().map(fold).collect());
+        let as_typed = WordMatcher::new(text.split_whitespace().map(fold).collect());
         // A word of one or two letters is inside nearly every name.
         let inside =
             |term: &Term| if term.words.len() > 2 { term.words.clone() } else { term.needle() };
-        let plain = Wanted::new(query.terms.iter().map(inside).collect());
+        let plain = WordMatcher::new(query.terms.iter().map(inside).collect());
         let may_be_inside = !query.terms.is_empty() && !query.has_quotes;
 
         let matches = |video: &VideoSummary| {
@@ -230,7 +230,7 @@ impl Listings<'_> {
 
     /// Keeps the videos that the caller sees, and that have these texts as `vsctl find` means it.
     pub fn retain_shown(&self, ids: &mut Vec<VideoId>, texts: &[String]) {
-        let wanted = Wanted::new(texts.iter().map(|text| fold(text)).collect());
-        ids.retain(|id| self.video(*id).is_some_and(|video| video.text.has(&wanted)));
+        let matcher = WordMatcher::new(texts.iter().map(|text| fold(text)).collect());
+        ids.retain(|id| self.video(*id).is_some_and(|video| video.text.has(&matcher)));
     }
 }

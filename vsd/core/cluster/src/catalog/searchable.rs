@@ -12,7 +12,7 @@ pub(super) struct Searchable {
 
 /// Words in the same form, all of which a text has to contain.
 #[derive(Debug)]
-pub(super) struct Wanted {
+pub(super) struct WordMatcher {
     words: Vec<Finder<'static>>,
     letters: Letters,
     trigrams: Trigrams,
@@ -32,22 +32,22 @@ impl Searchable {
         &self.text
     }
 
-    pub(super) fn has(&self, wanted: &Wanted) -> bool {
-        self.may_have(wanted) && wanted.are_all_in(&self.text)
+    pub(super) fn has(&self, matcher: &WordMatcher) -> bool {
+        self.may_have(matcher) && matcher.are_all_in(&self.text)
     }
 
     /// Rules most texts out without reading them.
-    pub(super) fn may_have(&self, wanted: &Wanted) -> bool {
-        self.may_have_letters_of(wanted) && self.trigrams.may_contain(&wanted.trigrams)
+    pub(super) fn may_have(&self, matcher: &WordMatcher) -> bool {
+        self.may_have_letters_of(matcher) && self.trigrams.may_contain(&matcher.trigrams)
     }
 
     /// The same for a search in which the letters need not follow each other.
-    pub(super) fn may_have_letters_of(&self, wanted: &Wanted) -> bool {
-        self.letters.0 & wanted.letters.0 == wanted.letters.0
+    pub(super) fn may_have_letters_of(&self, matcher: &WordMatcher) -> bool {
+        self.letters.0 & matcher.letters.0 == matcher.letters.0
     }
 }
 
-impl Wanted {
+impl WordMatcher {
     pub(super) fn new(words: Vec<String>) -> Self {
         Self {
             letters: Letters::of(&words),

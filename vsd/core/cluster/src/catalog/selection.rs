@@ -24,7 +24,7 @@ use super::{
     listings::Listings,
     order::{Direction, Order, Rank},
     pager::{Entry, Pager, ShelfPage},
-    searchable::Wanted,
+    searchable::WordMatcher,
     series::queue_from,
     video::{AgeKey, VideoSummary},
 };
@@ -131,7 +131,7 @@ impl<'a> Listings<'a> {
     pub fn select(self, selection: &Selection, wanted: Range<usize>) -> ShelfPage {
         let Selection { place, kinds, conditions, sorting, direction } = selection;
         let mut pager = Pager::new(wanted);
-        let words = Wanted::new(typed_words(&conditions.words));
+        let words = WordMatcher::new(typed_words(&conditions.words));
         if words.is_empty() && !conditions.words.trim().is_empty() {
             return pager.page;
         }
@@ -168,7 +168,7 @@ impl<'a> Listings<'a> {
         pager.page
     }
 
-    fn video_candidates(self, selection: &Selection, words: &Wanted) -> Vec<Candidate<'a>> {
+    fn video_candidates(self, selection: &Selection, words: &WordMatcher) -> Vec<Candidate<'a>> {
         let Selection { place, kinds, conditions, sorting, .. } = selection;
         let mut videos = match (place, &conditions.among) {
             // A favourite may be a copy or an edition that the list of the library leaves out.
@@ -242,7 +242,7 @@ impl<'a> Listings<'a> {
         self,
         ages: &'a BTreeSet<AgeKey>,
         Selection { conditions, sorting, .. }: &Selection,
-        words: &Wanted,
+        words: &WordMatcher,
     ) -> Option<Candidate<'a>> {
         let episodes = || self.listed(ages);
         let newest = episodes().find(|episode| self.is_ready(episode))?;

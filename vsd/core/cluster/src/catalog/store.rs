@@ -30,7 +30,7 @@ use vsd_core_state::{
 use super::{
     copy_index::CopyIndex,
     limit_index::LimitIndex,
-    searchable::Wanted,
+    searchable::WordMatcher,
     title_index::TitleIndex,
     video::{AgeKey, VideoSummary},
 };
@@ -216,7 +216,7 @@ impl Catalog {
         visibility: &'a Visibility,
         after: Option<ListPosition>,
     ) -> impl Iterator<Item = &'a VideoSummary> {
-        let wanted = Wanted::new(words.iter().map(|word| fold(word)).collect());
+        let wanted = WordMatcher::new(words.iter().map(|word| fold(word)).collect());
         self.candidates(visibility, after)
             .filter(move |video| video.text.has(&wanted) && visibility.sees_placed(video.placed()))
     }
@@ -230,7 +230,7 @@ impl Catalog {
         // The former title of an episode has only its number in common with all that it is called now.
         let label = episode_label_in(&name).map(str::to_owned);
         let is_episode = label.is_some();
-        let wanted = Wanted::new(vec![label.unwrap_or(name)]);
+        let wanted = WordMatcher::new(vec![label.unwrap_or(name)]);
 
         let is_alike = |video: &&VideoSummary| {
             let mut lines = video.text.as_str().split('\n');

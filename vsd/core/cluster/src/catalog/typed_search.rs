@@ -3,7 +3,9 @@
 
 use vs_core::words::{searchable_words, typed_words};
 
-use super::{episode_query::EpisodeQuery, listings::Listings, pager::Pager, searchable::Wanted};
+use super::{
+    episode_query::EpisodeQuery, listings::Listings, pager::Pager, searchable::WordMatcher,
+};
 
 impl Listings<'_> {
     /// Adds the series that have all words in their names, the episodes that the words describe,
@@ -14,11 +16,11 @@ impl Listings<'_> {
             return;
         }
         let query = EpisodeQuery::parse(&words);
-        let wanted = Wanted::new(words);
+        let matcher = WordMatcher::new(words);
 
-        let mut with_words: Vec<_> = self.videos_where(|video| video.names.has(&wanted)).collect();
+        let mut with_words: Vec<_> = self.videos_where(|video| video.names.has(&matcher)).collect();
         with_words.retain(|video| self.is_best_copy(video));
-        let is_wanted = |series: &str| wanted.are_all_in(&searchable_words(series));
+        let is_wanted = |series: &str| matcher.are_all_in(&searchable_words(series));
         // Without words it lists every video.
         if !typed.is_empty() {
             self.add_series(pager, with_words.iter().copied(), is_wanted);

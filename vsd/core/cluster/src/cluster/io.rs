@@ -221,7 +221,7 @@ pub struct ChunkQuery {
 
 /// What a node is told with a chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PutTerms {
+pub struct PutOptions {
     /// The log index up to which the sender knows that the chunk is needed. Garbage collection on
     /// the node checks it.
     pub log_index: u64,
@@ -232,7 +232,7 @@ pub struct PutTerms {
     pub crc: Option<Crc>,
 }
 
-impl PutTerms {
+impl PutOptions {
     /// The terms of an ordinary chunk.
     #[must_use]
     pub fn at_index(log_index: u64) -> Self {
@@ -342,7 +342,7 @@ pub trait NodeHost: ChunkSource {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
         within: Duration,
     ) -> impl Future<Output = Result<(), PutError>> + Send;
 

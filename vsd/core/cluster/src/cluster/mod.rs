@@ -10,7 +10,7 @@ pub mod view;
 pub mod write;
 
 pub use io::{
-    BackgroundWork, ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutTerms, RepairEvent,
+    BackgroundWork, ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutOptions, RepairEvent,
     Unavailable,
 };
 pub use view::{ClusterNode, ClusterView, FullNodeReport};

@@ -34,7 +34,7 @@ use vs_core::{
 };
 use vsd_core_state::meta::{TableError, global_log_index};
 
-use super::io::{MetaState, NodeHost, PutError, PutTerms, RepairEvent};
+use super::io::{MetaState, NodeHost, PutError, PutOptions, RepairEvent};
 
 /// How often the cluster view is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -70,7 +70,7 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
 }
 
 /// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members
-/// once a quorum is durable. The nodes hash the members, unless these have [`crcs`](PutTerms::crc).
+/// once a quorum is durable. The nodes hash the members, unless these have [`crcs`](PutOptions::crc).
 ///
 /// # Errors
 /// When there is no quorum. Some members may still be stored.
@@ -130,7 +130,7 @@ async fn put_on<S: NodeHost>(
         Ok(index) => index,
         Err(error) => return (node, PutOutcome::Failed(error.to_string())),
     };
-    let terms = PutTerms { crc, ..PutTerms::at_index(index) };
+    let terms = PutOptions { crc, ..PutOptions::at_index(index) };
     let answer = match host.put_chunk(node, asset, chunk, bytes, terms, PUT_TIMEOUT).await {
         Ok(()) => PutOutcome::Durable,
         Err(PutError::Full(_)) => PutOutcome::Full,

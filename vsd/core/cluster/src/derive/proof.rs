@@ -17,7 +17,7 @@ use futures::{
 };
 use vs_core::{
     crc::Crc,
-    derived::rebuild::{Cached, Ingredients, Rebuilt},
+    derived::rebuild::{Cached, RebuildInputs, Rebuilt},
     error::Failure,
     hash::{ChunkHash, Hash, Hasher, hash_each},
     limit::CHUNK_BYTES_MAX,
@@ -168,12 +168,12 @@ impl<'a, N: NodeHost> Proof<'a, N> {
     /// Rebuilds, checks and names the next chunks, whose recipes have these sizes.
     pub async fn step(
         &mut self,
-        ingredients: &Ingredients,
+        inputs: &RebuildInputs,
         sizes: &[RecipeSize],
     ) -> Result<(), NotDerived> {
         let places: Vec<_> = sizes.iter().map(|size| self.next_place(*size)).collect();
         let rebuilds: Vec<_> =
-            places.into_iter().map(|place| self.rebuild(ingredients, place).boxed()).collect();
+            places.into_iter().map(|place| self.rebuild(inputs, place).boxed()).collect();
         let rebuilt: Vec<_> =
             stream::iter(rebuilds).buffered(REBUILDS_AT_ONCE).try_collect().await?;
 
@@ -208,7 +208,7 @@ impl<'a, N: NodeHost> Proof<'a, N> {
     /// A chunk with its checksum. If there is a spool, that has the same bytes.
     async fn rebuild(
         &self,
-        ingredients: &Ingredients,
+        inputs: &RebuildInputs,
         ChunkPlace { offset, bytes, recipe }: ChunkPlace,
     ) -> Result<(Bytes, Crc), NotDerived> {
         let stored = Cached { cache: &self.cache, stored: self.reader };
@@ -217,7 +217,7 @@ impl<'a, N: NodeHost> Proof<'a, N> {
             read(offset, bytes as usize).await.map(Some)
         };
         let (Rebuilt(chunk), spooled) =
-            try_join(ingredients.rebuild(recipe, bytes, &stored), spooled).await?;
+            try_join(inputs.rebuild(recipe, bytes, &stored), spooled).await?;
 
         let comparing = self.reader.node.run_blocking(move || {
             let crc = Crc::of(&chunk);

@@ -24,7 +24,7 @@ use crate::{
         scan::AssetSelection,
     },
     tier::{
-        client::{SHORT_PATIENCE, TierClient},
+        client::{SHORT_RETRY_TIMEOUT, TierClient},
         inventory::is_of_forgotten_move,
     },
 };
@@ -84,7 +84,7 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(false);
         }
 
-        let client = TierClient::open(&self.host, tier.id, SHORT_PATIENCE).await?;
+        let client = TierClient::open(&self.host, tier.id, SHORT_RETRY_TIMEOUT).await?;
         let listed = client.list(&folder_of(asset.id)).await.map_err(Failure::from)?;
         let mut firsts: Vec<_> = listed.keys().map(|key| key.id).collect();
         firsts.retain(|id| id.no == 0 && is_of_forgotten_move(tier, asset, *id));

@@ -45,7 +45,8 @@ use super::{
 use crate::{
     cluster::{
         io::{
-            ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutTerms, RepairEvent, Unavailable,
+            ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutOptions, RepairEvent,
+            Unavailable,
         },
         read::require_part,
         track_builder::{GroupData, StoredGroup, TrackBuilder},
@@ -522,9 +523,9 @@ impl<S: NodeHost> Migration<'_, S> {
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
 
         let places = self.layout.nodes_for(&placed.key, placed.width);
-        let terms = PutTerms {
+        let terms = PutOptions {
             frees_space: self.frees_space,
-            ..PutTerms::at_index(self.context.log_index)
+            ..PutOptions::at_index(self.context.log_index)
         };
         let write = |(place, node): (usize, NodeId)| {
             let member = placed.member_at(place);
@@ -549,7 +550,7 @@ impl<S: NodeHost> Migration<'_, S> {
         node: NodeId,
         chunk: ChunkRef,
         bytes: Bytes,
-        terms: PutTerms,
+        terms: PutOptions,
     ) -> Result<(), Failure> {
         let host = &self.repairer.host;
         let asset = self.asset.id;

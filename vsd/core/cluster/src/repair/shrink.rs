@@ -10,7 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::FutureExt;
 use vs_core::{
-    derived::rebuild::{Ingredients, StoredChunks},
+    derived::rebuild::{RebuildInputs, StoredChunks},
     limit::CHUNK_BYTES_MAX,
     manifest::Track,
     read::chunk_list::ChunkList,
@@ -53,8 +53,8 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         let (sizes, rest) =
             self.store_recipes(&reader, &stored_original, &source_lists).boxed().await?;
         let rest_list = reader.list(self.pending.version, &rest).await?;
-        let ingredients = Ingredients { rest: rest_list, sources: source_lists };
-        let proven = self.prove(&reader, &ingredients, &sizes, original).boxed().await?;
+        let inputs = RebuildInputs { rest: rest_list, sources: source_lists };
+        let proven = self.prove(&reader, &inputs, &sizes, original).boxed().await?;
 
         let derived = DerivedTrack::new(&proven, &original.codec, &sources, self.ballot);
         for part in derived.parts {
@@ -128,14 +128,14 @@ impl<'a, S: NodeHost> Migration<'a, S> {
     async fn prove(
         &mut self,
         reader: &ChunkReader<'_, S>,
-        ingredients: &Ingredients,
+        inputs: &RebuildInputs,
         sizes: &[RecipeSize],
         original: &Track,
     ) -> Result<ProvenOriginal, MigrationError> {
-        let mut proof = Proof::new(reader, ingredients.sources.len(), None);
+        let mut proof = Proof::new(reader, inputs.sources.len(), None);
 
         for step in sizes.chunks(proof.step_chunks()) {
-            proof.step(ingredients, step).await?;
+            proof.step(inputs, step).await?;
             for size in step {
                 self.count_read(size.chunk_bytes).await?;
             }

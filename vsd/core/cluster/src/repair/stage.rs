@@ -31,7 +31,9 @@ use vsd_core_state::{
 
 use super::executor::Repairer;
 use crate::cluster::{
-    io::{ChunkQuery, MetaState, NodeHost, OpenTier, PutError, PutTerms, RepairEvent, Unavailable},
+    io::{
+        ChunkQuery, MetaState, NodeHost, OpenTier, PutError, PutOptions, RepairEvent, Unavailable,
+    },
     view::{ClusterNode, ClusterView, FullNodeReport},
 };
 
@@ -325,7 +327,7 @@ impl NodeHost for TestCluster {
         _: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        _: PutTerms,
+        _: PutOptions,
         _: Duration,
     ) -> Result<(), PutError> {
         self.inner().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);

@@ -19,7 +19,7 @@ use super::{
     priority::TaskClass,
 };
 use crate::cluster::{
-    io::{NodeHost, Purpose, PutError, PutTerms},
+    io::{NodeHost, Purpose, PutError, PutOptions},
     write::PUT_TIMEOUT,
 };
 
@@ -135,7 +135,7 @@ impl CopyTask {
             let bytes = members[&member].clone();
             let chunk = self.group.members[member];
             async move {
-                let terms = PutTerms::at_index(context.log_index);
+                let terms = PutOptions::at_index(context.log_index);
                 let put =
                     host.put_chunk(node, self.asset, chunk.hash, bytes, terms, PUT_TIMEOUT).await;
                 put.map(|()| (node, chunk.hash, chunk.bytes)).map_err(|error| (node, error))

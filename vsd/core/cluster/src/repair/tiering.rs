@@ -278,7 +278,7 @@ impl<S: NodeHost> ObjectWriter<'_, S> {
 }
 
 async fn open<S: NodeHost>(host: &S, tier: TierId) -> Result<TierClient<'_, S>, Failure> {
-    TierClient::open(host, tier, host.timing().tier_patience).await
+    TierClient::open(host, tier, host.timing().tier_retry_timeout).await
 }
 
 /// Without the mark, the move would fetch all earlier objects again at each of its attempts.
@@ -294,6 +294,6 @@ async fn read_or_mark<S: NodeHost>(
     record_failed_read(source, object.key, &error).await?;
     match Loss::proven_by(&error, object.key.id) {
         Some(_) => Err(error.into()),
-        None => Err(source.report_trouble(error).await),
+        None => Err(source.report_tier_error(error).await),
     }
 }

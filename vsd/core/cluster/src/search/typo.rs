@@ -5,14 +5,14 @@ const CHARS_MIN: usize = 4;
 
 /// A typed word that is long enough to be forgiven a typo.
 #[derive(Debug)]
-pub(crate) struct Misspelt<'a> {
+pub(crate) struct TypoMatcher<'a> {
     typed: &'a str,
     /// A typo leaves one of these two as it is, which rules most texts out quickly.
     start: String,
     end: String,
 }
 
-impl<'a> Misspelt<'a> {
+impl<'a> TypoMatcher<'a> {
     /// `None` for a short word, and for one with digits, where another digit means something else.
     pub(crate) fn new(typed: &'a str) -> Option<Self> {
         let letters: Vec<_> = typed.chars().collect();
@@ -82,7 +82,7 @@ mod tests {
             let typed = String::from_iter(letters);
             let title = format!(" the {meant} ");
 
-            let word = Misspelt::new(&typed).expect("it is long enough");
+            let word = TypoMatcher::new(&typed).expect("it is long enough");
             prop_assert!(word.is_in(&title) && word.halves().iter().any(|half| title.contains(half)));
             prop_assert!(!differs_by_one_edit(&["x", &meant, "x"].concat(), &meant));
         }

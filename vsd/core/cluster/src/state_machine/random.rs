@@ -508,7 +508,7 @@ fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
 
         assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
         let newest = meta.view().newest_videos(None, 999).expect("readable");
-        let everything = Visibility::new(&meta.view(), &Caller::Anybody).expect("readable");
+        let everything = Visibility::new(&meta.view(), &Caller::AuthDisabled).expect("readable");
         let found = catalog.search(&[], &everything, None);
         assert!(found.map(|video| video.id).eq(newest.iter().map(|video| video.id)));
     }

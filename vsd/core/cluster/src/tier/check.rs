@@ -46,7 +46,7 @@ impl Loss {
         match error {
             StoreError::Missing | StoreError::Changed => Some(Self { object, cause: None }),
             StoreError::Withheld(_) => Some(Self::unreadable(error, object)),
-            StoreError::Passing(_) | StoreError::Lasting(_) => None,
+            StoreError::Transient(_) | StoreError::Lasting(_) => None,
         }
     }
 

@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
     TierCommand,
     table::{
         Reason, Rejection,
-        tiers::{TierRecord, Trouble},
+        tiers::{TierError, TierRecord},
     },
 };
 
@@ -26,7 +26,7 @@ use super::marker::{self, Marker};
 use crate::cluster::io::{MetaState, NodeHost, OpenTier};
 
 /// Clients of earlier releases wait 5 s for a chunk.
-pub const SHORT_PATIENCE: Duration = Duration::from_secs(4);
+pub const SHORT_RETRY_TIMEOUT: Duration = Duration::from_secs(4);
 const DELETES_AT_ONCE: usize = 8;
 const MAPPED_BYTES_MIN: usize = 128 << 10;
 
@@ -36,23 +36,23 @@ pub struct TierClient<'a, H> {
     /// As it was when it was opened.
     pub tier: TierRecord,
     open: OpenTier,
-    patience: Duration,
+    retry_timeout: Duration,
 }
 
 impl<'a, H: NodeHost> TierClient<'a, H> {
-    pub async fn open(host: &'a H, id: TierId, patience: Duration) -> Result<Self, Failure> {
+    pub async fn open(host: &'a H, id: TierId, retry_timeout: Duration) -> Result<Self, Failure> {
         let tier =
             host.local_state().view().tier(id)?.ok_or(Rejection::from(Reason::TierRemoved))?;
-        Self::for_record(host, tier, patience).await
+        Self::for_record(host, tier, retry_timeout).await
     }
 
     pub async fn for_record(
         host: &'a H,
         tier: TierRecord,
-        patience: Duration,
+        retry_timeout: Duration,
     ) -> Result<Self, Failure> {
         let open = host.open_tier(&tier).await?;
-        Ok(Self { host, tier, open, patience })
+        Ok(Self { host, tier, open, retry_timeout })
     }
 
     /// One chunk of an object, which must have it.
@@ -167,9 +167,9 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
     }
 
     /// Tells `vsctl status` what a move waits for, and keeps further moves from starting.
-    pub(crate) async fn report_trouble(&self, error: impl Into<Failure>) -> Failure {
+    pub(crate) async fn report_tier_error(&self, error: impl Into<Failure>) -> Failure {
         let failure = error.into();
-        set_trouble(self.host, self.tier.id, Some(Trouble::unusable(&failure))).await;
+        set_tier_error(self.host, self.tier.id, Some(TierError::unusable(&failure))).await;
         failure
     }
 
@@ -178,8 +178,8 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         let failure = error.into();
         let refused_bytes =
             object.bytes(self.tier.is_encrypted()).try_into().expect("it is at most 33 MiB");
-        let trouble = Trouble { refused_bytes, ..Trouble::read_only(&failure) };
-        set_trouble(self.host, self.tier.id, Some(trouble)).await;
+        let trouble = TierError { refused_bytes, ..TierError::read_only(&failure) };
+        set_tier_error(self.host, self.tier.id, Some(trouble)).await;
         failure
     }
 
@@ -188,7 +188,7 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         attempt: impl Fn() -> F,
     ) -> Result<T, StoreError> {
         let began = self.host.now();
-        let mut backoff = Backoff::new(self.patience);
+        let mut backoff = Backoff::new(self.retry_timeout);
         loop {
             let error = match attempt().await {
                 Ok(done) => return Ok(done),
@@ -197,8 +197,8 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
 
             let elapsed = self.host.now().saturating_sub(began);
             let pause = backoff.pause_after(error.clone(), elapsed)?;
-            if elapsed > SHORT_PATIENCE && matches!(error, StoreError::Passing(_)) {
-                self.report_trouble(error).boxed().await;
+            if elapsed > SHORT_RETRY_TIMEOUT && matches!(error, StoreError::Transient(_)) {
+                self.report_tier_error(error).boxed().await;
             }
             self.host.sleep(pause).await;
         }
@@ -232,7 +232,11 @@ fn off_heap(piece: Bytes) -> Bytes {
 }
 
 /// Records it if this node leads, and it is news. One that is not recorded is found again.
-pub(super) async fn set_trouble(host: &impl NodeHost, tier: TierId, mut trouble: Option<Trouble>) {
+pub(super) async fn set_tier_error(
+    host: &impl NodeHost,
+    tier: TierId,
+    mut trouble: Option<TierError>,
+) {
     let Some(term) = host.leader_term() else { return };
     let Ok(Some(known)) = host.local_state().view().tier(tier) else { return };
 

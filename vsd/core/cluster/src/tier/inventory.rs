@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
 
 use super::{
     check::{Loss, check_object, record_check},
-    client::{SHORT_PATIENCE, TierClient},
+    client::{SHORT_RETRY_TIMEOUT, TierClient},
     objects::{for_each_asset_in, objects_of},
 };
 use crate::cluster::io::{MetaState, NodeHost};
@@ -137,7 +137,7 @@ pub async fn find_future_object<H: NodeHost>(
     tier: TierRecord,
 ) -> Result<Option<ObjectKey>, Failure> {
     // The state is read after the listing, so it knows the version of every listed object.
-    let client = TierClient::for_record(host, tier, SHORT_PATIENCE).await?;
+    let client = TierClient::for_record(host, tier, SHORT_RETRY_TIMEOUT).await?;
     let sizes = client.list(OBJECTS_FOLDER).await?;
     let state = host.linearizable_state().await?;
 

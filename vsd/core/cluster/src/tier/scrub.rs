@@ -13,7 +13,7 @@ use vsd_core_state::meta::{
 
 use super::{
     check::{check_object, record_check, record_verified},
-    client::{SHORT_PATIENCE, TierClient},
+    client::{SHORT_RETRY_TIMEOUT, TierClient},
     objects::{for_each_asset_in, objects_of},
 };
 use crate::cluster::io::{MetaState, NodeHost};
@@ -77,7 +77,7 @@ async fn scrub_asset<H: NodeHost>(
     drop(state);
 
     for object in &objects {
-        let client = TierClient::open(host, tier, SHORT_PATIENCE).await?;
+        let client = TierClient::open(host, tier, SHORT_RETRY_TIMEOUT).await?;
         let scrub = client.tier.scrub;
         let goes_on = scrub.pass == pass && scrub.done_until.is_some() && !scrub.is_paused;
         if host.leader_term().is_none() || !goes_on {

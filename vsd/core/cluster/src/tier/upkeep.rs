@@ -12,11 +12,11 @@ use vs_core::{
 };
 use vsd_core_state::meta::table::{
     SettingName,
-    tiers::{TierRecord, Trouble},
+    tiers::{TierError, TierRecord},
 };
 
 use super::{
-    client::{SHORT_PATIENCE, TierClient, set_trouble},
+    client::{SHORT_RETRY_TIMEOUT, TierClient, set_tier_error},
     inventory::{Inventory, unneeded_among},
     objects::for_each_asset_in,
     scrub::{report_failure, scrub_if_due},
@@ -67,7 +67,7 @@ async fn keep_watching(host: &impl NodeHost) {
                 let trouble = look_at(host, &tier).await.err();
                 // A read that works says nothing against trouble that a move has reported meanwhile.
                 if trouble.is_some() || tier.trouble.is_some() {
-                    set_trouble(host, tier.id, trouble).await;
+                    set_tier_error(host, tier.id, trouble).await;
                 }
                 due_at.insert(tier.id, host.now() + host.timing().tier_watch);
             }
@@ -76,24 +76,24 @@ async fn keep_watching(host: &impl NodeHost) {
 }
 
 /// One read shows that a tier still works. That it works again has to be shown by a write too.
-async fn look_at(host: &impl NodeHost, tier: &TierRecord) -> Result<(), Trouble> {
-    let client = TierClient::open(host, tier.id, SHORT_PATIENCE)
+async fn look_at(host: &impl NodeHost, tier: &TierRecord) -> Result<(), TierError> {
+    let client = TierClient::open(host, tier.id, SHORT_RETRY_TIMEOUT)
         .await
-        .map_err(|failure| Trouble::unusable(&failure))?;
+        .map_err(|failure| TierError::unusable(&failure))?;
     match client.check_claim().await {
         Ok(_) if tier.trouble.is_none() => Ok(()),
         Ok(_) => client
             .probe(&host.node_id().to_string())
             .await
-            .map_err(|error| Trouble::read_only(&error.into())),
+            .map_err(|error| TierError::read_only(&error.into())),
         // `vsctl status` tells of a tier without a claim in any case.
         Err(_) if tier.claim.is_none() => client
             .list(MARKER_KEY)
             .await
             .map(drop)
-            .map_err(|error| Trouble::unusable(&error.into())),
-        Err(failure) if failure.code == ErrorCode::Conflict => Err(Trouble::read_only(&failure)),
-        Err(failure) => Err(Trouble::unusable(&failure)),
+            .map_err(|error| TierError::unusable(&error.into())),
+        Err(failure) if failure.code == ErrorCode::Conflict => Err(TierError::read_only(&failure)),
+        Err(failure) => Err(TierError::unusable(&failure)),
     }
 }
 
@@ -123,7 +123,7 @@ impl Collection {
         }
         self.looked_at = Some(host.now());
 
-        let client = TierClient::open(host, tier.id, SHORT_PATIENCE).await?;
+        let client = TierClient::open(host, tier.id, SHORT_RETRY_TIMEOUT).await?;
         while !self.candidates.is_empty() {
             let rest = self.candidates.len().saturating_sub(DELETES_PER_CHECK);
             let state = host.linearizable_state().await?;

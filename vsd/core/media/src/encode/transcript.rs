@@ -50,11 +50,11 @@ pub trait Transcriber: Sync {
         &self,
         samples: &[u8],
         language: Option<&LanguageTag>,
-    ) -> impl Future<Output = Result<Heard, Failure>> + Send;
+    ) -> impl Future<Output = Result<Transcription, Failure>> + Send;
 }
 
 #[derive(Debug)]
-pub struct Heard {
+pub struct Transcription {
     pub language: Option<LanguageTag>,
     pub utterances: Vec<Utterance>,
 }

@@ -17,7 +17,7 @@ use super::{
     cutter::TrackError,
     find_trim::{TrimError, find_trim},
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
-    pass::{MadeTrack, PassError, run_pass},
+    pass::{FinishedTrack, PassError, run_pass},
     track_plan::{MediaPlan, TrackPlan},
     writer::TrackWriter,
 };
@@ -52,7 +52,7 @@ pub(crate) struct Conversion {
     /// The tracks of each pass that is left. The last one is next.
     passes: Vec<Vec<TrackPlan>>,
     restarts: u32,
-    pub(crate) made: Vec<MadeTrack>,
+    pub(crate) made: Vec<FinishedTrack>,
     /// Streams that did not become a track, and why.
     pub(crate) lost: Vec<(TrackPlan, String)>,
     /// Streams of which an edit list hides frames.

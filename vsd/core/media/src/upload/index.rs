@@ -17,7 +17,7 @@ use vsd_core_state::meta::{
     table::{AssetState, SettingName},
 };
 
-use super::{pass::MadeTrack, segment::index_fragment, stored_part::StoredPart};
+use super::{pass::FinishedTrack, segment::index_fragment, stored_part::StoredPart};
 
 /// A command ends with the page that reaches this many fragments, of about 20 bytes each.
 const COMMAND_FRAGMENTS: usize = 8_192;
@@ -31,7 +31,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(600);
 const RATE_DIVISOR: u32 = 4;
 
 /// The commands that store the indexes of these tracks.
-pub(crate) fn index_commands(asset: AssetId, tracks: &[MadeTrack]) -> Vec<Command> {
+pub(crate) fn index_commands(asset: AssetId, tracks: &[FinishedTrack]) -> Vec<Command> {
     let mut commands = Vec::new();
     let mut pages = Vec::new();
     let mut fragments = 0;

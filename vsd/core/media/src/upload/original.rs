@@ -18,7 +18,7 @@ use futures::{
     stream,
 };
 use vs_core::{
-    derived::rebuild::Ingredients,
+    derived::rebuild::RebuildInputs,
     error::{ErrorCode, Failure},
     hash::Hash,
     manifest::{ORIGINAL_TRACK, REST_TRACK, Track, TrackKind},
@@ -67,7 +67,7 @@ pub(crate) struct StoredRecipes {
     rest: Track,
     rest_parts: Vec<HeldPart>,
     /// The chunks that the file was rebuilt from.
-    ingredients: Ingredients,
+    inputs: RebuildInputs,
     rebuilt: RebuiltOriginal,
 }
 
@@ -147,7 +147,7 @@ impl<W: MediaHost> OriginalFile<'_, W> {
     /// Completes the proof, and commits the parts of the recipes and of the derived original.
     pub(crate) async fn commit_recipes(
         &self,
-        StoredRecipes { rest, rest_parts, ingredients, rebuilt }: StoredRecipes,
+        StoredRecipes { rest, rest_parts, inputs, rebuilt }: StoredRecipes,
         sources: &[&Track],
         expected: ExpectedFile<'_>,
     ) -> Result<Derivation, NotDerived> {
@@ -160,11 +160,11 @@ impl<W: MediaHost> OriginalFile<'_, W> {
 
         // Readers go by the manifest, so it has to list the very chunks that the proof has read.
         let reader = self.reader().await?;
-        let listed = Ingredients {
+        let listed = RebuildInputs {
             rest: reader.list(version, &rest).await?,
             sources: reader.list_each(version, sources).await?,
         };
-        if !has_same_chunks(&listed, &ingredients) {
+        if !has_same_chunks(&listed, &inputs) {
             let what = "the manifest lists other chunks than the original was rebuilt from";
             return Err(Failure::new(ErrorCode::Internal, what).into());
         }
@@ -217,13 +217,13 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         let (segment_sender, segments) = mpsc::channel(0);
         let (size_sender, sizes) = mpsc::unbounded();
 
-        let (_, rest, (ingredients, rebuilt)) = try_join3(
+        let (_, rest, (inputs, rebuilt)) = try_join3(
             self.walk_file(&reader, sources, segment_sender, size_sender).boxed(),
             rest_writer.write(empty_rest_track(), segments, |_, _| {}).err_into().boxed(),
             self.rebuild(&reader, sources, &rest_list, sizes).boxed(),
         )
         .await?;
-        Ok(StoredRecipes { rest, rest_parts: rest_writer.into_held_parts(), ingredients, rebuilt })
+        Ok(StoredRecipes { rest, rest_parts: rest_writer.into_held_parts(), inputs, rebuilt })
     }
 
     /// Makes the recipe of each chunk of the file. Sends their sizes, and segments of them.
@@ -266,22 +266,22 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         sources: &Sources,
         rest: &GrowingList,
         sizes: mpsc::UnboundedReceiver<RecipeSize>,
-    ) -> Result<(Ingredients, RebuiltOriginal), NotDerived> {
+    ) -> Result<(RebuildInputs, RebuiltOriginal), NotDerived> {
         let host = self.writer.host;
         let read_spool: ReadSpool<'_> = Box::new(|at, bytes| host.read_file(at, bytes).boxed());
         let spool = (self.method == ProofMethod::Spool).then_some(read_spool);
         let mut proof = Proof::new(reader, sources.lists.len(), spool);
 
         let copies = vec![ChunkList::default(); sources.lists.len()];
-        let mut ingredients = Ingredients { rest: ChunkList::default(), sources: copies };
+        let mut inputs = RebuildInputs { rest: ChunkList::default(), sources: copies };
         let mut steps = sizes.chunks(proof.step_chunks());
         while let Some(step) = steps.next().await {
             rest.wait_for_bytes(proof.rest_bytes_for(&step)).await;
-            update_ingredients(&mut ingredients, rest, sources);
+            update_rebuild_inputs(&mut inputs, rest, sources);
 
             let step_bytes = step.iter().map(|size| size.chunk_bytes as usize).sum();
             let _memory = host.reserve_memory(step_bytes).await;
-            proof.step(&ingredients, &step).await?;
+            proof.step(&inputs, &step).await?;
             if sources.are_final.load(Relaxed) {
                 host.on_event(UploadEvent::Progress(proof.bytes()));
             }
@@ -291,21 +291,21 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         for list in &sources.lists {
             list.wait_for_bytes(u64::MAX).await;
         }
-        update_ingredients(&mut ingredients, rest, sources);
-        Ok((ingredients, proof.finish()))
+        update_rebuild_inputs(&mut inputs, rest, sources);
+        Ok((inputs, proof.finish()))
     }
 }
 
-fn update_ingredients(ingredients: &mut Ingredients, rest: &GrowingList, sources: &Sources) {
-    rest.update_copy(&mut ingredients.rest);
-    for (list, copy) in sources.lists.iter().zip(&mut ingredients.sources) {
+fn update_rebuild_inputs(inputs: &mut RebuildInputs, rest: &GrowingList, sources: &Sources) {
+    rest.update_copy(&mut inputs.rest);
+    for (list, copy) in sources.lists.iter().zip(&mut inputs.sources) {
         list.update_copy(copy);
     }
 }
 
-fn has_same_chunks(a: &Ingredients, b: &Ingredients) -> bool {
-    let chunks_of = |ingredients: &Ingredients| {
-        let lists = ingredients.sources.iter().chain([&ingredients.rest]);
+fn has_same_chunks(a: &RebuildInputs, b: &RebuildInputs) -> bool {
+    let chunks_of = |inputs: &RebuildInputs| {
+        let lists = inputs.sources.iter().chain([&inputs.rest]);
         let chunks = |list: &ChunkList| Vec::from_iter(list.chunks().iter().map(|it| it.chunk));
         Vec::from_iter(lists.map(chunks))
     };

@@ -35,7 +35,7 @@ const BUFFERED_BYTES_MAX: usize = 128 << 20;
 
 /// A track that is completely stored.
 #[derive(Debug)]
-pub(crate) struct MadeTrack {
+pub(crate) struct FinishedTrack {
     pub(crate) stream: usize,
     pub(crate) track: Track,
     /// The fragments of each segment.
@@ -45,7 +45,7 @@ pub(crate) struct MadeTrack {
 /// The tracks that a pass has made, and those that failed.
 #[derive(Debug)]
 pub(crate) struct PassOutcome {
-    pub(crate) made: Vec<MadeTrack>,
+    pub(crate) made: Vec<FinishedTrack>,
     pub(crate) failed: Vec<(TrackPlan, TrackError)>,
     pub(crate) had_read_errors: bool,
 }
@@ -121,7 +121,7 @@ pub(crate) async fn run_pass<W: MediaHost>(
     program.kill().await;
     let (had_read_errors, written) = ended.map_err(PassError::Interrupted)??;
 
-    let made = |(at, track): (usize, Track)| MadeTrack {
+    let made = |(at, track): (usize, Track)| FinishedTrack {
         stream: tracks[at].stream,
         track,
         index: std::mem::take(&mut outputs[at].index),

@@ -94,7 +94,7 @@ struct History {
 
 /// How deriving an original has ended.
 #[derive(Debug)]
-enum Deriving {
+enum DeriveOutcome {
     Proven(Box<Derivation>),
     GivenUp(NotDerived),
     NotWorthTrying,
@@ -376,14 +376,14 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 recipes = self.original_file().convert_with_recipes(conversion).boxed().await?;
             }
             match self.derive_original(conversion, &sidecars, recipes).await? {
-                Deriving::Proven(derivation) => {
+                DeriveOutcome::Proven(derivation) => {
                     return self.commit_derived(conversion, &sidecars, *derivation).await;
                 }
-                Deriving::GivenUp(why) => {
+                DeriveOutcome::GivenUp(why) => {
                     self.host.on_event(UploadEvent::OriginalNotDerived(&why));
                     history.not_derived = Some(why);
                 }
-                Deriving::NotWorthTrying => {}
+                DeriveOutcome::NotWorthTrying => {}
             }
         }
 
@@ -410,11 +410,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         conversion: &Conversion,
         sidecars: &[Track],
         recipes: Option<StoredRecipes>,
-    ) -> Result<Deriving, AttemptError> {
+    ) -> Result<DeriveOutcome, AttemptError> {
         let tracks = conversion.tracks_with(sidecars);
         let is_complete = !conversion.transcodes_video() && conversion.has_main_track();
         if !is_complete || expected_saving(self.bytes, &tracks).is_none() {
-            return Ok(Deriving::NotWorthTrying);
+            return Ok(DeriveOutcome::NotWorthTrying);
         }
 
         let original = self.original_file();
@@ -436,8 +436,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         };
 
         Ok(match unless_cancelled(self.host, deriving.boxed()).await? {
-            Ok(derivation) => Deriving::Proven(Box::new(derivation)),
-            Err(why) => Deriving::GivenUp(why),
+            Ok(derivation) => DeriveOutcome::Proven(Box::new(derivation)),
+            Err(why) => DeriveOutcome::GivenUp(why),
         })
     }
 

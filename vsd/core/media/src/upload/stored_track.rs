@@ -14,7 +14,7 @@ use vsd_core_cluster::{
     },
     tier::{
         check::{record_failed_read, record_verified},
-        client::{SHORT_PATIENCE, TierClient},
+        client::{SHORT_RETRY_TIMEOUT, TierClient},
     },
 };
 use vsd_core_state::meta::{
@@ -95,7 +95,7 @@ async fn read_from_tier<N: NodeHost>(
     };
 
     let tier = asset.tier().ok_or_else(|| Failure::new(ErrorCode::Internal, "it has no tier"))?;
-    let client = TierClient::open(node, tier, SHORT_PATIENCE).await;
+    let client = TierClient::open(node, tier, SHORT_RETRY_TIMEOUT).await;
     let client = client.map_err(|failure| failed(failure, is_given_up))?;
     let error = match client.read_object(object).await {
         Ok(chunks) => return Ok(chunks),
@@ -107,7 +107,7 @@ async fn read_from_tier<N: NodeHost>(
         StoreError::Missing | StoreError::Changed => true,
         // An operator can still get it out of the archive.
         StoreError::Withheld(_) => false,
-        StoreError::Passing(_) | StoreError::Lasting(_) => {
+        StoreError::Transient(_) | StoreError::Lasting(_) => {
             asset.lost_object == Some(object.key.id) && client.tier.is_readable()
         }
     };

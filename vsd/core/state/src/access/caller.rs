@@ -26,9 +26,9 @@ pub const LOGIN_HINT: &str = "log in: `vsctl login --user NAME`, or with a token
 pub enum Caller {
     /// A caller without a valid token, who gets only what needs none.
     #[default]
-    Nobody,
+    Unauthenticated,
     /// Whoever reaches a library that requires no token.
-    Anybody,
+    AuthDisabled,
     /// A node of the cluster.
     Node(NodeId),
     /// The holder of a valid token: a session, an API token, a link or a join token.
@@ -116,8 +116,8 @@ impl Caller {
     #[must_use]
     pub fn has(&self, scope: Scope) -> bool {
         match self {
-            Self::Nobody => false,
-            Self::Anybody | Self::Node(_) => true,
+            Self::Unauthenticated => false,
+            Self::AuthDisabled | Self::Node(_) => true,
             Self::Token(holder) => {
                 let is_granted = match &holder.token.grant {
                     Grant::Session => true,
@@ -151,8 +151,8 @@ impl Caller {
     pub fn require(&self, need: Need) -> Result<(), Failure> {
         let denied = |why: String| Failure::new(ErrorCode::Denied, "not allowed").because(why);
         let TokenHolder { token, account } = match (self, need) {
-            (Self::Anybody | Self::Node(_), _) | (_, Need::Nothing) => return Ok(()),
-            (Self::Nobody, _) => {
+            (Self::AuthDisabled | Self::Node(_), _) | (_, Need::Nothing) => return Ok(()),
+            (Self::Unauthenticated, _) => {
                 return Err(Failure::new(
                     ErrorCode::Unauthenticated,
                     "this library needs a log-in",
@@ -209,9 +209,9 @@ impl Caller {
     #[must_use]
     pub fn viewer(&self) -> Option<ViewerId> {
         match self {
-            Self::Anybody => Some(ViewerId::FIRST),
+            Self::AuthDisabled => Some(ViewerId::FIRST),
             Self::Token(holder) if self.has(Scope::Read) => Some(ViewerId::of(&holder.account)),
-            Self::Token(_) | Self::Node(_) | Self::Nobody => None,
+            Self::Token(_) | Self::Node(_) | Self::Unauthenticated => None,
         }
     }
 

@@ -20,7 +20,7 @@ pub struct Widening {
     /// A rename has many videos with the same folders, owner and viewers.
     compared: HashMap<Move, Effect>,
     folder_links: Vec<FolderLink>,
-    gained: Gained,
+    gained: GainedAccess,
     /// How many videos some account or link no longer sees.
     pub narrowed: usize,
 }
@@ -49,7 +49,7 @@ struct FolderLink {
 
 /// Who sees something that they did not see before.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Gained {
+pub struct GainedAccess {
     /// How many videos are seen by somebody new.
     pub videos: usize,
     /// Whether a video loses all its viewers, and so is open to every account without a limit.
@@ -125,7 +125,7 @@ impl Widening {
             accounts,
             compared: HashMap::new(),
             folder_links,
-            gained: Gained::default(),
+            gained: GainedAccess::default(),
             narrowed: 0,
         })
     }
@@ -183,7 +183,7 @@ impl Widening {
 
     /// `None` if nobody sees more than before.
     #[must_use]
-    pub fn gained(self) -> Option<Gained> {
+    pub fn gained(self) -> Option<GainedAccess> {
         Some(self.gained).filter(|gained| gained.videos > 0)
     }
 }

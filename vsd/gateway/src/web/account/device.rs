@@ -49,7 +49,8 @@ const APPROVAL_TITLE: &str = "Log a TV in";
 /// Where the TV goes once it is logged in.
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Afterwards {
+#[schemars(rename = "Afterwards")]
+pub(crate) struct RedirectParams {
     /// The page that was asked for.
     next: String,
 }
@@ -67,7 +68,7 @@ pub(crate) async fn begin(
     State(gateway): Shared,
     call: Call,
     headers: HeaderMap,
-    Fields(Afterwards { next }): Fields<Afterwards, SMALL_FORM>,
+    Fields(RedirectParams { next }): Fields<RedirectParams, SMALL_FORM>,
 ) -> Reply {
     let user_agent = header_text(&headers, header::USER_AGENT).unwrap_or_default();
     let ticket = gateway.access.logins.devices.begin(
@@ -89,7 +90,7 @@ pub(crate) async fn code_page(
     State(gateway): Shared,
     call: Call,
     headers: HeaderMap,
-    Params(Afterwards { next }): Params<Afterwards>,
+    Params(RedirectParams { next }): Params<RedirectParams>,
 ) -> Reply {
     let ticket = Cookie::Device.value_in(&headers, call.uses_tls).unwrap_or_default();
     let state = gateway.access.logins.devices.poll(&gateway.node.meta, ticket, wall_ms())?;

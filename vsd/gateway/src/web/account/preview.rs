@@ -25,7 +25,7 @@ const FOLDERS_MAX: u32 = 100;
 
 /// The query string of the page.
 #[derive(Debug, Deserialize, JsonSchema)]
-pub(crate) struct Previewed {
+pub(crate) struct PreviewParams {
     /// The name of an account.
     name: String,
     /// How many cards to skip.
@@ -40,7 +40,7 @@ pub(super) fn url(name: &str, from: u64) -> String {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
-    Params(Previewed { name, from }): Params<Previewed>,
+    Params(PreviewParams { name, from }): Params<PreviewParams>,
 ) -> Reply {
     let library = gateway.library();
     let account = library.looking_as(&call.caller, &name).await?;

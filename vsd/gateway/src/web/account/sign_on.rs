@@ -43,10 +43,10 @@ pub(crate) async fn begin(
     Params(to): Params<Destination>,
 ) -> Reply {
     Ok(match provider_of(&gateway)?.begin(&gateway.node.meta, &to.next).await {
-        Ok(departure) => {
+        Ok(redirect) => {
             let cookie =
-                Cookie::SignOn.set(&departure.cookie, ATTEMPT_LIFETIME.as_secs(), call.uses_tls);
-            ([(header::SET_COOKIE, cookie)], Redirect::to(&departure.url)).into_response()
+                Cookie::SignOn.set(&redirect.cookie, ATTEMPT_LIFETIME.as_secs(), call.uses_tls);
+            ([(header::SET_COOKIE, cookie)], Redirect::to(&redirect.url)).into_response()
         }
         Err(failure) => explain(&gateway, &call, failure),
     })

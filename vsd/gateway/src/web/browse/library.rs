@@ -43,7 +43,7 @@ const ORDERS: [(&str, &str); 4] =
 /// The query string of the page.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Shown {
+pub(crate) struct LibraryParams {
     /// What to search for.
     #[serde(skip_serializing_if = "String::is_empty")]
     q: String,
@@ -59,7 +59,7 @@ pub(crate) struct Shown {
     from: Option<u64>,
 }
 
-impl Shown {
+impl LibraryParams {
     /// The URL of the page that shows this.
     fn url(&self) -> String {
         format!("/?{}", serde_urlencoded::to_string(self).unwrap_or_default())
@@ -87,17 +87,17 @@ impl Shown {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
-    Params(shown): Params<Shown>,
+    Params(params): Params<LibraryParams>,
 ) -> Reply {
     // Stale reads are then as new as can be, and the page also works without a quorum.
     gateway.library().freshest().await;
 
-    if !shown.tab.is_empty() || !shown.owner.is_empty() || shown.page.is_some() {
-        all_videos(&gateway, &call, &shown).await
-    } else if shown.q.trim().is_empty() {
+    if !params.tab.is_empty() || !params.owner.is_empty() || params.page.is_some() {
+        all_videos(&gateway, &call, &params).await
+    } else if params.q.trim().is_empty() {
         first_page(&gateway, &call).await
     } else {
-        search::page(&gateway, &call, &shown.q, shown.from.unwrap_or(0)).await
+        search::page(&gateway, &call, &params.q, params.from.unwrap_or(0)).await
     }
 }
 
@@ -118,83 +118,85 @@ async fn first_page(gateway: &Gateway, call: &Call) -> Reply {
 
     let content = html! {
         h1.unseen { "Library" }
-        @if rows.is_empty() { (why_empty(call, &Shown::default())) }
+        @if rows.is_empty() { (why_empty(call, &LibraryParams::default())) }
         @for row in rows { (row) }
     };
     Ok(Frame::titled("Library").around(call, content))
 }
 
-async fn all_videos(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
-    let query = shown.to_params().to_query()?;
+async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> Reply {
+    let query = params.to_params().to_query()?;
     let listed = gateway.library().list(&call.caller, &query, Consistency::Stale).await?;
-    let next = listed.next.map(|next| Shown { page: Some(next.to_text()), ..shown.clone() }.url());
-    let is_trash = shown.tab == TRASH_TAB;
+    let next = listed
+        .next
+        .map(|next| LibraryParams { page: Some(next.to_text()), ..params.clone() }.url());
+    let is_trash = params.tab == TRASH_TAB;
     let title = if is_trash { "Trash" } else { "All videos" };
     let keep = span(gateway.library().trash_keep()?);
 
     let content = html! {
         .heading {
             h1 {
-                @if shown.q.is_empty() { (title) } @else { "Videos with “" (shown.q) "”" }
-                @if !shown.owner.is_empty() { " of " (shown.owner) }
+                @if params.q.is_empty() { (title) } @else { "Videos with “" (params.q) "”" }
+                @if !params.owner.is_empty() { " of " (params.owner) }
             }
             @if !listed.items.is_empty() {
                 @if !is_trash {
-                    (orders(call, shown))
-                } @else if shown.q.is_empty() && shown.owner.is_empty() {
-                    (empty_trash_button(shown))
+                    (orders(call, params))
+                } @else if params.q.is_empty() && params.owner.is_empty() {
+                    (empty_trash_button(params))
                 }
-                (selection_bar(call, &shown.url(), is_trash))
+                (selection_bar(call, &params.url(), is_trash))
             }
         }
         @if is_trash {
             p.muted { "Videos stay here for " (keep) ", and are then deleted for good." }
         }
         (Cards::new(call, Purpose::Playing).of_videos(&listed.items))
-        @if listed.items.is_empty() { (why_empty(call, shown)) }
+        @if listed.items.is_empty() { (why_empty(call, params)) }
         (more_button(next))
     };
-    Ok(Frame { search: &shown.q, ..Frame::titled(title) }.around(call, content))
+    Ok(Frame { search: &params.q, ..Frame::titled(title) }.around(call, content))
 }
 
-fn empty_trash_button(shown: &Shown) -> Markup {
+fn empty_trash_button(params: &LibraryParams) -> Markup {
     html! {
         form method="post" action="/selection" {
-            input type="hidden" name="back" value=(shown.url());
+            input type="hidden" name="back" value=(params.url());
             button name="action" value="empty" { "Empty the trash" }
         }
     }
 }
 
 /// The tabs for the order, and for whoever uploads one for their own videos.
-fn orders(call: &Call, shown: &Shown) -> Markup {
-    let first_page = Shown { page: None, ..shown.clone() };
+fn orders(call: &Call, params: &LibraryParams) -> Markup {
+    let first_page = LibraryParams { page: None, ..params.clone() };
     let uploader = call.caller.holder().filter(|_| call.caller.has(Scope::Upload));
     html! {
         nav.tabs aria-label="Order" {
             @for (label, tab) in ORDERS {
-                @let target = Shown { tab: tab.to_owned(), ..first_page.clone() };
-                a href=(target.url()) aria-current=[(tab == shown.tab).then_some("page")] {
+                @let target = LibraryParams { tab: tab.to_owned(), ..first_page.clone() };
+                a href=(target.url()) aria-current=[(tab == params.tab).then_some("page")] {
                     (label)
                 }
             }
-            @if !shown.owner.is_empty() {
-                a href=(Shown { owner: String::new(), ..first_page }.url()) { "Everybody’s" }
+            @if !params.owner.is_empty() {
+                a href=(LibraryParams { owner: String::new(), ..first_page }.url()) { "Everybody’s" }
             } @else if let Some(uploader) = uploader {
-                a href=(Shown { owner: uploader.account.name.clone(), ..first_page }.url()) { "Only mine" }
+                a href=(LibraryParams { owner: uploader.account.name.clone(), ..first_page }.url()) { "Only mine" }
             }
         }
     }
 }
 
-fn why_empty(call: &Call, shown: &Shown) -> Markup {
+fn why_empty(call: &Call, params: &LibraryParams) -> Markup {
     html! {
         .empty {
-            @if !shown.q.is_empty() {
+            @if !params.q.is_empty() {
                 p { "No video has all these words." }
-            } @else if !shown.owner.is_empty() {
-                p { "You see no such video of " (shown.owner) "." }
-            } @else if shown.tab == TRASH_TAB {
+            } @else if !params.owner.is_empty() {
+                p { "You see no such video of " (params.owner) "." }
+            } @else if params.tab == TRASH_TAB {
                 p { "The trash is empty." }
             } @else {
                 p { "No videos yet." }

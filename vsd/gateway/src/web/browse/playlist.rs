@@ -31,7 +31,7 @@ use crate::{
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Shown {
+pub(crate) struct PlaylistParams {
     /// How many cards to skip.
     from: u64,
 }
@@ -40,7 +40,7 @@ pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(Shown { from }): Params<Shown>,
+    Params(PlaylistParams { from }): Params<PlaylistParams>,
 ) -> Reply {
     gateway.library().freshest().await;
     let request = v1::BrowseRequest {

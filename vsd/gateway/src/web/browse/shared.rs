@@ -28,7 +28,7 @@ use crate::{
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Shown {
+pub(crate) struct SharedFolderParams {
     /// The path of a subfolder, from the shared one on.
     folder: String,
     /// How many cards to skip.
@@ -38,15 +38,15 @@ pub(crate) struct Shown {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
-    Params(shown): Params<Shown>,
+    Params(params): Params<SharedFolderParams>,
 ) -> Reply {
     let shared =
         urls::shared_folder(&call).ok_or_else(|| not_found("shared folder without its link"))?;
-    let folder = shared.join(&shown.folder);
+    let folder = shared.join(&params.folder);
 
     gateway.library().freshest().await;
     let request = v1::BrowseRequest {
-        offset: shown.from,
+        offset: params.from,
         order: v1::Order::Oldest.into(),
         ..v1::BrowseRequest::of(v1::Shelf::Folder, folder.as_str(), PAGE_CARDS)
     };
@@ -58,8 +58,9 @@ pub(crate) async fn page(
         listed => listed?,
     };
 
-    let next = listed.next_offset(shown.from);
-    let url = |from: u64| with_query("", &[("folder", &shown.folder), ("from", &from.to_string())]);
+    let next = listed.next_offset(params.from);
+    let url =
+        |from: u64| with_query("", &[("folder", &params.folder), ("from", &from.to_string())]);
     let content = html! {
         @if folder != *shared { (way_back(&call, &folder.parent())) }
         .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }

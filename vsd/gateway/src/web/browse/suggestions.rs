@@ -27,7 +27,7 @@ const SUGGESTIONS: u32 = 6;
 /// The query string of the suggestions.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Typed {
+pub(crate) struct SuggestionParams {
     /// What is in the search box.
     q: String,
 }
@@ -35,10 +35,10 @@ pub(crate) struct Typed {
 pub(crate) async fn links(
     State(gateway): Shared,
     call: Call,
-    Params(typed): Params<Typed>,
+    Params(params): Params<SuggestionParams>,
 ) -> Reply {
     let request = v1::FindRequest {
-        text: typed.q,
+        text: params.q,
         limit: SUGGESTIONS,
         consistency: Consistency::Stale.into(),
         with_series: true,

@@ -38,7 +38,7 @@ const PAGE_LINES: u32 = 100;
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Shown {
+pub(crate) struct EditPlaylistParams {
     /// How many videos to skip.
     from: u64,
 }
@@ -76,7 +76,7 @@ pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(Shown { from }): Params<Shown>,
+    Params(EditPlaylistParams { from }): Params<EditPlaylistParams>,
 ) -> Reply {
     let request = v1::BrowseRequest {
         offset: from,

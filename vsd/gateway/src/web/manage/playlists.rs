@@ -28,7 +28,7 @@ use crate::{
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Shown {
+pub(crate) struct PlaylistsParams {
     /// How many cards to skip.
     from: u64,
     /// With these ids, it asks for the playlist to add them to.
@@ -39,7 +39,7 @@ pub(crate) struct Shown {
 
 /// What each form of that question sends along.
 #[derive(Serialize)]
-struct Adding<'a> {
+struct AddVideosFields<'a> {
     video: &'a [String],
     back: &'a str,
 }
@@ -57,18 +57,18 @@ pub(crate) struct NewPlaylistForm {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
-    Fields(shown): Fields<Shown>,
+    Fields(params): Fields<PlaylistsParams>,
 ) -> Reply {
-    if !shown.video.is_empty() {
-        return ask_about(&gateway, &call, &shown.video, on_this_site(&shown.back)).await;
+    if !params.video.is_empty() {
+        return ask_about(&gateway, &call, &params.video, on_this_site(&params.back)).await;
     }
 
-    let listed = read(&gateway, &call, "", shown.from, PAGE_CARDS).await?;
+    let listed = read(&gateway, &call, "", params.from, PAGE_CARDS).await?;
     let url = |from: u64| with_query("/playlist", &[("from", &from.to_string())]);
     let content = html! {
         h1 { "Playlists" }
         (Cards::new(&call, Purpose::Browsing).of_list(&listed))
-        (more_button(listed.next_offset(shown.from).map(url)))
+        (more_button(listed.next_offset(params.from).map(url)))
         details.panel { summary { "Make a playlist" } (new_playlist_form(&call, &[])) }
     };
     Ok(Frame::titled("Playlists").around(&call, content))
@@ -86,7 +86,7 @@ pub(super) async fn ask_about(
 
     let content = html! {
         form method="post" {
-            (hidden_fields(&Adding { video, back }))
+            (hidden_fields(&AddVideosFields { video, back }))
             ul.lines {
                 @for playlist in listed.playlists() {
                     li {

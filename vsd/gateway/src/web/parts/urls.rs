@@ -123,7 +123,7 @@ pub(crate) fn video_files(call: &Call, id: &str) -> String {
 pub(crate) fn may_be_embedded(call: &Call) -> bool {
     match call.caller.holder() {
         Some(holder) => holder.token.grant.may_be_embedded(),
-        None => call.link.is_some() || matches!(call.caller, Caller::Anybody),
+        None => call.link.is_some() || matches!(call.caller, Caller::AuthDisabled),
     }
 }
 

@@ -21,40 +21,40 @@ use crate::web::parts::{
 
 /// What becomes of the next video when this one ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Sequel {
+pub(super) enum AutoplayMode {
     /// It waits to be chosen.
     Offered,
     /// It follows after a few seconds, in which it can be cancelled.
     Announced,
-    AtOnce,
+    Immediate,
 }
 
-impl Sequel {
+impl AutoplayMode {
     /// As `assets/player/next.js` reads it.
     pub(super) fn as_str(self) -> &'static str {
         match self {
             Self::Offered => "offered",
             Self::Announced => "announced",
-            Self::AtOnce => "at-once",
+            Self::Immediate => "at-once",
         }
     }
 }
 
 /// The videos before and after this one.
 #[derive(Debug)]
-pub(super) struct Around {
+pub(super) struct WatchQueue {
     pub(super) neighbours: v1::Neighbours,
-    pub(super) sequel: Sequel,
+    pub(super) autoplay_mode: AutoplayMode,
     pub(super) list: ClipList,
     /// The playlist that they are of, if any.
     pub(super) playlist: Option<v1::Playlist>,
 }
 
-impl Around {
+impl WatchQueue {
     pub(super) fn nothing(list: ClipList) -> Self {
         Self {
             neighbours: v1::Neighbours::default(),
-            sequel: Sequel::Offered,
+            autoplay_mode: AutoplayMode::Offered,
             list,
             playlist: None,
         }
@@ -64,7 +64,7 @@ impl Around {
 pub(super) struct About<'a> {
     pub(super) video: &'a v1::Video,
     pub(super) detail: &'a v1::VideoDetail,
-    pub(super) around: &'a Around,
+    pub(super) queue: &'a WatchQueue,
     pub(super) may_change: bool,
     /// The size of its file, if it was a stream.
     pub(super) recording_bytes: Option<u64>,
@@ -73,7 +73,7 @@ pub(super) struct About<'a> {
 impl About<'_> {
     pub(super) fn markup(&self, call: &Call) -> Markup {
         let video = self.video;
-        let Around { neighbours, sequel, playlist, .. } = self.around;
+        let WatchQueue { neighbours, autoplay_mode, playlist, .. } = self.queue;
         let is_listed = video.status() != VideoStatus::Trashed;
         // Whoever came by a link can open no other page, and wants nothing but the video.
         let is_member = call.link.is_none();
@@ -87,7 +87,7 @@ impl About<'_> {
             p.muted {
                 @if !video.stream().is_open() { (format_length(video.duration_ms)) " · " }
                 (when_made(video))
-                @if (playlist.is_some() || *sequel != Sequel::Announced) && neighbours.count > 1 {
+                @if (playlist.is_some() || *autoplay_mode != AutoplayMode::Announced) && neighbours.count > 1 {
                     " · " (neighbours.number) " of " (neighbours.count)
                 }
                 @if is_member {
@@ -124,7 +124,7 @@ impl About<'_> {
             || html! { a href=(urls::folder_page_for(call, &folder)) { (folder.name()) } };
 
         html! {
-            @if let Some(playlist) = &self.around.playlist {
+            @if let Some(playlist) = &self.queue.playlist {
                 a href=(urls::playlist_page(call, &playlist.id)) { (playlist.name) }
             } @else if call.link.is_some() {
                 @if urls::shared_folder(call).is_some() { (to_folder()) }
@@ -132,7 +132,7 @@ impl About<'_> {
                 a href=(urls::series_page(&video.series)) { (video.series) } " › " (season_name(video.season))
             } @else if video.video_kind() == VideoKind::Film && video.status() == VideoStatus::Ready {
                 a href=(urls::film_page(&video.id)) { "About this film" }
-            } @else if self.around.list.timeline {
+            } @else if self.queue.list.timeline {
                 a href="/browse/timeline" { "Timeline" }
             } @else if !folder.is_top() {
                 (to_folder())
@@ -142,7 +142,7 @@ impl About<'_> {
 
     fn buttons(&self, call: &Call) -> Markup {
         let id = &self.video.id;
-        let Around { neighbours, sequel, list, .. } = self.around;
+        let WatchQueue { neighbours, autoplay_mode, list, .. } = self.queue;
         let may_download = call.caller.require(Need::Download).is_ok();
         let original =
             self.detail.tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
@@ -154,10 +154,10 @@ impl About<'_> {
             }
             @if let Some(next) = &neighbours.next {
                 a.button rel="next" href=(urls::play(call, &next.id, *list))
-                    data-sequel=(sequel.as_str()) {
+                    data-sequel=(autoplay_mode.as_str()) {
                     "Next: " (short_title(next))
                 }
-                @if *sequel == Sequel::Offered {
+                @if *autoplay_mode == AutoplayMode::Offered {
                     a.button href=(urls::play(call, id, ClipList { all: true, ..*list })) { "Play all" }
                 }
             }

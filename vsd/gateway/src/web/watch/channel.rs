@@ -17,7 +17,7 @@ use vsd_base::{
 };
 
 use super::{
-    about::Around,
+    about::WatchQueue,
     screen::{Screen, Setting},
 };
 use crate::{
@@ -32,13 +32,13 @@ use crate::{
 
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Wanted {
+pub(crate) struct ChannelParams {
     /// The last recording is played, until a stream is live.
     recording: bool,
 }
 
 /// A channel as a page shows it.
-struct Shown {
+struct ChannelView {
     channel: v1::Channel,
     /// `None` while it is off the air.
     screen: Option<Screen>,
@@ -49,23 +49,23 @@ pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    Params(wanted): Params<Wanted>,
+    Params(params): Params<ChannelParams>,
 ) -> Reply {
-    let shown = Shown::of(&gateway, &call, &name, wanted, Setting::Page).await?;
-    let channel = &shown.channel;
+    let view = ChannelView::of(&gateway, &call, &name, params, Setting::Page).await?;
+    let channel = &view.channel;
 
     let content = html! {
         .heading.channel {
             h2 dir="auto" { (channel.name) }
-            @if shown.screen.is_some() { (shown.other_choice()) }
+            @if view.screen.is_some() { (view.other_choice()) }
             @if channel.may_change {
                 a.button href=(urls::channel_settings(&channel.id)) { "Settings and key" }
             }
         }
-        @if let Some(screen) = &shown.screen {
-            (screen.article(&call, &Around::nothing(ClipList::default())))
+        @if let Some(screen) = &view.screen {
+            (screen.article(&call, &WatchQueue::nothing(ClipList::default())))
         } @else {
-            .film { (shown.off_air()) p.description dir="auto" { (channel.description) } }
+            .film { (view.off_air()) p.description dir="auto" { (channel.description) } }
         }
     };
 
@@ -74,9 +74,9 @@ pub(crate) async fn page(
     let head = html! {
         (preview(&call, &base, &channel.name, &channel.description, None))
         (oembed_link(&call, &base, &path))
-        (shown.follower(&call))
+        (view.follower(&call))
     };
-    Ok(Frame { head, ..shown.frame() }.around(&call, content))
+    Ok(Frame { head, ..view.frame() }.around(&call, content))
 }
 
 /// The page that has only the player. It takes no name, which another site could guess.
@@ -84,26 +84,26 @@ pub(crate) async fn embedded(
     State(gateway): Shared,
     call: Call,
     InPath(id): InPath<Uuid>,
-    Params(wanted): Params<Wanted>,
+    Params(params): Params<ChannelParams>,
 ) -> Reply {
-    let shown = Shown::of(&gateway, &call, &id.to_string(), wanted, Setting::Embedded).await?;
-    let content = match &shown.screen {
-        Some(screen) => html! { (screen.markup) .channel-choice { (shown.other_choice()) } },
-        None => shown.off_air(),
+    let view = ChannelView::of(&gateway, &call, &id.to_string(), params, Setting::Embedded).await?;
+    let content = match &view.screen {
+        Some(screen) => html! { (screen.markup) .channel-choice { (view.other_choice()) } },
+        None => view.off_air(),
     };
-    Ok(Frame { head: shown.follower(&call), ..shown.frame() }.embedded(&call, content))
+    Ok(Frame { head: view.follower(&call), ..view.frame() }.embedded(&call, content))
 }
 
-impl Shown {
+impl ChannelView {
     async fn of(
         gateway: &Gateway,
         call: &Call,
         name: &str,
-        wanted: Wanted,
+        params: ChannelParams,
         setting: Setting,
     ) -> Result<Self, Failure> {
         let channel = gateway.node.live.channel(call, name).await?;
-        let is_recording = wanted.recording && offers_recording(&channel);
+        let is_recording = params.recording && offers_recording(&channel);
         let current = channel.current.as_ref().map(|stream| &stream.video);
 
         let screen = match if is_recording { Some(&channel.last_recording) } else { current } {

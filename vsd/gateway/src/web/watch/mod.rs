@@ -37,7 +37,7 @@ use super::parts::{
     urls::{self, ClipList},
 };
 use crate::state::{Gateway, Shared};
-use about::{Around, Sequel};
+use about::{AutoplayMode, WatchQueue};
 use screen::{Screen, Setting};
 
 pub(crate) async fn page(
@@ -48,12 +48,12 @@ pub(crate) async fn page(
 ) -> Reply {
     let screen = Screen::of(&gateway, &call, &name, Setting::Page).await?;
     let video = &screen.video;
-    let around = match in_playlist(&gateway, &call, video, list).await? {
-        Some(around) => around,
+    let queue = match in_playlist(&gateway, &call, video, list).await? {
+        Some(queue) => queue,
         None if video.status() == VideoStatus::Ready => {
             videos_around(&gateway, &call, video, ClipList { playlist: None, ..list }).await?
         }
-        None => Around::nothing(list),
+        None => WatchQueue::nothing(list),
     };
 
     let summary = format!("{} {}", format_length(video.duration_ms), video.description);
@@ -62,7 +62,7 @@ pub(crate) async fn page(
         (preview(&call, &base, &video.title, summary.trim_end(), Some(&video.id)))
         (oembed_link(&call, &base, &urls::watch_page(&call, &video.id)))
     };
-    Ok(Frame { head, ..screen.frame(&video.title) }.around(&call, screen.article(&call, &around)))
+    Ok(Frame { head, ..screen.frame(&video.title) }.around(&call, screen.article(&call, &queue)))
 }
 
 /// The page that has only the player. It takes no title and no part of an id, which another site could
@@ -82,7 +82,7 @@ async fn in_playlist(
     call: &Call,
     video: &v1::Video,
     list: ClipList,
-) -> Result<Option<Around>, Failure> {
+) -> Result<Option<WatchQueue>, Failure> {
     let Some(id) = urls::shared_playlist(call).or(list.playlist) else { return Ok(None) };
     let playlist = match gateway.library().playlist(&call.caller, &id.to_string()).await {
         Err(failure) if failure.code == ErrorCode::NotFound => return Ok(None),
@@ -90,11 +90,14 @@ async fn in_playlist(
     };
 
     let neighbours = gateway.library().neighbours_in(&call.caller, &playlist, &video.id)?;
-    let sequel =
-        if video.video_kind() == VideoKind::Clip { Sequel::AtOnce } else { Sequel::Announced };
-    Ok((neighbours.count > 0).then_some(Around {
+    let autoplay_mode = if video.video_kind() == VideoKind::Clip {
+        AutoplayMode::Immediate
+    } else {
+        AutoplayMode::Announced
+    };
+    Ok((neighbours.count > 0).then_some(WatchQueue {
         neighbours,
-        sequel,
+        autoplay_mode,
         list,
         playlist: Some(playlist.described),
     }))
@@ -106,7 +109,7 @@ async fn videos_around(
     call: &Call,
     video: &v1::Video,
     list: ClipList,
-) -> Result<Around, Failure> {
+) -> Result<WatchQueue, Failure> {
     let library = gateway.library();
     let is_clip = video.video_kind() == VideoKind::Clip;
     let is_in_clip_list = is_clip && (list.all || list.timeline);
@@ -114,7 +117,12 @@ async fn videos_around(
         // A clip may be one of several parts, such as the first disc of a wedding.
         let neighbours = library.neighbours(&call.caller, &video.id).await?;
         if !is_clip || neighbours.count > 1 {
-            return Ok(Around { neighbours, sequel: Sequel::Announced, list, playlist: None });
+            return Ok(WatchQueue {
+                neighbours,
+                autoplay_mode: AutoplayMode::Announced,
+                list,
+                playlist: None,
+            });
         }
     }
 
@@ -122,8 +130,8 @@ async fn videos_around(
     let order = if call.link.is_some() { v1::Order::Oldest } else { v1::Order::Name };
     let in_folder = (!list.timeline).then_some(order);
     let neighbours = library.neighbours_of_clip(&call.caller, &video.id, in_folder).await?;
-    let sequel = if list.all { Sequel::AtOnce } else { Sequel::Offered };
-    Ok(Around { neighbours, sequel, list, playlist: None })
+    let autoplay_mode = if list.all { AutoplayMode::Immediate } else { AutoplayMode::Offered };
+    Ok(WatchQueue { neighbours, autoplay_mode, list, playlist: None })
 }
 
 /// What the forms on the page of a video send.

@@ -16,7 +16,7 @@ use vsd_base::{
 };
 
 use super::{
-    about::Sequel,
+    about::AutoplayMode,
     screen::{Screen, Setting},
 };
 use crate::{state::Shared, web::parts::urls};
@@ -24,7 +24,7 @@ use crate::{state::Shared, web::parts::urls};
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct Wanted {
+pub(crate) struct WatchPlaylistParams {
     /// The id of the video to begin with; the first by default.
     video: String,
 }
@@ -33,13 +33,13 @@ pub(crate) async fn embedded(
     State(gateway): Shared,
     call: Call,
     InPath(id): InPath<Uuid>,
-    Params(wanted): Params<Wanted>,
+    Params(params): Params<WatchPlaylistParams>,
 ) -> Reply {
     let library = gateway.library();
     library.freshest().await;
     let playlist = library.playlist(&call.caller, &id.to_string()).await?;
 
-    let named = wanted.video.parse().ok().filter(|video| playlist.videos.contains(video));
+    let named = params.video.parse().ok().filter(|video| playlist.videos.contains(video));
     let video = named.or(playlist.videos.first().copied());
     let video = video
         .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no video yet"))?
@@ -56,7 +56,7 @@ pub(crate) async fn embedded(
             @if let Some(previous) = &previous { a.button rel="prev" href=(url(previous)) { "Previous" } }
             span.button { (number) " of " (count) }
             @if let Some(next) = &next {
-                a.button rel="next" href=(url(next)) data-sequel=(Sequel::AtOnce.as_str()) { "Next" }
+                a.button rel="next" href=(url(next)) data-sequel=(AutoplayMode::Immediate.as_str()) { "Next" }
             }
         }
     };

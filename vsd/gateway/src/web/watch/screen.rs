@@ -8,7 +8,7 @@ use vsd_core_state::meta::table::Role;
 use vsd_meta::meta::cluster_view::addrs_with_role;
 
 use super::{
-    about::{About, Around},
+    about::{About, WatchQueue},
     player::Player,
     stream,
 };
@@ -90,9 +90,9 @@ impl Screen {
     }
 
     /// The player, what is known of its video, and the messages.
-    pub(super) fn article(&self, call: &Call, around: &Around) -> Markup {
+    pub(super) fn article(&self, call: &Call, queue: &WatchQueue) -> Markup {
         let &Self { ref video, ref detail, may_change, recording_bytes, .. } = self;
-        let about = About { video, detail, around, may_change, recording_bytes };
+        let about = About { video, detail, queue, may_change, recording_bytes };
         let has_chat_beside = video.stream() != StreamState::None;
 
         html! {

@@ -85,7 +85,7 @@ async fn a_trashed_video_does_not_play() {
     library.add_video("Tide").await;
     library.trash(&anybody(), "Tide").await;
 
-    let played = library.local().find_playable(&Caller::Anybody, "Tide");
+    let played = library.local().find_playable(&Caller::AuthDisabled, "Tide");
 
     assert!(refused(played, ErrorCode::NotFound).contains("in the trash"));
 }
@@ -111,7 +111,7 @@ async fn a_purged_video_can_be_neither_found_nor_restored() {
     let purged = library.change(&anybody(), &id, Change::Purge, false).await;
 
     assert_eq!(purged.expect("it is purged").title, "Tide");
-    refused(library.find(&Caller::Anybody, &id).await, ErrorCode::NotFound);
+    refused(library.find(&Caller::AuthDisabled, &id).await, ErrorCode::NotFound);
     refused(library.change(&anybody(), &id, Change::Restore, false).await, ErrorCode::NotFound);
     assert_eq!(library.titles(&anybody()).await, ["Other"]);
 }

@@ -32,7 +32,7 @@ fn query(filter: Option<&str>, sort: Option<&str>) -> Query {
 async fn read_all(library: &TempLibrary, mut query: Query) -> Vec<String> {
     let mut titles = Vec::new();
     loop {
-        let page = library.list(&Caller::Anybody, &query, Consistency::Linearizable).await;
+        let page = library.list(&Caller::AuthDisabled, &query, Consistency::Linearizable).await;
         let page = page.expect("it is listed");
         assert!(page.items.len() <= query.limit);
         titles.extend(titles_of(page.items));
@@ -117,6 +117,6 @@ async fn a_wrong_page_token_a_long_page_and_too_many_words_are_invalid() {
         v1::ListVideosRequest { limit: PAGE_ITEMS_MAX + 1, ..Default::default() },
         v1::ListVideosRequest { words: vec!["a".to_owned(); 101], ..Default::default() },
     ] {
-        refused(library.scan(&Caller::Anybody, request).await, ErrorCode::Invalid);
+        refused(library.scan(&Caller::AuthDisabled, request).await, ErrorCode::Invalid);
     }
 }

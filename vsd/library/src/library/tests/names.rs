@@ -54,10 +54,10 @@ async fn every_operation_names_the_video_that_it_has_not_found() {
     library.add_video("Tide").await;
 
     for name in [UNKNOWN_ID, "No Such Video", "zzzz"] {
-        let shown = library.detail(&Caller::Anybody, name, Consistency::Linearizable).await;
+        let shown = library.detail(&Caller::AuthDisabled, name, Consistency::Linearizable).await;
         assert!(refused(shown, ErrorCode::NotFound).contains(name));
 
-        let played = library.local().find_playable(&Caller::Anybody, name);
+        let played = library.local().find_playable(&Caller::AuthDisabled, name);
         assert!(refused(played, ErrorCode::NotFound).contains(name));
 
         for change in every_change() {

@@ -27,7 +27,7 @@ use crate::{
 
 /// A call to a library that requires no token.
 pub(super) fn anybody() -> Call {
-    call_of(Caller::Anybody)
+    call_of(Caller::AuthDisabled)
 }
 
 /// Requires a failure with this code, and returns its text.

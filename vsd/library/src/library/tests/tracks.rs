@@ -41,7 +41,7 @@ async fn remove(library: &TempLibrary, track: &str) -> Result<v1::RemoveTrackRes
 }
 
 async fn track_names(library: &TempLibrary) -> Vec<String> {
-    let detail = library.detail(&Caller::Anybody, "Tide", Consistency::Linearizable).await;
+    let detail = library.detail(&Caller::AuthDisabled, "Tide", Consistency::Linearizable).await;
     let mut names: Vec<_> =
         detail.expect("it is found").tracks.into_iter().map(|track| track.name).collect();
     names.sort();

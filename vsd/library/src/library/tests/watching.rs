@@ -156,9 +156,12 @@ async fn positions_are_stored_at_most_once_a_second_and_the_last_one_wins() {
 async fn a_language_is_stored_by_its_short_code() {
     let library = TempLibrary::new().await;
 
-    library.set_languages(&Caller::Anybody, languages(Some("deu"), None)).await.expect("valid");
+    library
+        .set_languages(&Caller::AuthDisabled, languages(Some("deu"), None))
+        .await
+        .expect("valid");
 
-    let stored = library.languages(&Caller::Anybody).expect("readable");
+    let stored = library.languages(&Caller::AuthDisabled).expect("readable");
     assert_eq!(stored, Some(languages(Some("de"), None)));
 }
 
@@ -166,9 +169,9 @@ async fn a_language_is_stored_by_its_short_code() {
 async fn a_language_that_is_left_out_stays_and_an_empty_one_is_forgotten() {
     let library = TempLibrary::new().await;
     let both = languages(Some("de"), Some("off"));
-    library.set_languages(&Caller::Anybody, both).await.expect("they are valid");
+    library.set_languages(&Caller::AuthDisabled, both).await.expect("they are valid");
 
-    let left = library.set_languages(&Caller::Anybody, languages(Some(""), None)).await;
+    let left = library.set_languages(&Caller::AuthDisabled, languages(Some(""), None)).await;
 
     assert_eq!(left.expect("it is valid"), languages(None, Some("off")));
 }
@@ -177,7 +180,7 @@ async fn a_language_that_is_left_out_stays_and_an_empty_one_is_forgotten() {
 async fn text_that_is_no_language_is_refused() {
     let library = TempLibrary::new().await;
 
-    let set = library.set_languages(&Caller::Anybody, languages(Some("?!"), None)).await;
+    let set = library.set_languages(&Caller::AuthDisabled, languages(Some("?!"), None)).await;
 
     refused(set, ErrorCode::Invalid);
 }

@@ -10,7 +10,7 @@ use vs_core::media::mp4::Sample;
 use vsd_core_state::stream_format::AudioFormat;
 
 use super::{
-    output::{MadePiece, muxer_args},
+    output::{EncodedPiece, muxer_args},
     plan::{FRAME_SAMPLES, Plan, SAMPLE_RATE},
 };
 use crate::{
@@ -78,7 +78,7 @@ impl<'a> AudioCutter<'a> {
     }
 
     /// Returns the pieces that end before this frame, but never the last one.
-    pub(super) fn push(&mut self, frame: Sample) -> Vec<MadePiece> {
+    pub(super) fn push(&mut self, frame: Sample) -> Vec<EncodedPiece> {
         let Ok(time) = u64::try_from(frame.time) else { return Vec::new() };
         let place = (time + FRAME_SAMPLES / 2) / FRAME_SAMPLES;
         if !(self.next_place()..first_frame(self.plan, self.pieces.end)).contains(&place) {
@@ -95,18 +95,18 @@ impl<'a> AudioCutter<'a> {
     }
 
     /// Returns the remaining pieces.
-    pub(super) fn finish(mut self) -> Vec<MadePiece> {
+    pub(super) fn finish(mut self) -> Vec<EncodedPiece> {
         self.pieces.clone().map(|_| self.close()).collect()
     }
 
-    fn close(&mut self) -> MadePiece {
+    fn close(&mut self) -> EncodedPiece {
         let no = self.pieces.start;
         self.fill_until(first_frame(self.plan, no + 1));
         self.pieces.start += 1;
 
         let frames = std::mem::take(&mut self.open);
         let fragments = frames.chunks(FRAGMENT_FRAMES).map(|run| audio_fragment(run, &self.format));
-        MadePiece { no, init: init(self.plan), bytes: Vec::from_iter(fragments).concat().into() }
+        EncodedPiece { no, init: init(self.plan), bytes: Vec::from_iter(fragments).concat().into() }
     }
 
     fn next_place(&self) -> u64 {

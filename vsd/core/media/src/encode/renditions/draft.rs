@@ -24,7 +24,7 @@ use vsd_core_state::meta::{
     },
 };
 
-use super::{output::MadePiece, plan::Plan, run::Encoded};
+use super::{output::EncodedPiece, plan::Plan, run::Encoded};
 
 /// How often a piece is proposed while others come first, or its video moves.
 const COMMIT_ATTEMPTS: u32 = 30;
@@ -96,7 +96,7 @@ impl<N: NodeHost> DraftWriter<'_, N> {
 
     async fn write_chunks(
         &self,
-        piece: &MadePiece,
+        piece: &EncodedPiece,
         place: DraftPlace,
         layout: &Layout,
     ) -> Result<PieceChunks, Failure> {

@@ -12,7 +12,7 @@ use vsd_core_cluster::cluster::{MetaState, NodeHost};
 use vsd_core_state::meta::table::{AssetRecord, JobRecord};
 
 use super::{
-    draft::DraftReader, h264::H264Encoder, output::MadePiece, plan::Plan, run, source::Source,
+    draft::DraftReader, h264::H264Encoder, output::EncodedPiece, plan::Plan, run, source::Source,
 };
 use crate::{
     encode::{
@@ -21,7 +21,7 @@ use crate::{
     },
     upload::{
         index::{index_commands, index_segment},
-        pass::MadeTrack,
+        pass::FinishedTrack,
         writer::ChunkedSegment,
     },
 };
@@ -70,7 +70,7 @@ pub(crate) async fn write_track<N: NodeHost>(
 async fn read_draft<N: NodeHost>(
     new: &NewTrack<'_, N>,
     plan: &Plan,
-    mut pieces: mpsc::Sender<MadePiece>,
+    mut pieces: mpsc::Sender<EncodedPiece>,
 ) -> Result<(), Failure> {
     let node = new.writer.host.0;
     let draft = DraftReader::open(node, &node.local_state().view(), &new.asset, plan)?;
@@ -78,7 +78,7 @@ async fn read_draft<N: NodeHost>(
 
     for no in 0..plan.piece_count() {
         let bytes = draft.chunks(no).await?.concat().into();
-        pieces.send(MadePiece { no, init: init.clone(), bytes }).await.map_err(invalid)?;
+        pieces.send(EncodedPiece { no, init: init.clone(), bytes }).await.map_err(invalid)?;
     }
     Ok(())
 }
@@ -87,7 +87,7 @@ async fn encode_all<N: NodeHost>(
     new: &NewTrack<'_, N>,
     plan: &Plan,
     ffmpeg: &impl Encoder,
-    mut pieces: mpsc::Sender<MadePiece>,
+    mut pieces: mpsc::Sender<EncodedPiece>,
 ) -> Result<(), Failure> {
     let node = new.writer.host.0;
     let source = Source::open(node, &node.local_state().view(), &new.asset, plan)?;
@@ -117,13 +117,13 @@ async fn encode_all<N: NodeHost>(
 async fn write_pieces<N: NodeHost>(
     new: &NewTrack<'_, N>,
     plan: &Plan,
-    mut pieces: mpsc::Receiver<MadePiece>,
-) -> Result<MadeTrack, Failure> {
+    mut pieces: mpsc::Receiver<EncodedPiece>,
+) -> Result<FinishedTrack, Failure> {
     let first = pieces.next().await.ok_or_else(|| invalid("the rendition has no piece"))?;
     let track = Track { init: first.init.to_vec(), ..plan.track.clone() };
 
     let mut index = Vec::new();
-    let segments = stream::iter([first]).chain(pieces).map(|MadePiece { no, init, bytes }| {
+    let segments = stream::iter([first]).chain(pieces).map(|EncodedPiece { no, init, bytes }| {
         index.push(index_segment([&init[..], &bytes].concat()));
         ChunkedSegment {
             start_us: plan.start_us(no),
@@ -133,5 +133,5 @@ async fn write_pieces<N: NodeHost>(
         }
     });
     let track = new.writer.write(track, segments, |_, _| {}).await?;
-    Ok(MadeTrack { stream: 0, track, index })
+    Ok(FinishedTrack { stream: 0, track, index })
 }

@@ -28,7 +28,7 @@ pub(super) fn muxer_args() -> String {
 
 /// One piece, as players get it.
 #[derive(Clone, Debug)]
-pub(super) struct MadePiece {
+pub(super) struct EncodedPiece {
     pub(super) no: u32,
     pub(super) init: Bytes,
     pub(super) bytes: Bytes,

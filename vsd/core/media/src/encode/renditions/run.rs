@@ -13,7 +13,7 @@ use vsd_core_cluster::cluster::NodeHost;
 use super::{
     audio::{self, AudioCutter},
     h264::H264Encoder,
-    output::{FrameReader, MadePiece},
+    output::{EncodedPiece, FrameReader},
     plan::Plan,
     source::Source,
     video::{Pictures, VideoCutter},
@@ -26,7 +26,7 @@ use crate::{
 /// The frames of one piece.
 #[derive(Debug)]
 pub(super) enum Encoded {
-    Audio(MadePiece),
+    Audio(EncodedPiece),
     Video(Pictures),
 }
 
@@ -39,7 +39,7 @@ impl Encoded {
     }
 
     /// `init` is that of the pieces so far, and empty if there are none.
-    pub(super) fn package(&self, plan: &Plan, init: &[u8]) -> MadePiece {
+    pub(super) fn package(&self, plan: &Plan, init: &[u8]) -> EncodedPiece {
         match self {
             Self::Audio(piece) => piece.clone(),
             Self::Video(pictures) => pictures.package(plan, init),

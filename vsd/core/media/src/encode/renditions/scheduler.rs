@@ -53,7 +53,7 @@ use super::{
     encoder_host::{EncoderHost, RunEvent},
     leased_run::{LeasedRun, RunError},
     queue::{OpenRun, Urgency},
-    survey::{Needed, Surveyor, is_available},
+    survey::{PendingRendition, Surveyor, is_available},
 };
 use crate::encode::{blockers::is_short_of_space, encoder::Priority};
 
@@ -85,7 +85,7 @@ pub async fn keep_making_pieces(node: &impl NodeHost, encoder_host: &impl Encode
         starts,
         surveyor: Surveyor::default(),
         runs: BTreeMap::new(),
-        setbacks: BTreeMap::new(),
+        retry_states: BTreeMap::new(),
         // It differs from those before a restart.
         last_serial: node.wall_ms() << 10,
     };
@@ -120,7 +120,7 @@ struct Scheduler<'a, N, W> {
     starts: mpsc::UnboundedSender<(LeasedRun, AbortRegistration)>,
     surveyor: Surveyor,
     runs: BTreeMap<LeaseId, Running>,
-    setbacks: BTreeMap<RenditionKey, Setback>,
+    retry_states: BTreeMap<RenditionKey, RetryState>,
     last_serial: u64,
 }
 
@@ -139,7 +139,7 @@ impl Drop for Running {
 }
 
 #[derive(PartialEq, Eq)]
-enum Taking {
+enum LeaseOutcome {
     Begun,
     /// Another worker was first, so the survey is out of date.
     TooLate,
@@ -148,7 +148,7 @@ enum Taking {
 }
 
 #[derive(Default)]
-struct Setback {
+struct RetryState {
     /// By the piece at which a run has failed.
     failures: BTreeMap<u32, u32>,
     retry_at: Duration,
@@ -170,7 +170,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
         let survey = self.surveyor.survey(&self.node.local_state().view(), is_alive)?;
 
         self.review_runs(&survey.needed);
-        self.setbacks.retain(|key, _| survey.needed.iter().any(|needed| needed.key == *key));
+        self.retry_states.retain(|key, _| survey.needed.iter().any(|needed| needed.key == *key));
         if !survey.needed.is_empty() && !is_short_of_space(self.node)? {
             self.begin_next(&survey.needed).await?;
         }
@@ -186,7 +186,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
     }
 
     /// Stops the runs that have lost their lease, and those that give way to a viewer.
-    fn review_runs(&mut self, all: &[Needed]) {
+    fn review_runs(&mut self, all: &[PendingRendition]) {
         self.runs.retain(|id, run| {
             let urgency = all.iter().find_map(|needed| {
                 let lease = needed.leases.iter().find(|lease| lease.id == *id)?;
@@ -205,7 +205,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
     }
 
     /// Renews this node's leases, and releases those whose run has ended.
-    async fn tend_leases(&self, needed: &Needed) -> Result<(), Failure> {
+    async fn tend_leases(&self, needed: &PendingRendition) -> Result<(), Failure> {
         let renew_before = {
             let state = self.node.local_state();
             state
@@ -227,7 +227,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
         Ok(())
     }
 
-    async fn begin_next(&mut self, all: &[Needed]) -> Result<(), Failure> {
+    async fn begin_next(&mut self, all: &[PendingRendition]) -> Result<(), Failure> {
         let encoders = self.announce_encoders().await?;
         let Some(&preferred) = encoders.first() else {
             return Err(Failure::new(ErrorCode::Internal, "no encoder works").hint("vsctl doctor"));
@@ -253,7 +253,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
                 (!needed.plan.is_audio()).then(|| needed.record.encoder.unwrap_or(preferred));
             if let Some(other) = encoder.filter(|encoder| !encoders.contains(encoder)) {
                 self.replace_if_unavailable(&needed.key, other, preferred).await?;
-            } else if self.take(needed, run, job, encoder).await? != Taking::NotAllowed {
+            } else if self.take(needed, run, job, encoder).await? != LeaseOutcome::NotAllowed {
                 break;
             }
         }
@@ -263,11 +263,11 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
     /// Asks for the lease, and starts the run.
     async fn take(
         &mut self,
-        needed: &Needed,
+        needed: &PendingRendition,
         run: OpenRun,
         job: Option<JobId>,
         encoder: Option<EncoderId>,
-    ) -> Result<Taking, Failure> {
+    ) -> Result<LeaseOutcome, Failure> {
         self.last_serial += 1;
         let lease = LeaseId { node: self.node.node_id(), serial: self.last_serial };
         let take = PieceCommand::Take(RunRequest {
@@ -280,10 +280,10 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
             replaces: needed.abandoned.iter().copied().chain(run.replaces).collect(),
         });
         if !self.would_accept(&needed.key, &take) {
-            return Ok(Taking::NotAllowed);
+            return Ok(LeaseOutcome::NotAllowed);
         }
         if !self.propose(&needed.key, take).await? {
-            return Ok(Taking::TooLate);
+            return Ok(LeaseOutcome::TooLate);
         }
 
         // The next step has to find the lease, and garbage collection needs chunks to be sent with a
@@ -310,7 +310,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
             priority: if job.is_some() { Priority::Lowest } else { Priority::Low },
         };
         let _ = self.starts.unbounded_send((leased, registration));
-        Ok(Taking::Begun)
+        Ok(LeaseOutcome::Begun)
     }
 
     /// After a failure, a rendition is tried again, falls back to x264, or fails.
@@ -333,8 +333,8 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
         });
 
         let Some(asset) = self.node.local_state().view().asset(key.asset)? else { return Ok(()) };
-        let setback = self.setbacks.entry(key.clone()).or_default();
-        setback.retry_at = self.node.now() + self.node.timing().encode_retry;
+        let retry_state = self.retry_states.entry(key.clone()).or_default();
+        retry_state.retry_at = self.node.now() + self.node.timing().encode_retry;
 
         // A node or a tier that is away is no fault of the video, and lost chunks are. Nor is it one
         // that a device takes only so many runs at once.
@@ -348,7 +348,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
 
         let record = asset.rendition(&key.name);
         let failures =
-            setback.failures.entry(record.stored.first_missing(run.pieces.start)).or_default();
+            retry_state.failures.entry(record.stored.first_missing(run.pieces.start)).or_default();
         *failures += 1;
         let is_hopeless = *failures >= ATTEMPTS_MAX;
 
@@ -370,7 +370,7 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
         let encoders = self.encoder_host.encoders().await;
 
         if let Some(&to) = encoders.iter().find(|encoder| encoder.kind == EncoderKind::X264) {
-            self.setbacks.remove(key);
+            self.retry_states.remove(key);
             if encoders.contains(&from) {
                 self.propose(key, PieceCommand::ChangeEncoder { from, to }).await?;
             }
@@ -418,10 +418,10 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
     }
 
     fn is_set_back(&self, key: &RenditionKey) -> bool {
-        self.setbacks.get(key).is_some_and(|setback| self.node.now() < setback.retry_at)
+        self.retry_states.get(key).is_some_and(|retry_state| self.node.now() < retry_state.retry_at)
     }
 
-    fn has_room(&self, needed: &Needed, urgency: Urgency) -> bool {
+    fn has_room(&self, needed: &PendingRendition, urgency: Urgency) -> bool {
         let kind = needed.plan.track.kind;
         if urgency.is_pressing() {
             self.has_free_slot(kind)

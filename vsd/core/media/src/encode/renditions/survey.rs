@@ -21,7 +21,7 @@ use crate::{encode::blockers::waits_for_tier, playlists::presentation::Presentat
 
 /// A rendition that a viewer or a job needs pieces of.
 #[derive(Debug)]
-pub(super) struct Needed {
+pub(super) struct PendingRendition {
     pub(super) key: RenditionKey,
     pub(super) plan: Arc<Plan>,
     pub(super) record: RenditionRecord,
@@ -33,7 +33,7 @@ pub(super) struct Needed {
     wanted: Vec<u32>,
 }
 
-impl Needed {
+impl PendingRendition {
     pub(super) fn queue(&self) -> Queue<'_> {
         Queue {
             plan: &self.plan,
@@ -47,7 +47,7 @@ impl Needed {
 #[derive(Debug, Default)]
 pub(super) struct Survey {
     /// In the order of their jobs.
-    pub(super) needed: Vec<Needed>,
+    pub(super) needed: Vec<PendingRendition>,
     /// Jobs name these, but their videos have nothing to make them of.
     pub(super) without_source: Vec<RenditionKey>,
 }
@@ -98,7 +98,15 @@ impl Surveyor {
             let abandoned =
                 leases.extract_if(.., |lease| !is_alive(lease.id)).map(|it| it.id).collect();
             let job = job.filter(|job| !is_encoded_whole(&asset, *job));
-            survey.needed.push(Needed { key, plan, record, job, leases, abandoned, wanted });
+            survey.needed.push(PendingRendition {
+                key,
+                plan,
+                record,
+                job,
+                leases,
+                abandoned,
+                wanted,
+            });
         }
         Ok(survey)
     }

@@ -10,7 +10,7 @@ use vs_core::{error::Failure, limit::FRAGMENT_MS_MAX, media::mp4::Sample};
 use vsd_core_state::stream_format::VideoFormat;
 
 use super::{
-    output::{MadePiece, video_format},
+    output::{EncodedPiece, video_format},
     plan::Plan,
 };
 use crate::{
@@ -90,7 +90,7 @@ impl<'a> VideoCutter<'a> {
 
 impl Pictures {
     /// Writes the piece for this init segment, which is empty if no piece has settled it yet.
-    pub(super) fn package(&self, plan: &Plan, init: &[u8]) -> MadePiece {
+    pub(super) fn package(&self, plan: &Plan, init: &[u8]) -> EncodedPiece {
         let timescale = plan.timescale();
         let delay = (REORDER_FRAMES * u64::from(timescale) * 1_000).div_ceil(plan.fps_milli());
         let delay = u32::try_from(delay).unwrap_or(timescale);
@@ -104,7 +104,7 @@ impl Pictures {
         }
 
         let span = plan.start_ticks(self.no)..plan.start_ticks(self.no + 1);
-        MadePiece {
+        EncodedPiece {
             no: self.no,
             init: delayed_video_init(&format, timescale, delay),
             bytes: fragments(&frames, span, timescale, delay.into()),

@@ -26,7 +26,7 @@ impl ApplyContext<'_, '_> {
 
     /// Refuses tracks from which their derived original cannot be rebuilt. Each track was checked
     /// against its parts before.
-    pub(crate) fn check_ingredients(
+    pub(crate) fn check_rebuild_inputs(
         &self,
         asset: AssetId,
         version: Version,

@@ -10,7 +10,7 @@ use super::{
     context::{ApplyContext, ApplyError, ApplyResult},
     drafts::next_stale_encoding,
     journal::expired_events,
-    stream_upkeep::next_chore,
+    stream_upkeep::next_upkeep_task,
 };
 use crate::meta::{
     kv::{KvStore, TableError},
@@ -127,7 +127,7 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
     Ok(first_cleanup(tables, AssetId::default())?.is_some()
         || !expired_events(View::new(tables), 1)?.is_empty()
         || next_stale_encoding(View::new(tables))?.is_some()
-        || next_chore(View::new(tables))?.is_some())
+        || next_upkeep_task(View::new(tables))?.is_some())
 }
 
 /// The first asset that waits for cleanup, starting at `from`.
@@ -143,8 +143,8 @@ impl ApplyContext<'_, '_> {
         let limit = limit.clamp(1, STEP_RECORDS_MAX);
         let mut records = 0;
         // Ending a long stream is a whole step's work, so there is one of these at a time.
-        if let Some((chore, stream)) = next_chore(self.view())? {
-            self.do_chore(chore, stream)?;
+        if let Some((task, stream)) = next_upkeep_task(self.view())? {
+            self.run_upkeep_task(task, stream)?;
             records += 1;
         }
         if let Some(encoding) = next_stale_encoding(self.view())? {

@@ -149,7 +149,7 @@ impl ApplyContext<'_, '_> {
         asset.tracks.extend_from_slice(played);
         self.check_added_tracks(&asset, std::slice::from_ref(rest))?;
         asset.tracks.push(rest.clone());
-        self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
+        self.check_rebuild_inputs(asset.id, asset.version, &asset.tracks)?;
 
         if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
             return self.end_as_duplicate(upload, duplicate);

@@ -101,7 +101,7 @@ impl ApplyContext<'_, '_> {
         asset.tracks.extend(old.tracks.iter().filter(|track| track.is_draft()).cloned());
         self.discard_outdated_renditions(old, &mut asset);
         asset.forget_loss_outside_tiers();
-        self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
+        self.check_rebuild_inputs(asset.id, asset.version, &asset.tracks)?;
         Ok(asset)
     }
 

@@ -16,7 +16,7 @@ use crate::meta::{
 const UNPLANNED_KEEP_MS: u64 = 3_600_000;
 
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Chore {
+pub(super) enum UpkeepTask {
     /// Its publisher has not come back, or it has reached the greatest length.
     End,
     /// Its node has died before anything was recorded, so it is scheduled again.
@@ -27,24 +27,28 @@ pub(super) enum Chore {
     Remove,
 }
 
-pub(super) fn next_chore(view: View<'_>) -> Result<Option<(Chore, StreamRecord)>, TableError> {
+pub(super) fn next_upkeep_task(
+    view: View<'_>,
+) -> Result<Option<(UpkeepTask, StreamRecord)>, TableError> {
     for stream in view.open_streams()? {
-        if let Some(chore) = chore_of(view, &stream)? {
-            return Ok(Some((chore, stream)));
+        if let Some(task) = upkeep_task_of(view, &stream)? {
+            return Ok(Some((task, stream)));
         }
     }
     Ok(None)
 }
 
-fn chore_of(view: View<'_>, stream: &StreamRecord) -> Result<Option<Chore>, TableError> {
+fn upkeep_task_of(view: View<'_>, stream: &StreamRecord) -> Result<Option<UpkeepTask>, TableError> {
     let Some(asset) = view.asset(stream.asset)? else { return Ok(None) };
     if stream.state() == StreamState::Scheduled {
         if stream.is_unplanned
             && stream.last_active.plus_ms(UNPLANNED_KEEP_MS) <= view.cluster_time()?
         {
-            return Ok(Some(Chore::Remove));
+            return Ok(Some(UpkeepTask::Remove));
         }
-        return Ok((Some(asset.placement_epoch) < view.current_epoch()?).then_some(Chore::Repin));
+        return Ok(
+            (Some(asset.placement_epoch) < view.current_epoch()?).then_some(UpkeepTask::Repin)
+        );
     }
 
     // A node that dies does not say that its publisher has gone.
@@ -54,20 +58,24 @@ fn chore_of(view: View<'_>, stream: &StreamRecord) -> Result<Option<Chore>, Tabl
     let waits_until = waits_from.plus_ms(view.grace_ms(&stream.schedule)?);
     let is_over =
         waits_until <= view.cluster_time()? || asset.duration_ms() >= STREAM_US_MAX / 1_000;
-    Ok(is_over.then_some(if stream.takes.is_empty() { Chore::Reschedule } else { Chore::End }))
+    Ok(is_over.then_some(if stream.takes.is_empty() {
+        UpkeepTask::Reschedule
+    } else {
+        UpkeepTask::End
+    }))
 }
 
 impl ApplyContext<'_, '_> {
-    pub(super) fn do_chore(
+    pub(super) fn run_upkeep_task(
         &mut self,
-        chore: Chore,
+        task: UpkeepTask,
         mut stream: StreamRecord,
     ) -> Result<(), ApplyError> {
-        match chore {
-            Chore::End => self.end_stream(stream)?,
-            Chore::Reschedule => self.drop_publisher(&mut stream, false),
-            Chore::Remove => self.video_purge(stream.video).map(drop)?,
-            Chore::Repin => {
+        match task {
+            UpkeepTask::End => self.end_stream(stream)?,
+            UpkeepTask::Reschedule => self.drop_publisher(&mut stream, false),
+            UpkeepTask::Remove => self.video_purge(stream.video).map(drop)?,
+            UpkeepTask::Repin => {
                 let mut asset = self.require_live_asset(stream.asset)?;
                 let current = self.view().current_epoch()?.unwrap_or(asset.placement_epoch);
                 layouts::add_epoch_ref(self.txn, current)?;

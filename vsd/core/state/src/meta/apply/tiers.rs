@@ -22,8 +22,8 @@ use crate::meta::{
         counters::{self, Counter},
         sinks::{AUTHORITIES_CHARS_MAX, DETAIL_CHARS_MAX},
         tiers::{
-            BucketAccess, SealedKey, TIERS_MAX, TierAssignment, TierRecord, TierScrub,
-            TierSnapshots, Tiers, Trouble,
+            BucketAccess, SealedKey, TIERS_MAX, TierAssignment, TierError, TierRecord, TierScrub,
+            TierSnapshots, Tiers,
         },
     },
 };
@@ -46,7 +46,7 @@ impl ApplyContext<'_, '_> {
             }
             Claim { tier, claim } => self.change_tier(*tier, |tier| tier.claim = Some(*claim))?,
             Remove { tier } => self.tier_remove(*tier)?,
-            Trouble { tier, trouble, .. } => self.tier_trouble(*tier, trouble.clone())?,
+            Trouble { tier, trouble, .. } => self.set_tier_error(*tier, trouble.clone())?,
             Assign { assets, tier, .. } => self.tier_assign(assets, *tier)?,
             VersionBegin { asset, tier, epoch, term } => {
                 self.change_tier(*tier, |tier| tier.moves_begun += 1)?;
@@ -185,7 +185,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    fn tier_trouble(&mut self, id: TierId, trouble: Option<Trouble>) -> Result<(), ApplyError> {
+    fn set_tier_error(&mut self, id: TierId, trouble: Option<TierError>) -> Result<(), ApplyError> {
         let TierRecord { name, trouble: before, .. } = self.require_tier(id)?;
         match (before, &trouble) {
             (None, Some(now)) => {

@@ -75,7 +75,7 @@ impl ApplyContext<'_, '_> {
         };
         let shrinks = asset.derived_original().is_none() && tracks.iter().any(Track::is_derived);
         self.check_same_content(&asset, pending, tracks, shrinks)?;
-        self.check_ingredients(id, version, tracks)?;
+        self.check_rebuild_inputs(id, version, tracks)?;
         let right_tier = |track: &Track| if track.is_draft() { None } else { pending.tier };
         if let Some(stray) =
             tracks.iter().find(|track| !track.is_derived() && track.tier() != right_tier(track))

@@ -8,7 +8,7 @@ use vs_core::{
 
 use crate::meta::table::{
     LeaderTerm,
-    tiers::{BackupSchedule, BucketAccess, LossCause, SealedKey, TierSnapshot, Trouble},
+    tiers::{BackupSchedule, BucketAccess, LossCause, SealedKey, TierError, TierSnapshot},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,7 +37,7 @@ pub enum TierCommand {
     /// What keeps the leader from using the tier, or `None` if it works.
     Trouble {
         tier: TierId,
-        trouble: Option<Trouble>,
+        trouble: Option<TierError>,
         term: LeaderTerm,
     },
 

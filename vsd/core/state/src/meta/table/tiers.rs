@@ -54,7 +54,7 @@ pub struct TierRecord {
     pub claim: Option<u64>,
     /// The metadata was recovered after this tier was added.
     pub was_recovered: bool,
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<TierError>,
     /// Each move may have left objects that no asset tells of any more.
     pub moves_begun: u64,
     pub scrub: TierScrub,
@@ -145,7 +145,7 @@ pub enum LossCause {
 
 /// Why the leader cannot write to a tier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Trouble {
+pub struct TierError {
     pub cause: String,
     /// Videos can still leave a store that is full, or that another library has claimed.
     pub allows_reads: bool,
@@ -153,7 +153,7 @@ pub struct Trouble {
     pub refused_bytes: u32,
 }
 
-impl Trouble {
+impl TierError {
     #[must_use]
     pub fn unusable(cause: &Failure) -> Self {
         let cause = cause.to_string().chars().take(DETAIL_CHARS_MAX).collect();

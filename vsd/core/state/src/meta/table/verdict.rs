@@ -37,7 +37,7 @@ impl<'a> Placed<'a> {
 }
 
 /// Why an account sees a video, or why it does not.
-pub type Verdict<'a> = Result<Admission<'a>, Obstacle<'a>>;
+pub type Verdict<'a> = Result<Admission<'a>, DenialReason<'a>>;
 
 /// Why an account sees a video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ pub enum Admission<'a> {
 
 /// What keeps an account from a video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Obstacle<'a> {
+pub enum DenialReason<'a> {
     Trashed,
     /// The video has viewers, and the account is not among them.
     NotNamedByVideo,
@@ -79,20 +79,20 @@ impl AccountRecord {
         }
         // An editor has to be able to take back what it has put into the trash.
         if video.is_trashed && self.role < AccountRole::Editor {
-            return Err(Obstacle::Trashed);
+            return Err(DenialReason::Trashed);
         }
 
         let mut admission = match &video.access.viewers {
-            Some(viewers) => {
-                Admission::NamedByVideo(self.named_in(viewers).ok_or(Obstacle::NotNamedByVideo)?)
-            }
+            Some(viewers) => Admission::NamedByVideo(
+                self.named_in(viewers).ok_or(DenialReason::NotNamedByVideo)?,
+            ),
             None if self.reaches(video.folder) => Admission::Open,
-            None => return Err(Obstacle::OutsideLimit),
+            None => return Err(DenialReason::OutsideLimit),
         };
 
         for rule in rules.into_iter().filter(|rule| video.is_covered_by(rule)) {
             let entry =
-                self.named_in(&rule.viewers).ok_or(Obstacle::NotNamedByFolder(&rule.folder))?;
+                self.named_in(&rule.viewers).ok_or(DenialReason::NotNamedByFolder(&rule.folder))?;
             if admission == Admission::Open {
                 admission = Admission::NamedByFolder(entry, &rule.folder);
             }

@@ -11,7 +11,7 @@ use crate::meta::{
     table::{
         LeaderTerm, Redundancy, SettingName,
         sealed::Sealed,
-        tiers::{BackupSchedule, BucketAccess, ScheduledRun, SealedKey, Trouble},
+        tiers::{BackupSchedule, BucketAccess, ScheduledRun, SealedKey, TierError},
     },
 };
 
@@ -50,7 +50,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         TierCommand::Remove { tier: TIER },
         TierCommand::Trouble {
             tier: TIER,
-            trouble: Some(Trouble {
+            trouble: Some(TierError {
                 cause: "full".to_owned(),
                 allows_reads: true,
                 refused_bytes: 6,

@@ -10,7 +10,7 @@ use crate::journal::survey::DiskSurvey;
 
 /// Where a node can get its metadata from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WayBack {
+pub enum RecoveryMethod {
     /// It was the only voter, so no other node can take it back.
     FromDisks,
     /// Others vote, and may have counted its votes. It must not rebuild its own log.
@@ -19,7 +19,7 @@ pub enum WayBack {
     Unknown,
 }
 
-impl WayBack {
+impl RecoveryMethod {
     /// Looks at what is left of a stopped node, the most recent evidence first.
     pub fn of(config: &Config) -> Self {
         let keys = load_keys(&config.storage).unwrap_or_default();

@@ -21,12 +21,12 @@ const FRAMES_BEFORE_KEYFRAME_MAX: usize = 7_200;
 const USUAL_AAC: [u8; 2] = [0x11, 0x90];
 
 /// What a publisher has sent until its format was known.
-pub(crate) struct Beginning {
+pub(crate) struct StreamPreamble {
     pub(crate) format: Format,
     pub(crate) pictures: Vec<Frame>,
 }
 
-impl Beginning {
+impl StreamPreamble {
     /// Receives until the format is known. It returns `None` if the publisher leaves before its
     /// first keyframe.
     pub(crate) async fn receive(
