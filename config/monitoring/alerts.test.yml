@@ -24,7 +24,7 @@ tests:
           - exp_labels: {job: vsd, severity: page}
             exp_annotations:
               summary: "The cluster has no quorum: videos play, and nothing can be changed."
-              runbook: "Start the nodes that `vsctl cluster status --stale` lacks."
+              runbook: "Start the nodes that are missing from `vsctl cluster status --stale`."
   - interval: 1m
     input_series:
       - {series: 'vsd_cluster_nodes{job="vsd", instance="a", state="down"}', values: '0x9 1x60'}
@@ -59,7 +59,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: vsd, severity: page}
             exp_annotations:
-              summary: "Chunks have lacked a copy for half an hour."
+              summary: "Chunks have been missing a copy for half an hour."
               runbook: "`vsctl repair status` says what repair waits for."
   - interval: 1m
     input_series:

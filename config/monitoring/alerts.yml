@@ -15,7 +15,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The cluster has no quorum: videos play, and nothing can be changed."
-          runbook: "Start the nodes that `vsctl cluster status --stale` lacks."
+          runbook: "Start the nodes that are missing from `vsctl cluster status --stale`."
       - alert: VsdNodeDown
         expr: max by (job) (vsd_cluster_nodes{state="down"}) > 0
         for: 5m
@@ -35,7 +35,7 @@ groups:
         for: 30m
         labels: {severity: page}
         annotations:
-          summary: "Chunks have lacked a copy for half an hour."
+          summary: "Chunks have been missing a copy for half an hour."
           runbook: "`vsctl repair status` says what repair waits for."
       - alert: VsdRepairPaused
         expr: max by (job) (vsd_cluster_paused{work="repair"}) == 1

@@ -500,7 +500,7 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
         fs::metadata(program.context_file()).expect("it exists").permissions().mode() & 0o777,
         0o600
     );
-    program.vsctl(&["user", "ls"]).fails(4, "VS-E0401").says(&["lacks the scope admin"]);
+    program.vsctl(&["user", "ls"]).fails(4, "VS-E0401").says(&["is missing the scope admin"]);
     for more in [&["token", "create"][..], &["node", "token"]] {
         program.vsctl(more).fails(4, "VS-E0401");
     }

@@ -332,7 +332,7 @@ impl Cluster {
         if let Some(process) =
             processes.into_iter().find(|process| process.status() == ProcessStatus::Ended)
         {
-            let what = format!("the node at {} has exited by itself", process.addr);
+            let what = format!("the node at {} exited unexpectedly", process.addr);
             return Err(Failure::new(ErrorCode::Conflict, what).because(process.ended).hint(hint));
         }
         Ok(())

@@ -177,7 +177,7 @@ fn tolerates_bad_disks(evidence: &Evidence<'_>) -> Verdict {
         broken.push(format!("chunks are still damaged after {}", fault_label(fault)));
     }
     for ended in evidence.exited_nodes {
-        broken.push(format!("a node exited by itself: {ended}"));
+        broken.push(format!("a node exited unexpectedly: {ended}"));
     }
 
     let promise = "a bad disk stops no node and no client, and damage is repaired";

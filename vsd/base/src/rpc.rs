@@ -121,7 +121,7 @@ pub fn to_wall_ms(view: &View<'_>, at: ClusterTime) -> Result<u64, Failure> {
 pub fn check_limit(limit: u32) -> Result<usize, Failure> {
     let limit = if limit == 0 { PAGE_ITEMS_DEFAULT } else { limit };
     if limit > PAGE_ITEMS_MAX {
-        let what = format!("a page of {limit} items is too long; the most are {PAGE_ITEMS_MAX}");
+        let what = format!("the page size {limit} exceeds the maximum of {PAGE_ITEMS_MAX}");
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
     usize::try_from(limit).map_err(|_| Failure::new(ErrorCode::Invalid, "an impossible limit"))

@@ -120,7 +120,7 @@ impl DevNode {
         if !self.is_expected() {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                format!("{} has ended by itself", self.addr),
+                format!("{} exited unexpectedly", self.addr),
             ));
         }
 

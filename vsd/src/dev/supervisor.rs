@@ -101,9 +101,8 @@ pub(crate) fn supervise(
         if let Some(status) = last
             && !nodes.iter().any(DevNode::is_expected)
         {
-            return Err(
-                Failure::new(ErrorCode::Internal, "the last node ended by itself").because(status)
-            );
+            return Err(Failure::new(ErrorCode::Internal, "the last node exited unexpectedly")
+                .because(status));
         }
     }
 }

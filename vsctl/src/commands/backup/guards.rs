@@ -124,7 +124,10 @@ pub(super) async fn check_same_library(
     let what = format!("{} is the backup of another library", backup.root.display());
     let folder = &backup.medium.arguments;
     Err(Failure::new(ErrorCode::Conflict, what)
-        .because(format!("this one lacks {} of it; nothing was changed", counted(missing, "video")))
+        .because(format!(
+            "this library is missing {} from that backup; nothing was changed",
+            counted(missing, "video")
+        ))
         .hint(format!("name another folder, or first `vsctl backup restore {folder}`")))
 }
 

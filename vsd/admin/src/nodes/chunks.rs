@@ -247,7 +247,7 @@ fn invalid(what: &str) -> Failure {
 fn keys(names: &[v1::ChunkName]) -> Result<Vec<ChunkKey>, Failure> {
     if names.len() > usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX) {
         return Err(invalid(&format!(
-            "{} chunks are too many; the most are {PAGE_ITEMS_MAX}",
+            "the chunk count {} exceeds the maximum of {PAGE_ITEMS_MAX}",
             names.len()
         )));
     }

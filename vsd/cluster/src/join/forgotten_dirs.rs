@@ -119,7 +119,7 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
             shell_quote_path(copy)
         ),
         Some(_) => format!(
-            "each has what the other lacks, so copy nothing; name {} in storage.dirs",
+            "each has data that the other is missing, so copy nothing; name {} in storage.dirs",
             old.display()
         ),
     };

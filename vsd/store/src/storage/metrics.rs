@@ -29,9 +29,11 @@ const METRICS: &[DirMetric] = &[
     metric("chunks", "Chunks stored.", |stats| stats.chunks),
     metric("chunk_bytes", "Bytes of the chunks stored.", |stats| stats.chunk_bytes),
     metric("superblocks", "Superblock files.", |stats| stats.superblocks),
-    metric("superblocks_to_reencrypt", "Superblocks that lack the current key.", |stats| {
-        stats.superblocks_to_reencrypt
-    }),
+    metric(
+        "superblocks_to_reencrypt",
+        "Superblocks not encrypted with the current key.",
+        |stats| stats.superblocks_to_reencrypt,
+    ),
     metric("superblock_bytes", "Length of all superblock files, holes included.", |stats| {
         stats.file_bytes
     }),

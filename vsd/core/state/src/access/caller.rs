@@ -200,7 +200,7 @@ impl Caller {
             Err(denied(format!("this needs the role {needed}, and {name} is {role}"))
                 .hint(format!("ask an admin for `vsctl user set {name} --role {needed}`")))
         } else {
-            Err(denied(format!("the token lacks the scope {scope}"))
+            Err(denied(format!("the token is missing the scope {scope}"))
                 .hint(format!("make another: `vsctl token create --scope {scope}`")))
         }
     }
