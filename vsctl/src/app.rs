@@ -110,8 +110,7 @@ impl App {
         })
     }
 
-    /// The same options for work in the background: with connections of its own to these nodes,
-    /// without a deadline, and quiet.
+    /// Returns a copy of the app for background work: quiet, without a deadline, and with its own connections to `endpoints`.
     pub(crate) fn for_background(&self, endpoints: &[String]) -> Self {
         let cluster = FailoverClient::new(self.connector(), endpoints.to_vec());
         let mut connection = self.connection.clone();
@@ -327,7 +326,7 @@ impl App {
         self.require_version(CHANNELS_VERSION, what).await
     }
 
-    /// The same for [`PLAYLISTS_VERSION`].
+    /// Fails if the cluster version is below [`PLAYLISTS_VERSION`], which `what` needs.
     pub(crate) async fn require_playlists_version(&self, what: &str) -> Result<(), Failure> {
         self.require_version(PLAYLISTS_VERSION, what).await
     }

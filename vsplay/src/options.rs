@@ -47,7 +47,7 @@ pub(crate) struct TrackSelection {
     pub(crate) video: bool,
     /// Language or name, or `off`; none for the default of the file.
     pub(crate) audio: Option<String>,
-    /// The same; none for the forced subtitles of the audio's language.
+    /// The language or name of the subtitle track, or `off`. `None` selects the forced subtitles of the audio's language.
     pub(crate) subs: Option<String>,
     /// Whether the player can show subtitles that nobody has asked for.
     pub(crate) shows_forced: bool,

@@ -45,7 +45,7 @@ pub(crate) struct ClipArgs {
     /// Keep until here [default: the end]
     #[arg(long, value_name = "TIME", value_parser = parse_position)]
     to: Option<Duration>,
-    /// Of the new video
+    /// The new video's title
     #[arg(long, conflicts_with = "replace")]
     title: Option<String>,
     /// Keep the id and the links; the uncut video goes to the trash

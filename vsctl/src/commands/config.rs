@@ -82,7 +82,7 @@ pub(crate) struct GetArgs {
 pub(crate) struct SetArgs {
     /// Which setting
     key: String,
-    /// Its value; endpoints are separated by commas
+    /// The new value; endpoints are separated by commas
     value: String,
     /// For this context only
     #[arg(long = "for", value_name = "CONTEXT")]

@@ -83,7 +83,7 @@ pub(crate) struct LsArgs {}
 #[derive(Args, Debug)]
 #[command(after_help = ADD_AFTER_HELP)]
 pub(crate) struct AddArgs {
-    /// Its name
+    /// The context's name
     name: String,
     /// Nodes of the cluster
     #[arg(value_name = "HOST:PORT[,…]")]

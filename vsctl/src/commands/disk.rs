@@ -37,7 +37,7 @@ pub(crate) enum DiskCommand {
     /// List the videos that would be damaged without a disk
     #[command(after_help = "Examples:\n  vsctl disk videos d2\n  vsctl disk videos /mnt/red -q")]
     Videos {
-        /// Its id or its path in `vsctl disk ls`
+        /// The disk's id or path in `vsctl disk ls`
         dir: String,
     },
 }

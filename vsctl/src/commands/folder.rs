@@ -76,9 +76,9 @@ pub(crate) enum FolderCommand {
     /// Give a folder another name or place
     #[command(alias = "mv", after_help = RENAME_AFTER_HELP)]
     Rename {
-        /// Its path
+        /// The folder's current path
         from: String,
-        /// Its whole new path; an existing folder is merged with it
+        /// The whole new path; an existing folder is merged with it
         to: String,
     },
     Viewers(ViewersArgs),

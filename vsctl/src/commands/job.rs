@@ -360,7 +360,7 @@ impl Blockers {
     /// Most reasons pass within a moment, and are not worth a line.
     const WORTH_A_LINE: Duration = Duration::from_secs(3);
 
-    /// Those of the current reasons that have lasted, and were not returned before.
+    /// Returns the `reasons` that have lasted long enough to be printed and were not returned before.
     fn lasting<'a>(&mut self, reasons: &'a [String], now: Instant) -> Vec<&'a String> {
         self.first_seen.retain(|reason, _| reasons.contains(reason));
 

@@ -51,10 +51,10 @@ pub(crate) struct MarkArgs {
     /// intro, recap, credits or sponsor
     #[arg(value_parser = MarkKind::parse, requires = "change")]
     kind: Option<MarkKind>,
-    /// It begins here, as in 1:30 or 90s [default: the start]
+    /// Start of the mark, as in 1:30 or 90s [default: 0]
     #[arg(long, value_name = "TIME", value_parser = parse_position, group = "change")]
     from: Option<Duration>,
-    /// It ends here [default: the end]
+    /// End of the mark [default: the video's end]
     #[arg(long, value_name = "TIME", value_parser = parse_position, group = "change")]
     to: Option<Duration>,
     /// Remove the marks of this kind

@@ -66,7 +66,7 @@ pub(crate) enum PlaylistCommand {
     Create {
         /// What it is called
         name: String,
-        /// Its first videos
+        /// The playlist's first videos
         #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
         ids: Vec<String>,
         #[command(flatten)]
@@ -108,7 +108,7 @@ pub(crate) enum PlaylistCommand {
     Set {
         #[command(flatten)]
         playlist: Named,
-        /// Its new name
+        /// The playlist's new name
         #[arg(long)]
         name: Option<String>,
         #[command(flatten)]
@@ -126,7 +126,7 @@ pub(crate) enum PlaylistCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct Named {
-    /// Its name, its id or a unique prefix of that
+    /// The playlist's name, id or unique id prefix
     #[arg(add = ArgValueCompleter::new(completion::playlists))]
     playlist: String,
 }
@@ -147,7 +147,7 @@ pub(crate) struct PlaceArgs {
     /// The first of them gets this number, from 1
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=PLAYLIST_VIDEOS_MAX as u64))]
     position: Option<u64>,
-    /// They come before this video
+    /// Put the videos before this one
     #[arg(long, value_name = "ID", conflicts_with = "position")]
     before: Option<String>,
 }

@@ -66,7 +66,7 @@ pub(crate) enum TrackCommand {
     Rm {
         #[command(flatten)]
         video: VideoArg,
-        /// Its name in `vsctl track ls`
+        /// The track's name in `vsctl track ls`
         track: String,
     },
 }
@@ -84,10 +84,10 @@ pub(crate) struct AddArgs {
     video: VideoArg,
     /// auto, a list such as 720p,360p,a0-aac, transcript, or a file
     what: String,
-    /// Of subtitles or speech [default: by the file's name, or detected]
+    /// Subtitle or speech language [default: by file name, or detected]
     #[arg(long, value_name = "CODE")]
     language: Option<String>,
-    /// Of subtitles not in Unicode [default: detected]
+    /// Subtitle character set [default: detected]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     encoding: Option<&'static encoding_rs::Encoding>,
     /// Wait until the tracks are made

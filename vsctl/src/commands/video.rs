@@ -131,7 +131,7 @@ pub(crate) struct EditArgs {
     /// film, episode, clip or extra
     #[arg(long, value_parser = VideoKind::parse)]
     pub(super) kind: Option<VideoKind>,
-    /// Its cut, such as Extended; empty for none
+    /// The cut, such as Extended; empty for none
     #[arg(long, value_name = "NAME")]
     pub(super) edition: Option<String>,
     /// Make it an extra of this film or series
@@ -140,10 +140,10 @@ pub(crate) struct EditArgs {
     /// The series that it belongs to; empty for none
     #[arg(long, value_name = "NAME")]
     pub(super) series: Option<String>,
-    /// Its season; 0 for a special
+    /// The season number; 0 for a special
     #[arg(long, value_name = "N")]
     pub(super) season: Option<u32>,
-    /// Its number in that season
+    /// The episode number within the season
     #[arg(long, value_name = "N")]
     pub(super) episode: Option<u32>,
     /// The year in which it was made

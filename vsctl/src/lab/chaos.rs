@@ -62,7 +62,7 @@ pub(crate) struct ChaosArgs {
     #[arg(long, value_name = "N", default_value_t = 60)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=86_400))]
     seconds: u64,
-    /// The same in minutes
+    /// How long to inject faults, in minutes
     #[arg(long, value_name = "N", conflicts_with = "seconds")]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=1_440))]
     minutes: Option<u64>,

@@ -44,9 +44,9 @@ impl fmt::Display for Operation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OperationResult {
     Acknowledged,
-    /// It had no effect.
+    /// The operation failed and had no effect.
     Failed,
-    /// It may have had an effect.
+    /// The operation may or may not have taken effect.
     Unknown,
 }
 

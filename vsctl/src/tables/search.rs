@@ -34,7 +34,7 @@ impl FoundRow {
     }
 }
 
-/// It has every column of `vsctl ls`, since `--columns` may name them by their headings.
+/// The table of search results. It has every column of `vsctl ls`, since `--columns` may name them by their headings.
 pub(crate) static FOUND_VIDEOS: Schema = Schema {
     id: "id",
     keys: || [keys::<FoundRow>(), vec!["start_ms".to_owned(), "excerpt".to_owned()]].concat(),

@@ -37,8 +37,7 @@ pub struct FetchAttempts {
     pub is_lost: bool,
     /// Most bytes that any attempt received.
     pub best_bytes: u64,
-    /// Its node was too slow, so it is rebuilt from its stripe instead (late binding). That is
-    /// tried only once.
+    /// Whether the chunk is rebuilt from its stripe because its node was too slow (late binding). That is tried only once.
     pub is_bound_late: bool,
 }
 

@@ -87,7 +87,7 @@ pub type Generation = u32;
 pub enum FetchFailure {
     /// The node does not have the chunk.
     Absent,
-    /// Its copy does not match the chunk's hash.
+    /// The node's copy does not match the chunk's hash.
     Corrupt,
     /// The node is unreachable, broke off or sent an invalid response.
     Unavailable,

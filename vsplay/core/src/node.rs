@@ -33,7 +33,7 @@ pub struct NodeStats {
     last_busy: Duration,
     /// Which of the latest fetches and lost pings were failures.
     outcomes: VecDeque<bool>,
-    /// Its latest failure was a missing or corrupt chunk. It does answer, so a ping proves nothing.
+    /// Whether the node's latest failure was a missing or corrupt chunk. Such a node still responds, so a ping proves nothing.
     answers_wrongly: bool,
     /// When the oldest ping without an answer was sent.
     silent_since: Option<Duration>,

@@ -51,7 +51,7 @@ impl Scheduler {
 pub(crate) struct Candidate {
     pub(crate) id: NodeId,
     pub(crate) score: NodeScore,
-    /// Its bandwidth was never measured, or is due to be measured again.
+    /// Whether the node's bandwidth was never measured, or is due to be measured again.
     pub(crate) is_untried: bool,
     pub(crate) in_flight: u32,
     /// Chunks that it has sent.

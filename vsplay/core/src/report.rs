@@ -44,7 +44,7 @@ pub struct NodeReport {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct TrackReport {
     pub name: String,
-    /// Of the track's bytes in play order.
+    /// The SHA-256 of the track's bytes in play order.
     pub sha256: String,
     pub bytes: u64,
 }

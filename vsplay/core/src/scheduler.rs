@@ -33,7 +33,7 @@ struct DueChunk {
     due: Duration,
     at: ChunkIndex,
     bytes: u64,
-    /// It was never requested before.
+    /// Whether the chunk has never been requested.
     is_new: bool,
 }
 

@@ -87,8 +87,7 @@ pub const CONCURRENCY_MAX: usize = 64;
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 /// The stall timeout while the buffer is low.
 pub const STALL_TIMEOUT_LOW_BUFFER: Duration = Duration::from_millis(600);
-/// The same when no other node is left. The shorter timeouts double up to this with each round in
-/// which all nodes fail.
+/// The stall timeout when no other node is left. The shorter timeouts double up to this with each round in which all nodes fail.
 pub const STALL_TIMEOUT_LAST_NODE: Duration = Duration::from_secs(5);
 /// A ping that is not answered in this time has failed.
 pub const PING_TIMEOUT: Duration = Duration::from_secs(2);

@@ -63,7 +63,7 @@ pub struct NodeView {
     pub reliability: f64,
     pub in_flight: u32,
     pub chunks: u64,
-    /// Of all verified chunks, 0..=1.
+    /// The node's share of all verified chunks, from 0 to 1.
     pub share: f64,
     pub bad_copies: u64,
     pub excluded: bool,

@@ -281,7 +281,7 @@ impl Player {
         }
     }
 
-    /// Of the stripes with queued requests, the one whose chunk is due first, and when.
+    /// Returns the deadline and index of the stripe whose chunk is due first, among the stripes with queued requests.
     pub(crate) fn most_urgent_stripe(&self) -> Option<(Duration, StripeIndex)> {
         let due = |(at, read): (&StripeIndex, &StripeRead)| {
             let cursors = read.wanted.iter().filter_map(|member| read.cursors.get(*member));

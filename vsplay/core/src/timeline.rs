@@ -43,7 +43,7 @@ pub struct TrackTimeline {
     end: Option<Duration>,
     /// This segment and those after it are not played either, because another track takes over.
     pub(crate) stop_segment: u32,
-    /// It is of a live stream.
+    /// Whether the track belongs to a live stream, and so may get more segments.
     pub(crate) is_growing: bool,
 }
 

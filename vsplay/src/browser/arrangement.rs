@@ -100,7 +100,7 @@ pub(super) enum Arrangement {
     Lines,
     /// With so many upright tiles in each band.
     Wall(usize),
-    /// These bands of tiles, and a line for each row between them.
+    /// Bands of tiles, with one line for each row between the bands.
     Shelves(Vec<Band>),
 }
 

@@ -17,7 +17,7 @@ const LINK_DAYS: u64 = 7;
 /// before it is sent.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Change {
-    /// The same for each of these videos, by their ids.
+    /// Applies one edit to each of the videos with these ids.
     Each(Vec<String>, Edit),
     /// Moves all the videos, or none.
     Move {

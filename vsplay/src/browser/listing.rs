@@ -35,9 +35,9 @@ pub(super) struct Rows {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Freshness {
     Current,
-    /// They were loaded before the last change.
+    /// The rows were loaded before the last change.
     Outdated,
-    /// They are of other words or another order, and stay only so that the list does not flicker.
+    /// The rows belong to another query or sort order, and stay only so that the list does not flicker.
     OfOtherList,
 }
 

@@ -31,7 +31,7 @@ const PREVIEW_ROWS: u32 = 24;
 /// What the details show beyond the row itself.
 #[derive(Debug, Default)]
 pub(super) struct Preview {
-    /// Of a film or a series.
+    /// The descriptive metadata of the film or series.
     pub(super) about: v1::About,
     /// The editions and extras of a film or a series, or the start of a folder or a playlist.
     pub(super) rows: Vec<Row>,

@@ -82,7 +82,7 @@ pub(crate) enum Choice {
 enum Need {
     /// The screen is without them.
     Missing,
-    /// They may have changed. Nobody waits for these, and any key drops the request.
+    /// The rows on screen may be stale. They are reloaded in the background, and any key cancels the request.
     Refresh,
 }
 
@@ -105,7 +105,7 @@ pub(crate) struct Browser {
     key_at: Instant,
     is_key_held: bool,
     posters: Posters,
-    /// Of the marked row, or of one that was marked before.
+    /// The preview of the selected row, or of a row that was selected earlier.
     preview: Option<(RowId, Preview)>,
     loading_preview: Option<(RowId, BoxFuture<'static, Preview>)>,
     history: History,

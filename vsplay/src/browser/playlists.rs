@@ -9,7 +9,7 @@ use vs_wire::v1::{self, change_playlist_request::Change};
 
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
-/// That these videos are to be in a playlist, or not.
+/// A request to add videos to a playlist or to remove them from it.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Membership {
     /// An id or a name. Videos are added to a new playlist if none has that name.

@@ -36,9 +36,9 @@ pub(super) type PictureId = (String, PictureRole);
 /// What becomes of a picture whose shape is not that of its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fit {
-    /// Its edges are cut off.
+    /// Crops the image so that it fills the area.
     Fill,
-    /// It leaves a part of the room empty.
+    /// Shows the whole image, which may leave part of the area empty.
     Whole,
 }
 

@@ -100,7 +100,7 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
     if video.private { format!("private {note}") } else { note }
 }
 
-/// Such as `2024-07-14`.
+/// Formats a wall-clock time as a UTC date, such as `2024-07-14`.
 pub(super) fn day(wall_ms: u64) -> Option<String> {
     Some(timestamp(wall_ms)?.to_string().split_once('T')?.0.to_owned())
 }

@@ -12,7 +12,7 @@ use vs_core::{
 pub(crate) const SAMPLE_RATE: u32 = 48_000;
 pub(crate) const SAMPLE_BYTES: usize = 4;
 const AUDIO_BLOCKS_PER_SECOND: u32 = 20;
-/// Of a track with a higher frame rate, only every second or third frame is shown.
+/// The highest frame rate that is displayed. A faster track shows only every second or third frame.
 const FPS_MAX: f64 = 30.5;
 /// The rate used for a track whose mean rate is low or unknown, because its real rate may vary.
 const FPS_MIN: f64 = 20.0;

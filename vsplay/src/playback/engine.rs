@@ -83,7 +83,7 @@ pub(crate) struct Engine {
     pub(crate) chat_session: Option<ChatSession>,
     /// The user has chosen no subtitles, so the forced ones of the audio are shown.
     pub(crate) subtitles_follow_audio: bool,
-    /// It has begun at a match of a search, or elsewhere than where the video was left.
+    /// Whether playback began at a search match, or elsewhere than at the saved position.
     pub(crate) may_be_lookup: bool,
     /// Messages that the user has not seen yet.
     pub(crate) notices: VecDeque<String>,

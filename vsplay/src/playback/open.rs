@@ -88,7 +88,7 @@ impl Library {
         Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await?.value)
     }
 
-    /// The same without the details beside the video.
+    /// Fetches a video's record, without the other details that [`Self::describe`] returns.
     pub(crate) async fn video(&self, id: &str) -> Result<v1::Video, Failure> {
         Ok(self.describe(id).await?.video.unwrap_or_default())
     }

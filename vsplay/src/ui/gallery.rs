@@ -15,7 +15,7 @@ const OUTDATED_CELL: char = '?';
 #[derive(Clone, Debug)]
 pub(crate) struct Still {
     pub(crate) area: PictureArea,
-    /// It has the pixels of the area.
+    /// The image, scaled to the pixel size of `area`.
     pub(crate) frame: Arc<Frame>,
     pub(crate) palette: Palette,
 }

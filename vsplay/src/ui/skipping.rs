@@ -48,7 +48,7 @@ impl SkipState {
         Some(Skip { kind: mark.kind, control })
     }
 
-    /// The same where the account skips such marks, and this one was not skipped before.
+    /// Returns the automatic skip at a position, if the account skips this kind of mark. Each mark is skipped only once.
     pub(super) fn due_at(&mut self, position_ms: u64) -> Option<Skip> {
         let due = self.to_skip.iter().position(|mark| is_playing(mark, position_ms))?;
         let mark = self.to_skip.remove(due);

@@ -124,12 +124,12 @@ impl FakeCluster {
         Self::with_scheme(sources, nodes, Scheme::Replicate(3), |_| {})
     }
 
-    /// The same on one node, after `describe` has added to the video's manifest.
+    /// Starts a one-node cluster with one video, whose manifest `describe` may change first.
     pub(crate) fn described(sources: Vec<TrackData>, describe: fn(&mut v1::Manifest)) -> Self {
         Self::with_scheme(sources, 1, Scheme::Replicate(3), describe)
     }
 
-    /// The same in stripes, with each member only on its assigned node.
+    /// Starts a cluster with one erasure-coded video. Each stripe member is only on its assigned node.
     pub(crate) fn striped(sources: Vec<TrackData>, nodes: usize) -> Self {
         Self::with_scheme(sources, nodes, STRIPED, |_| {})
     }

@@ -32,7 +32,7 @@ pub(crate) struct Machine {
 }
 
 impl Machine {
-    /// Its only program is ffmpeg.
+    /// Creates a test machine whose only installed program is ffmpeg.
     pub(crate) fn new() -> Self {
         let shared = Some(read_lock(&CORES));
         let machine = Self { home: tempfile::tempdir().expect("a directory"), shared };

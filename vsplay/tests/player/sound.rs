@@ -17,7 +17,7 @@ use crate::{
     terminal::Terminal,
 };
 
-/// Of stereo with 16 bits at 48 kHz.
+/// The data rate of 16-bit stereo audio at 48 kHz.
 const BYTES_PER_MS: usize = 192;
 
 /// The milliseconds at which a beep follows silence.

@@ -38,7 +38,7 @@ pub(crate) struct ApproveArgs {
 row! {
     /// A device that was logged in by a code.
     struct ApprovalRow(approval: &v1::LoginApproval) {
-        /// That of its session.
+        /// The id of the device's session.
         id: String = approval.token.clone(),
         account: String = approval.account.clone(),
         device: String = approval.device.clone(),

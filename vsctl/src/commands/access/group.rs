@@ -40,7 +40,7 @@ pub(crate) enum GroupCommand {
     /// Add a group
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add {
-        /// Of the group
+        /// The group's name
         name: String,
         /// The accounts in it
         #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item())]
@@ -68,10 +68,10 @@ pub(crate) struct SetArgs {
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item(), group = "change")]
     #[arg(conflicts_with_all = ["add", "remove"])]
     members: Option<Vec<String>>,
-    /// These join it
+    /// Add these accounts to the group
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item(), group = "change")]
     add: Vec<String>,
-    /// These leave it
+    /// Remove these accounts from the group
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item(), group = "change")]
     remove: Vec<String>,
 }

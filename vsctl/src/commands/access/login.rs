@@ -279,8 +279,7 @@ fn new_context_name(addrs: &[String], config: &Config) -> String {
     name
 }
 
-/// These addresses, then those of the other voters, so that a log-in still works when one node is
-/// down.
+/// Returns `addrs` followed by the addresses of the other voters, so that a login still works when one node is down.
 pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
     // Without an answer, the given addresses have to do.
     let status = app.for_background(addrs).stale_status().await.ok();

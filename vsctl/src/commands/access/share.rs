@@ -47,7 +47,7 @@ pub(crate) struct ShareArgs {
     /// After this time, or never [default: 7d; never with --embed or --channel]
     #[arg(long, value_name = "TIME")]
     expires: Option<Lifetime>,
-    /// It also gives the uploaded file
+    /// Allow downloading the uploaded file
     #[arg(long)]
     download: bool,
     /// Whom it is for [default: the title]

@@ -37,7 +37,7 @@ pub(crate) enum TokenCommand {
                       create --scope metrics --label prometheus > metrics.token"
     )]
     Create {
-        /// Of this account [default: yours]
+        /// The token's account [default: yours]
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
         /// What it may do [default: all that the account may]
@@ -73,7 +73,7 @@ pub(crate) struct LsArgs {
 
 #[derive(Args, Debug)]
 pub(crate) struct RevokeArgs {
-    /// Its id in the list, or a unique prefix
+    /// The token's id, or a unique prefix
     id: String,
 }
 
@@ -89,7 +89,7 @@ tokens with `vsctl token`.";
 #[derive(Args, Debug)]
 #[command(after_help = JOIN_AFTER_HELP)]
 pub(crate) struct JoinTokenArgs {
-    /// It expires after this time, or never
+    /// Time until the token expires, or never
     #[arg(long, value_name = "TIME", default_value = "1h")]
     ttl: Lifetime,
     /// For any number of nodes

@@ -83,7 +83,7 @@ pub(crate) enum UserCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct AccountArgs {
-    /// Of the account
+    /// The account's name
     name: String,
     /// viewer, uploader, editor, operator or admin
     #[arg(long, hide_possible_values = true)]
@@ -98,7 +98,7 @@ pub(crate) struct AccountArgs {
     /// How much it may upload, as in 500GiB, or none
     #[arg(long, value_name = "SIZE", value_parser = parse_quota)]
     quota: Option<u64>,
-    /// It sees only these folders, and videos that name it
+    /// Limit to these folders and videos shared by name
     #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
     only: Option<Vec<String>>,
     /// Lift that limit

@@ -39,10 +39,10 @@ pub(super) struct SavedAccess {
     accounts: Vec<Account>,
     /// The links that were open when it was saved.
     links: Vec<Link>,
-    /// Those to channels. They are apart, since an earlier release would take them for damaged.
+    /// The open links to channels. An earlier release would treat them as damaged if they were in `links`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     channel_links: Vec<Link>,
-    /// The same for those to playlists.
+    /// The open links to playlists. An earlier release would treat them as damaged if they were in `links`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     playlist_links: Vec<Link>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -84,7 +84,7 @@ struct Account {
     /// The folders of a limited account. Its role says whether it is one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     only: Vec<String>,
-    /// It was no longer in the library at the last run.
+    /// Whether the account was no longer in the library at the last backup run.
     is_removed: bool,
 }
 

@@ -53,7 +53,7 @@ impl SavedChat {
         }))
     }
 
-    /// It may be repeated. The rules come first, so that hidden messages are never shown.
+    /// Restores the chat of `video`, and is idempotent. The rules come first, so that hidden messages are never shown.
     pub(super) async fn restore(&self, video: VideoId, app: &App) -> Result<(), Failure> {
         self.set_rules(video, true, app).await?;
         send(video, 0, &self.messages, app).await

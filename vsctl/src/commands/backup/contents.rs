@@ -103,7 +103,7 @@ impl LogPosition {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Incarnation {
     pub(super) number: u64,
-    /// It tells two recoveries from the same snapshot apart. 0 if unknown.
+    /// The start time of the incarnation, which distinguishes two recoveries from the same snapshot. 0 if unknown.
     pub(super) began_at_ms: u64,
 }
 
@@ -133,7 +133,7 @@ pub(super) struct Record {
     /// The names of its renditions. They are not copied: a restore has them encoded again.
     pub(super) renditions: Vec<String>,
     pub(super) files: Vec<TrackFile>,
-    /// It was no longer in the library at the last run.
+    /// Whether the video was no longer in the library at the last backup run.
     pub(super) is_removed: bool,
     /// ffmpeg could not read its file.
     #[serde(default)]
@@ -349,7 +349,7 @@ pub(super) struct SavedSource {
 /// A track with zeros in place of the bytes that were lost.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct SalvagedTrack {
-    /// Its hash is that of the file with the zeros.
+    /// The salvaged file. Its hash covers the zeros that replace the lost bytes.
     pub(super) file: TrackFile,
     /// The hash of the intact track.
     pub(super) whole_sha256: String,

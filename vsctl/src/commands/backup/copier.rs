@@ -58,7 +58,7 @@ struct VideoCopy {
     reader: Arc<VideoReader>,
     added: AddedTracks,
     detail: v1::VideoDetail,
-    /// It gets its files one by one.
+    /// The video's backup record, to which files are added as they are copied.
     record: Record,
     known_files: Vec<TrackFile>,
     bytes: u64,
@@ -211,7 +211,7 @@ impl<'a> Copier<'a> {
         Ok(damaged)
     }
 
-    /// It fails only for an outage.
+    /// Whether `file` is intact in the backup. Only an outage that ends the run is returned as an error.
     async fn is_readable(&self, file: &TrackFile) -> Result<bool, Failure> {
         match self.backup.is_intact(file).await {
             Err(failure) if !self.ends_run(&failure) => Ok(false),

@@ -43,7 +43,7 @@ pub(super) struct History {
     pub(super) runs: Runs,
     /// The oldest first.
     earlier: BTreeMap<VideoId, Vec<EarlierRecord>>,
-    /// Its files that cannot be read, each with the reason.
+    /// The history files that cannot be read, each with its error.
     pub(super) unreadable: BTreeMap<PathBuf, Failure>,
 }
 

@@ -14,7 +14,7 @@ const NAMED_MAX: usize = 20;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct LastRun {
     pub(super) began_at_ms: u64,
-    /// It went through all videos. It was not killed, and its disk did not fill up.
+    /// Whether the run went through all videos. It was not killed, and its disk did not fill up.
     pub(super) has_ended: bool,
     /// While it runs: the videos that the backup has no record of. Afterwards: those whose copy
     /// failed.

@@ -22,7 +22,7 @@ row! {
         video_id: String = id.to_string(),
         title: String = title.to_owned(),
         status: &'static str = status,
-        /// Those that were copied or read.
+        /// The number of bytes that were copied or read.
         bytes: u64 = bytes,
     }
 }

@@ -42,7 +42,7 @@ pub(super) struct Run {
     /// What the clock said, if that was more than a day before `at_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     clock_ms: Option<u64>,
-    /// It could copy every video.
+    /// Whether the run copied every video.
     pub(super) is_complete: bool,
     /// When a recovered library claimed the backup after it. It may have what that library lost.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -23,7 +23,7 @@ const KEY: &str = "sources";
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct RemovedSource {
     source: String,
-    /// These three say for whom it counts.
+    /// The removed video's folder. With `owner` and `private`, it decides for which accounts the source counts as removed.
     folder: String,
     owner: String,
     private: bool,

@@ -12,11 +12,11 @@ use vs_core::error::{ErrorCode, Failure};
 /// A track as fragmented MP4.
 pub(crate) struct LocalTrack {
     pub(crate) path: PathBuf,
-    /// It replaces the one in the file.
+    /// A language that overrides the one in the file.
     pub(crate) language: Option<String>,
 }
 
-/// The same tracks give the same bytes, so a later download recognises its file.
+/// Muxes `tracks` into `dest` with ffmpeg. The output is deterministic, so a later download recognises its file.
 pub(crate) async fn join_tracks(tracks: &[LocalTrack], dest: &Path) -> Result<(), Failure> {
     let mut ffmpeg = Command::new("ffmpeg");
     ffmpeg.args(["-nostdin", "-v", "error", "-copyts"]).stdin(Stdio::null()).kill_on_drop(true);

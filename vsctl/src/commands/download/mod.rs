@@ -91,7 +91,7 @@ pub(crate) struct DownloadArgs {
     /// Replace the one file if it exists
     #[arg(long)]
     force: bool,
-    /// Of a damaged video, write what is left to NAME.salvaged.EXT
+    /// Save a damaged video's remains as NAME.salvaged.EXT
     #[arg(long, conflicts_with_all = ["all", "resume"])]
     salvage: bool,
 }

@@ -34,7 +34,7 @@ pub(crate) struct NfoFile {
 }
 
 impl NfoFile {
-    /// That of a video, unless the name of its file says all that is known of it.
+    /// Returns the NFO file for a video, or `None` if the video's file name already says all that is known about it.
     pub(crate) fn of_video(detail: &v1::VideoDetail, video_file: &Path) -> Option<Self> {
         let video = detail.video.as_ref().filter(|_| is_needed(detail))?;
         let is_episode = video.video_kind() == VideoKind::Episode;
@@ -84,7 +84,7 @@ impl NfoFile {
         self.write_unless(|_| true)
     }
 
-    /// The same, but one that was written here before is brought up to date.
+    /// Writes the file, replacing an existing one only if `vsctl` wrote that. Returns whether the file now has this text.
     pub(crate) fn write_or_update(&self) -> Result<bool, Failure> {
         self.write_unless(|old| !old.starts_with(self.head.as_bytes()))
     }

@@ -38,7 +38,7 @@ pub(super) fn joined_track() -> Track {
 
 /// The joined file, in a temporary folder.
 pub(super) struct Recording {
-    /// It has the size and the hash of the file.
+    /// The joined file as a track, with its size and hash.
     pub(super) track: Track,
     /// `None` in a dry run.
     scratch: Option<TempDir>,

@@ -73,7 +73,7 @@ pub(crate) struct AddArgs {
 
 #[derive(Args, Debug)]
 pub(crate) struct NotifierName {
-    /// Its name in `vsctl notify ls`
+    /// The notifier's name in `vsctl notify ls`
     name: String,
 }
 

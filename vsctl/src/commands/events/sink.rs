@@ -46,7 +46,7 @@ pub(crate) enum SinkCommand {
     Add {
         /// What to call it
         name: String,
-        /// Of a webhook, RabbitMQ or Kafka
+        /// The URL of a webhook, RabbitMQ or Kafka
         url: String,
         #[command(flatten)]
         options: SinkOptions,
@@ -101,7 +101,7 @@ pub(crate) enum SinkCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct SinkName {
-    /// Its name in `vsctl sink ls`
+    /// The sink's name in `vsctl sink ls`
     name: String,
 }
 

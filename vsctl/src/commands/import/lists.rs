@@ -24,7 +24,7 @@ pub(super) struct Subscription {
 }
 
 impl Subscription {
-    /// Its address without a name and a password, for messages and logs.
+    /// Returns the URL without its user name and password, for messages and logs.
     pub(super) fn shown_url(&self) -> String {
         let Some((scheme, rest)) = self.url.split_once("://") else { return self.url.clone() };
         let login_bytes =
@@ -74,7 +74,7 @@ fn unquoted(text: &str) -> &str {
         .unwrap_or(text)
 }
 
-/// Its lines, each of which is a site, a space and an id.
+/// Reads a download archive of yt-dlp, in which each line is a site, a space and an id.
 pub(super) fn read_archive(path: &Path) -> Result<HashSet<String>, Failure> {
     let text = read_text(path)?;
     let check = |(number, line): (usize, &str)| match line.split_once(char::is_whitespace) {

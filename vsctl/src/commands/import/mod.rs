@@ -46,7 +46,7 @@ Exits 9 when only some videos were imported.";
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ImportArgs {
-    /// Of a video, a playlist, a channel or a feed
+    /// The URL of a video, a playlist, a channel or a feed
     #[arg(value_name = "URL", required_unless_present = "from_file")]
     urls: Vec<String>,
     /// Also those in this file; a line is URL [FOLDER]

@@ -84,7 +84,7 @@ impl WorkDir {
         &self.downloads
     }
 
-    /// They are empty if their file is missing or damaged.
+    /// Reads the work directory's notes. Returns empty notes if their file is missing or damaged.
     pub(super) fn read_notes(&self) -> Notes {
         serde_json::from_slice(&fs::read(self.root.join(NOTES)).unwrap_or_default())
             .unwrap_or_default()

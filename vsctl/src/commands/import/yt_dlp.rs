@@ -23,7 +23,7 @@ use super::{
 };
 
 const PROGRAM: &str = "yt-dlp";
-/// Its exit code where an option such as `--max-downloads` has ended the run.
+/// The exit code of yt-dlp when an option such as `--max-downloads` has ended the run.
 const STOPPED_AS_ASKED: i32 = 101;
 /// A feed gives the same warning for each of its videos, and few are different.
 const WARNINGS_MAX: usize = 5;

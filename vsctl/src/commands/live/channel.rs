@@ -77,7 +77,7 @@ pub(crate) enum ChannelCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct AddArgs {
-    /// Its videos are called this, with date and time
+    /// The channel's name; with date and time, the title of its videos
     name: String,
     /// Shown below the picture
     #[arg(long, value_name = "TEXT")]
@@ -123,7 +123,7 @@ pub(crate) struct SetArgs {
 
 #[derive(Args, Debug)]
 pub(crate) struct ChannelName {
-    /// Its name, its id, or a unique prefix of that
+    /// The channel's name, id or unique id prefix
     #[arg(value_name = "NAME|ID")]
     channel: String,
 }

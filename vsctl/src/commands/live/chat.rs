@@ -36,7 +36,7 @@ pub(crate) enum ChatCommand {
         video: VideoName,
         /// At most 500 characters
         text: String,
-        /// Its time in the video [default: now for a stream, or else 0]
+        /// Position in the video [default: now if live, or else 0]
         #[arg(long, value_name = "TIME", value_parser = parse_position)]
         at: Option<Duration>,
         /// What you are called in a library without accounts

@@ -99,7 +99,7 @@ pub(crate) enum LiveCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct CreateArgs {
-    /// Of the stream and its recording
+    /// The title of the stream and its recording
     title: String,
     /// Shown below the picture
     #[arg(long, value_name = "TEXT")]
@@ -110,13 +110,13 @@ pub(crate) struct CreateArgs {
     /// Only for its owner, operators, and whoever gets a link
     #[arg(long)]
     private: bool,
-    /// Its start, as in 09:00, "2027-01-08 09:00" or +10m
+    /// Start time, as in 09:00, "2027-01-08 09:00" or +10m
     #[arg(long, value_name = "TIME", value_parser = times::start_ms)]
     at: Option<u64>,
     /// End it after so long without a publisher
     #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
-    /// It is sent with the key of this channel
+    /// Publish with the key of this channel
     #[arg(long, value_name = "NAME", conflicts_with_all = ["folder", "private"])]
     channel: Option<String>,
 }
@@ -125,7 +125,7 @@ pub(crate) struct CreateArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     stream: StreamName,
-    /// Its start, as in 09:00 or +10m, or none
+    /// Start time, as in 09:00 or +10m, or none
     #[arg(long, value_name = "TIME", value_parser = times::start_ms, required_unless_present = "grace")]
     at: Option<u64>,
     /// End it after so long without a publisher, or default
@@ -137,14 +137,14 @@ pub(crate) struct SetArgs {
 pub(crate) struct BreakArgs {
     #[command(flatten)]
     stream: StreamName,
-    /// Its length, for a countdown [default: up to an hour]
+    /// Break length, for a countdown [default: up to an hour]
     #[arg(long = "for", value_name = "TIME", value_parser = positive_duration)]
     length: Option<Duration>,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct StreamName {
-    /// Its title, its id or a unique prefix of that, or the channel that it is live on
+    /// The stream's title, id or unique id prefix, or the channel it is live on
     #[arg(value_name = "TITLE|ID")]
     name: String,
 }

@@ -103,7 +103,7 @@ pub(crate) fn find_node(nodes: &[v1::NodeInfo], node: NodeId) -> Result<&v1::Nod
     })
 }
 
-/// The same for a node that is to be asked. The address of a removed one may be another node's now.
+/// Finds a node to send requests to. Fails for a removed node, whose address may now belong to another.
 pub(crate) fn find_member(nodes: &[v1::NodeInfo], node: NodeId) -> Result<&v1::NodeInfo, Failure> {
     let info = find_node(nodes, node)?;
     if info.is_removed() {

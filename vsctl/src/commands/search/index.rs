@@ -99,7 +99,7 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
     }
 }
 
-/// Of each node that is up.
+/// Fetches the state of the search index from each node that is up.
 async fn fetch_indexes(app: &App) -> Result<Vec<v1::SearchIndex>, Failure> {
     let ask = async |node: v1::NodeInfo| {
         let client = FailoverClient::new(app.connector(), vec![node.addr]);

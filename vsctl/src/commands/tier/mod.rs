@@ -95,7 +95,7 @@ pub(crate) struct AddArgs {
     after_help = "Examples:\n  vsctl tier check\n  vsctl tier check cold --deep\n\nExits 8 when a video is damaged."
 )]
 pub(crate) struct CheckArgs {
-    /// Its name in `vsctl tier ls` [default: all]
+    /// The tier's name in `vsctl tier ls` [default: all]
     name: Option<String>,
     /// Also read and hash every object, at tier.scrub_rate
     #[arg(long)]
@@ -125,7 +125,7 @@ pub(crate) struct SetArgs {
 
 #[derive(Args, Debug)]
 pub(crate) struct TierName {
-    /// Its name in `vsctl tier ls`
+    /// The tier's name in `vsctl tier ls`
     name: String,
 }
 

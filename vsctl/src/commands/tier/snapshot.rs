@@ -28,7 +28,7 @@ not encrypted gets one here, which is written to NAME.key.";
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct SnapshotArgs {
-    /// Its name in `vsctl tier ls`
+    /// The tier's name in `vsctl tier ls`
     name: String,
     /// Encrypt with this key; a missing file gets a new one
     #[arg(long, value_name = "FILE")]

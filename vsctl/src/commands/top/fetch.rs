@@ -43,7 +43,7 @@ const TEXT_COLUMNS_MIN: usize = 40;
 struct PaneTable {
     schema: &'static Schema,
     columns: &'static [&'static str],
-    /// Those that a narrow screen does without, the least needed first.
+    /// The columns to drop on a narrow screen, least important first.
     optional: &'static [&'static str],
     /// The column at the end, which is shortened where the line ends.
     text: Option<&'static str>,

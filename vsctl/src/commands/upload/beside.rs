@@ -34,7 +34,7 @@ const PAGE: usize = PAGE_ITEMS_MAX as usize;
 #[derive(Debug)]
 struct LocalFile {
     name: v1::FileName,
-    /// Its folder below the one that is uploaded.
+    /// The file's folder, relative to the uploaded folder.
     below: FolderPath,
     /// The videos that the library has of it.
     videos: Vec<v1::FoundFile>,

@@ -30,8 +30,8 @@ use super::{
 };
 
 impl VideoOptions {
-    /// These options, with what the path of a file and the files beside it add to them. `roots` are the
-    /// uploaded folders. Also returns warnings.
+    /// Returns the options for one file, with the metadata from its path and its sidecar files added. `roots` are the uploaded
+    /// folders. Also returns warnings.
     pub(crate) fn for_file(&self, path: &Path, roots: &[PathBuf]) -> (Self, Vec<String>) {
         // A backup says all there is to say.
         if self.restored.file_name.is_some() {
@@ -61,7 +61,7 @@ impl VideoOptions {
         (options, warnings)
     }
 
-    /// The same with only what the path says, so the file need not exist.
+    /// Returns the options for one file, with only the metadata from its path added, and any warning. The file need not exist.
     pub(super) fn for_path(&self, path: &Path, roots: &[PathBuf]) -> (Self, Option<String>) {
         let path = place_of(path);
         let mut options = self.clone();
@@ -107,7 +107,7 @@ impl VideoOptions {
         }
     }
 
-    /// These options for standard input, which has no path.
+    /// Returns the options for an upload from standard input, which has no path.
     pub(super) fn for_stream(&self) -> Self {
         let mut options = self.clone();
         if !self.base_folder.is_top() {

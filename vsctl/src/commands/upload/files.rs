@@ -141,7 +141,7 @@ pub(crate) fn collect_inputs(
     Ok(found)
 }
 
-/// The same for folders that may have no video yet.
+/// Finds the files to upload in `paths` and in the list `files_from`. Unlike [`collect_inputs`], succeeds if there are none.
 pub(super) fn find_inputs(
     paths: &[PathBuf],
     files_from: Option<&Path>,

@@ -126,7 +126,7 @@ impl Additions {
         }
     }
 
-    /// The same for files of so many bytes. `None` if these are of no file.
+    /// Extrapolates the estimate to files of `file_bytes` in total. Returns `None` if it is based on no bytes, or on overflow.
     fn scaled_to(self, file_bytes: u64) -> Option<Self> {
         let scaled = |value: u64| {
             let product = u128::from(value) * u128::from(file_bytes);
@@ -311,7 +311,7 @@ fn lines(
     lines
 }
 
-/// Of a DVD it reads the first part.
+/// Probes a media file. For a DVD, probes the first part of the main title.
 async fn probe(path: PathBuf) -> Option<Probe> {
     let first_part = Dvd::open(&path).ok()?.and_then(|dvd| dvd.main_title.into_iter().next());
     let mut url = OsString::from(match first_part.as_ref().and_then(|part| part.range.as_ref()) {

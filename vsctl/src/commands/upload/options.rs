@@ -111,7 +111,7 @@ pub(crate) struct TransferArgs {
     #[arg(long, value_name = "UNTIL", value_enum, default_value_t = WaitUntil::Ready)]
     #[arg(hide_possible_values = true)]
     pub(crate) wait: WaitUntil,
-    /// Of subtitles not in Unicode [default: detected]
+    /// Subtitle character set [default: detected]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub(crate) encoding: Option<&'static encoding_rs::Encoding>,
 }
@@ -149,7 +149,7 @@ pub(crate) struct VideoOptions {
 pub(crate) struct RestoredVideo {
     pub(crate) id: String,
     pub(crate) owner: String,
-    /// That of a recording is empty.
+    /// The original file name, which is empty for the recording of a stream.
     pub(crate) file_name: Option<String>,
     pub(crate) sidecars: Vec<v1::Sidecar>,
     /// The accounts that see it, if it is private.

@@ -97,7 +97,7 @@ impl SkippedFiles {
         self.0.retain(|(path, _)| !read.contains(path));
     }
 
-    /// Such as `3 other files skipped (2 pictures, 1 hidden)`, without those that were `stored`.
+    /// Returns a summary such as `3 other files skipped (2 pictures, 1 hidden)`. Files in `stored` are not counted.
     pub(super) fn summary(&self, stored: &HashSet<&String>) -> Option<String> {
         let mut counts = BTreeMap::<SkippedKind, usize>::new();
         for (_, kind) in self.0.iter().filter(|(it, _)| !stored.contains(&it.display().to_string()))

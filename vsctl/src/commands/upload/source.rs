@@ -123,7 +123,7 @@ impl FileSource {
         }
     }
 
-    /// The same for a file that is sent as it is, even if it is the image of a DVD.
+    /// Opens a file that is uploaded as it is, even if it is a DVD image.
     pub(crate) fn open_whole(path: &Path) -> Result<Self, Failure> {
         Self::of_parts(path, vec![Piece::whole(path)])
     }

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 enum Progress {
     Begun,
     Accepted,
-    /// It has failed, and the batch stops there.
+    /// The upload has failed, and the batch stops there.
     Stopped,
 }
 

@@ -135,7 +135,7 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
     play_watched(scenario, scheduler, seed, &mut |_| {})
 }
 
-/// The same, and `watch` sees each tick.
+/// Runs one simulated playback, and calls `watch` at each tick.
 pub fn play_watched(
     scenario: &Scenario,
     scheduler: Scheduler,

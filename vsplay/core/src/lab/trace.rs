@@ -61,7 +61,7 @@ impl Trace {
             .map_or(0.0, |(_, mbps)| *mbps)
     }
 
-    /// The same trace with every bandwidth multiplied by `factor`.
+    /// Returns a copy of the trace with every bandwidth multiplied by `factor`.
     pub(super) fn scaled(&self, factor: f64) -> Self {
         Self(self.0.iter().map(|(end_s, mbps)| (*end_s, mbps * factor)).collect())
     }

@@ -19,7 +19,7 @@ use crate::{
 enum Action {
     Run(u64),
     Mode(u64, NodeMode),
-    /// Of one node or all, in kbit/s.
+    /// Sets the bandwidth of one node, or of all for `None`, in kbit/s.
     Rate(Option<u64>, u64),
     Metadata(bool),
     Outputs(bool),

@@ -94,7 +94,7 @@ impl Medium {
         }
     }
 
-    /// It is no error if the file is missing.
+    /// Removes a file from the folder or bucket. A missing file is not an error.
     pub(crate) async fn remove(&self, path: &Path) -> Result<(), Failure> {
         match &self.bucket {
             Some(bucket) => bucket.remove(path).await,

@@ -122,7 +122,7 @@ pub(super) fn store_file(root: &Path, dest: &Path, file: &Path) -> Result<(), Fa
     sync_names(root, dest)
 }
 
-/// It makes no hard link, because USB disks have none.
+/// Copies a file and syncs it to disk. A hard link will not do, because the file systems of USB disks often have none.
 pub(super) fn copy(root: &Path, from: &Path, to: &Path) -> Result<(), Failure> {
     fs::create_dir_all(to.parent().unwrap_or(to))
         .and_then(|()| fs::copy(from, to))

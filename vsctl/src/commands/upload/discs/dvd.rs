@@ -21,7 +21,7 @@ const SECTORS_CHECKED: u64 = 64;
 pub(crate) struct Dvd {
     /// The parts of the largest title set, in order.
     pub(crate) main_title: Vec<Piece>,
-    /// The same of the others, the larger ones first.
+    /// The parts of each other title set, largest set first.
     pub(crate) other_titles: Vec<Vec<Piece>>,
     files: Vec<Piece>,
 }

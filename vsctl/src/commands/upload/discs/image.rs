@@ -20,7 +20,7 @@ const DIRECTORY_BYTES_MAX: u64 = 1 << 20;
 /// Why an image gives no video.
 #[derive(Debug)]
 pub(super) enum ImageError {
-    /// It may be a Blu-ray, or a disc with data.
+    /// The image is not a video DVD. It may be a Blu-ray or a data disc.
     NoDvd,
     Damaged,
     Unreadable(io::Error),

@@ -11,10 +11,10 @@ use crate::output::human::shell_quote_path;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Piece {
-    /// Such as `VTS_01_1.VOB`.
+    /// The file name, such as `VTS_01_1.VOB`.
     pub(crate) name: String,
     pub(crate) path: PathBuf,
-    /// Its bytes in the image at `path`. `None` for the whole file, however long that becomes.
+    /// The piece's byte range in the image at `path`. `None` for the whole file, however long that becomes.
     pub(crate) range: Option<Range<u64>>,
 }
 

@@ -52,7 +52,7 @@ pub(crate) struct Download {
     pub(crate) chapters: Vec<Chapter>,
     /// `None` unless SponsorBlock knows some.
     pub(crate) marks: Option<Vec<Mark>>,
-    /// Its channel and its source, as tags.
+    /// The download's channel and source, as tags.
     pub(crate) tags: Vec<(&'static str, String)>,
 }
 

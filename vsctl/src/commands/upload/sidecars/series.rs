@@ -45,7 +45,7 @@ pub(super) fn is_season(folder: &Path) -> bool {
     season_of_folder(&name_of(folder)).is_some()
 }
 
-/// It stays relative, so that it is the same path as those that were found in the folder.
+/// Returns the parent of `folder`. A relative path stays relative, so that it matches the paths found by the folder scan.
 fn above(folder: &Path) -> PathBuf {
     folder
         .parent()
