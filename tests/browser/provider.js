@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { SignJWT } from 'jose';
 import OidcProvider from 'oidc-provider';
 
-// It has the characters that Basic authentication must escape.
+// The client secret contains the characters that Basic authentication must escape.
 export const CLIENT_SECRET = 'a+b:c%d';
 const KEY_TYPES = { RS256: 'rsa', PS256: 'rsa', ES256: 'ec', EdDSA: 'ed25519' };
 

@@ -17,8 +17,8 @@ use vs_core::sync::lock;
 
 use crate::wait::wait_for;
 
-/// These are below the ports that the kernel gives to outgoing connections, which could take the
-/// port of a node that is down, and below those of the stored clusters in `tests/fixtures`.
+/// The ports that tests may claim. They are below the kernel's ephemeral ports, so that no outgoing connection takes the port of a
+/// node that is down, and below those of the stored clusters in `tests/fixtures`.
 const PORTS: Range<u16> = 10_000..17_000;
 
 /// The right to use something, until this is dropped.

@@ -9,7 +9,7 @@ pub fn vsctl(tools: &Tools, line: &str) -> Output {
     tools.vsctl(&line.split(' ').collect::<Vec<_>>())
 }
 
-/// The same for a command that has to succeed.
+/// Runs `vsctl` with `line` split at spaces, and asserts that it succeeds.
 #[track_caller]
 pub fn must(tools: &Tools, line: &str) {
     vsctl(tools, line).ok();

@@ -134,7 +134,7 @@ impl Running {
         self.wait_beyond(Duration::ZERO)
     }
 
-    /// The same for a command that was told to run for the time `planned`.
+    /// Waits for a command that was told to run for `planned`, and extends the timeout by that much.
     pub fn wait_beyond(mut self, planned: Duration) -> Output {
         let started = Instant::now();
         let status = loop {

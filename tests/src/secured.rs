@@ -18,7 +18,7 @@ use crate::{
     tools::Tools,
 };
 
-/// Of every account that [`Library::add_user`] makes.
+/// The password of every account that [`Library::add_user`] creates.
 pub const PASSWORD: &str = "correct-horse-battery";
 
 /// One node that requires TLS and a log-in. Its tools are logged in as `admin`.

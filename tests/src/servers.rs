@@ -35,7 +35,7 @@ pub struct OutsideServer {
 }
 
 impl OutsideServer {
-    /// One that is not started yet, by its name in the script.
+    /// Prepares the server that has this name in the script, without starting it.
     #[must_use]
     pub fn new(name: &'static str) -> Self {
         let data = TempDir::with_prefix("vs-server-").expect("a folder is made");

@@ -41,7 +41,7 @@ impl Tools {
         Self { home: home.to_owned(), endpoint, wrapper: &[] }
     }
 
-    /// The same user at another endpoint.
+    /// Returns tools for the same user that connect to `endpoint`.
     #[must_use]
     pub fn at(&self, endpoint: &str) -> Self {
         Self { endpoint: endpoint.to_owned(), ..self.clone() }
@@ -55,14 +55,13 @@ impl Tools {
         Self { home, ..self.clone() }
     }
 
-    /// The same user with `nice`: real clients take no CPU time from nodes.
+    /// Returns tools that run under `nice`, since real clients take no CPU time from nodes.
     #[must_use]
     pub fn low_priority(&self) -> Self {
         Self { wrapper: &["nice", "-n", "19"], ..self.clone() }
     }
 
-    /// The same user, who cannot read a file against its permissions even when the tests run as
-    /// root.
+    /// Returns tools that are subject to file permissions even when the tests run as root.
     #[must_use]
     pub fn bound_by_permissions(&self) -> Self {
         if !nix::unistd::geteuid().is_root() {
@@ -127,7 +126,7 @@ impl Tools {
         program::run(&mut self.shell_command(line))
     }
 
-    /// The same, not started yet.
+    /// Builds the command that [`Self::shell`] runs, without starting it.
     #[must_use]
     pub fn shell_command(&self, line: &str) -> Command {
         let mut command = self.with_env(program::bare("sh"));
@@ -183,7 +182,7 @@ impl Tools {
         self.start_upload(path, flags).wait()
     }
 
-    /// The same without waiting for its end.
+    /// Starts uploading a file, without waiting for the upload to finish.
     #[must_use]
     pub fn start_upload(&self, path: &Path, flags: &[&str]) -> program::Running {
         let mut command = self.command("vsctl");

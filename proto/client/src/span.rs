@@ -107,7 +107,7 @@ impl Span {
         }
     }
 
-    /// The same for one call.
+    /// Makes this the current span while the synchronous `work` runs.
     pub fn during<T>(&self, work: impl FnOnce() -> T) -> T {
         let _attached = self.0.clone().map(Context::attach);
         work()

@@ -158,7 +158,7 @@ pub trait Store: fmt::Debug + Send + Sync {
     /// The caller has to read it back, since some stores check no checksum.
     fn put<'a>(&'a self, key: &'a str, pieces: Vec<Bytes>) -> StoreFuture<'a, ()>;
 
-    /// It is no error if the object is missing.
+    /// Deletes an object. A missing object is not an error.
     fn delete<'a>(&'a self, key: &'a str) -> StoreFuture<'a, ()>;
 
     /// The objects whose keys begin with `start`.

@@ -25,7 +25,7 @@ macro_rules! event_types {
                 match self { $(Self::$variant => $name,)* }
             }
 
-            /// Its line in the guide.
+            /// Returns the one-line description of the event type, for the guide.
             #[must_use]
             pub fn description(self) -> &'static str {
                 match self { $(Self::$variant => $about,)* }

@@ -135,7 +135,7 @@ pub struct Hasher(Backend);
 #[derive(Clone)]
 enum Backend {
     Sha2(Sha256),
-    /// Its vector code is twice as fast on an x86-64 without SHA instructions.
+    /// The implementation of `ring`, whose vector code is twice as fast on an x86-64 without SHA instructions.
     Ring(digest::Context),
 }
 

@@ -102,8 +102,7 @@ impl std::fmt::Display for Scheme {
 }
 
 impl Layout {
-    /// The same slots in a later epoch, with `successor` in the place of `node`; none if `node` is
-    /// not listed.
+    /// Returns the layout for `epoch` in which `successor` takes over all slots of `node`, or `None` if `node` is not listed.
     #[must_use]
     pub fn with_successor(mut self, epoch: Epoch, node: NodeId, successor: NodeId) -> Option<Self> {
         let at = u16::try_from(self.nodes.iter().position(|listed| listed.id == node)?).ok()?;

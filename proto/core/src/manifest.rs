@@ -49,8 +49,8 @@ pub enum TrackKind {
     Subtitle,
     /// One image: the poster, or [other artwork](crate::library::artwork).
     Poster,
-    /// It is stored, but not listed: the recipes of a derived original, a source of that which a
-    /// user has removed, or a [draft](Track::is_draft).
+    /// A track that is stored but not listed: the recipes of a derived original, a track that a user has removed but that the
+    /// original is rebuilt from, or a [draft](Track::is_draft).
     Hidden,
 }
 
@@ -164,7 +164,7 @@ pub struct ObjectId {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TieredPart {
     pub tier: TierId,
-    /// The other objects have the numbers that follow.
+    /// The id of the part's first object. Its other objects are numbered consecutively.
     pub first: ObjectId,
     /// How many chunks each object has.
     pub chunk_counts: Vec<usize>,
@@ -214,7 +214,7 @@ impl Part {
         }
     }
 
-    /// Its data chunks in play order.
+    /// Returns the part's data chunks in play order.
     pub fn chunks(&self) -> impl Iterator<Item = &ChunkRef> {
         self.segments.iter().flat_map(|segment| &segment.chunks)
     }
@@ -403,7 +403,7 @@ impl Track {
         }
     }
 
-    /// Its language with script and region, if it has one that is known.
+    /// Returns the track's language with script and region, if it has a known one.
     #[must_use]
     pub fn language_tag(&self) -> Option<LanguageTag> {
         LanguageTag::parse(self.details.language_tag.as_ref().or(self.language.as_ref())?)

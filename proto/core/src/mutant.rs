@@ -18,10 +18,10 @@ macro_rules! mutants {
         }
 
         impl Mutant {
-            /// Those that the simulator has to catch.
+            /// The mutants that the cluster simulator must catch.
             pub const IN_CLUSTER: &[Self] = &[$(Self::$in_cluster),+];
 
-            /// Those that the model of the storage engine has to catch. Three are in both lists.
+            /// The mutants that the model of the storage engine must catch. Three are also in [`Self::IN_CLUSTER`].
             pub const IN_ENGINE: &[Self] = &[
                 $(Self::$in_engine,)+
                 Self::DuplicateAckedEarly,
@@ -134,7 +134,7 @@ mutants! {
         FooterWithoutCrc,
         /// A scan ends at the first block that is no record.
         ScanStopsAtBad,
-        /// Of two copies of a record the one in the older superblock wins.
+        /// When a record has two copies, the one in the older superblock wins.
         OlderCopyWins,
         /// Recovery writes the footer where the last intact record ends.
         TailWrittenOver,

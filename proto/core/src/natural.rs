@@ -32,7 +32,7 @@ impl NaturalKey {
         Self(key.into())
     }
 
-    /// The same for all ways to write one name.
+    /// Returns the key's bytes, which are equal for names that differ only in case, accents or leading zeros.
     #[must_use]
     pub fn as_bytes(&self) -> &[u8] {
         &self.0

@@ -55,7 +55,7 @@ impl NodeState {
         matches!(self, Self::Suspect | Self::Down | Self::Unknown)
     }
 
-    /// The same state, with what the operator wants of the node.
+    /// Combines the observed state with the operator's intent: removal always wins, and draining applies to a node that responds.
     #[must_use]
     pub fn with_desired(self, desired: DesiredState, is_removed: bool) -> Self {
         match self {
@@ -85,7 +85,7 @@ pub enum ReplicaState {
     #[default]
     Missing,
     Stored,
-    /// It does not match its checksum, cannot be read, or may be gone after a restart.
+    /// The replica does not match its checksum, cannot be read, or may be gone after a restart.
     Damaged,
     /// The node or its disk did not answer.
     Unknown,

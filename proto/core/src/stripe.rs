@@ -63,7 +63,7 @@ pub fn encode<B: AsRef<[u8]>>(data: &[B]) -> Vec<Vec<u8>> {
     }
 }
 
-/// The same into buffers of the caller: allocating memory costs more than coding.
+/// Computes the parity of 1 to 3 data members into the caller's buffers, since allocating costs more than encoding.
 ///
 /// # Errors
 /// When there are not 1 to 3 data members.
@@ -98,7 +98,7 @@ pub fn rebuild<B: AsRef<[u8]>>(
     Ok(results)
 }
 
-/// The same into buffers of the caller, one for each wanted member.
+/// Rebuilds the `wanted` members of a stripe into the caller's buffers, one for each member.
 ///
 /// # Errors
 /// As for [`rebuild`].

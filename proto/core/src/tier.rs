@@ -128,7 +128,7 @@ impl Object {
 }
 
 impl Part {
-    /// Its objects in play order. There are none unless it is in a tier.
+    /// Returns the part's bucket objects in play order, or none if the part is not in a tier.
     #[must_use]
     pub fn objects(&self, asset: AssetId) -> Vec<Object> {
         let Some(tiered) = &self.tiered else { return Vec::new() };

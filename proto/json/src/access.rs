@@ -29,7 +29,7 @@ row! {
     #[derive(JsonSchema)]
     #[schemars(rename = "Group")]
     pub struct GroupRow(group: &v1::Group) {
-        /// It begins with `sso:` if single sign-on reports the group.
+        /// The group's name, which begins with `sso:` if single sign-on reports the group.
         name: String = group.name.clone(),
         /// Only an admin gets them.
         members: Vec<String> = group.members.clone(),

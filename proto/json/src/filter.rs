@@ -296,7 +296,7 @@ fn parse_time(value: &str) -> Result<Timestamp, String> {
     })
 }
 
-/// The same in milliseconds since 1970, for a date of recording.
+/// Parses a recording date, given as a time or a UTC day, into milliseconds since 1970.
 pub fn parse_time_ms(text: &str) -> Result<u64, Failure> {
     let time = parse_time(text).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
     u64::try_from(time.0.as_millisecond()).ok().filter(|ms| *ms > 0).ok_or_else(|| {

@@ -101,7 +101,7 @@ row! {
         viewers: Option<Vec<String>> = playlist.viewers.clone().map(|viewers| viewers.names),
         videos: u64 = playlist.videos,
         duration_ms: u64 = playlist.duration_ms,
-        /// Its first video.
+        /// The id of the playlist's first video.
         cover_id: Option<String> = non_empty(&playlist.cover),
         changed_at: Option<Timestamp> = timestamp(playlist.changed_at_ms),
     }

@@ -17,7 +17,7 @@ row! {
     pub struct StreamStatus(stream: &v1::Stream) {
         /// scheduled, live or ended.
         state: &'static str = stream.state().name(),
-        /// It is live, and waits for its publisher.
+        /// Whether the stream is live and waiting for its publisher to reconnect.
         reconnecting: bool = stream.reconnecting,
         viewers: u64 = stream.viewers,
         /// How much is recorded.
@@ -28,7 +28,7 @@ row! {
         trouble: Option<String> = non_empty(&stream.trouble),
         /// When it is to begin.
         starts_at: Option<Timestamp> = timestamp(stream.starts_at_ms),
-        /// Its owner has called a break.
+        /// Whether the stream's owner has started a break.
         on_break: bool = stream.on_break,
         break_ends_at: Option<Timestamp> = timestamp(stream.break_ends_at_ms),
         /// The most viewers that it has had at one time.
@@ -103,7 +103,7 @@ row! {
         /// The video of the stream that has ended last.
         last_recording_id: Option<String> = non_empty(&channel.last_recording),
         pub watch_url: String = format!("{}/channel/{}", channel.base_url, channel.id),
-        /// It leads to the HLS of what is live.
+        /// A stable URL that leads to the HLS playlist of the channel's live stream.
         pub hls_url: String = format!("{}/channels/{}/source.m3u8", channel.base_url, channel.id),
         /// Every node that takes its streams. A slash and the key follow.
         rtmp_servers: Vec<String> = channel.rtmp_servers.clone(),
@@ -132,7 +132,7 @@ row! {
         number: u64 = message.number,
         author: String = message.author.clone(),
         text: String = message.text.clone(),
-        /// Its time in the video.
+        /// The message's position in the video.
         position_ms: u64 = message.position_ms,
         posted_at: Option<Timestamp> = timestamp(message.posted_at_ms),
     }

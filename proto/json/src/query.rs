@@ -17,7 +17,7 @@ type Listed = Result<v1::ListVideosResponse, Failure>;
 #[derive(Debug)]
 pub struct Query {
     pub filter: Filter,
-    /// Without it the newest come first.
+    /// The sort order. The default is newest first.
     pub sort: Option<Sort>,
     pub limit: usize,
     pub from: PageToken,
@@ -36,7 +36,7 @@ pub struct VideoPage {
     pub items: Vec<v1::Video>,
     /// None on the last page.
     pub next: Option<PageToken>,
-    /// Of a stale read: how old it may be.
+    /// How out of date the page may be. Set only for a stale read.
     pub age_ms: Option<u64>,
 }
 

@@ -10,7 +10,7 @@ row! {
     #[derive(JsonSchema)]
     pub struct MatchRow(video: &v1::Video) {
         video_id: String = video.id.clone(),
-        /// Of the best moment. Absent if the video was found by its names or its description.
+        /// The start of the moment that matches best. Absent if the video was found by its names or its description.
         #[serde(skip_serializing_if = "Option::is_none")]
         start_ms: Option<u64> = video.best_moment.as_ref().map(|moment| moment.start_ms),
         #[serde(skip_serializing_if = "Option::is_none")]

@@ -13,12 +13,13 @@ pub fn non_empty(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| text.to_owned())
 }
 
-/// Such as `n3`.
+/// Formats a node id as in `n3`.
 pub fn node_name(id: u64) -> String {
     NodeId(id).to_string()
 }
 
-/// Such as `replicate(3)`. None if the message has no valid scheme.
+/// Returns the name of a redundancy scheme, such as `replicate(3)`, or the label of its tier. None if the message has no valid
+/// scheme.
 pub fn scheme_name(scheme: Option<&v1::Scheme>) -> Option<String> {
     let on_nodes =
         || vs_wire::scheme_from_wire(scheme.cloned()).ok().map(|scheme| scheme.to_string());

@@ -110,7 +110,7 @@ keyed_row! {
         /// For an episode that has a date, 314 is the 14th of March.
         episode: Option<u32> = video.episode,
         year: Option<u32> = video.year,
-        /// It, or one of its folders, is limited to some accounts.
+        /// Whether the video, or a folder above it, is limited to some accounts.
         private: bool = video.private,
         position_ms: u64 = video.position_ms,
         watched: bool = video.watched,
@@ -275,7 +275,7 @@ row! {
 }
 
 row! {
-    /// It lasts until the next one begins.
+    /// A chapter of a video, which lasts until the next one begins.
     #[derive(JsonSchema)]
     #[schemars(rename = "Chapter")]
     pub struct ChapterRow(chapter: &v1::Chapter) {
@@ -354,7 +354,7 @@ row! {
             track.details.as_ref().and_then(|details| non_empty(&details.language_tag)),
         title: Option<String> =
             track.details.as_ref().and_then(|details| non_empty(&details.title)),
-        /// Of `default`, `forced`, `hearing_impaired`, `commentary` and `audio_description`.
+        /// The track's flags: any of `default`, `forced`, `hearing_impaired`, `commentary`, `audio_description` and `generated`.
         flags: Vec<String> =
             track.details.iter().flat_map(|details| details.flags.clone()).collect(),
         #[serde(flatten)]

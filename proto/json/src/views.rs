@@ -14,7 +14,7 @@ row! {
     #[derive(JsonSchema)]
     #[schemars(rename = "DayViews")]
     pub struct DayRow(day: &v1::DayViews) {
-        /// Such as `2026-07-14`.
+        /// The date, such as `2026-07-14`.
         day: String = date_of(day.day),
         views: u64 = day.views,
         /// For how long it was played, by all viewers together.
@@ -22,7 +22,7 @@ row! {
     }
 }
 
-/// So many days until today, oldest first, including those without views.
+/// Returns the views of the last `count` days up to today, oldest first, including days without views.
 #[must_use]
 pub fn last_days(history: &v1::ViewHistory, count: u32) -> Vec<v1::DayViews> {
     let counted = |day| {

@@ -20,7 +20,7 @@ impl v1::Video {
         tag.map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
     }
 
-    /// Its kind. An earlier release does not say, and knows only episodes.
+    /// Returns the video's kind. An earlier release sends none, so the fallback is an episode if there is a series, or else a clip.
     #[must_use]
     pub fn video_kind(&self) -> VideoKind {
         match self.kind {
@@ -54,7 +54,7 @@ impl v1::Video {
         self.best_moment.as_deref().into_iter().chain(&self.further_moments)
     }
 
-    /// Its title in a list of its series, where the name of that would only be repeated.
+    /// Returns the title without the leading series name, for a list of that series' episodes.
     #[must_use]
     pub fn title_in_series(&self) -> &str {
         let rest = self.title.strip_prefix(&self.series).and_then(|rest| rest.strip_prefix(' '));
@@ -63,7 +63,7 @@ impl v1::Video {
 }
 
 impl v1::Series {
-    /// Such as `2 seasons · 20 episodes`.
+    /// Returns the size of the series in words, such as `2 seasons · 20 episodes`.
     #[must_use]
     pub fn counts(&self) -> String {
         let episodes = counted(self.episodes, "episode");
@@ -115,7 +115,7 @@ impl v1::ChangePlaylistRequest {
 }
 
 impl v1::About {
-    /// Such as `★ 7.4`.
+    /// Formats the rating, if there is one, as in `★ 7.4`.
     #[must_use]
     pub fn rating(&self) -> Option<String> {
         self.rating_tenths.map(|tenths| format!("★ {}.{}", tenths / 10, tenths % 10))
@@ -131,7 +131,7 @@ impl v1::BrowseRequest {
 }
 
 impl v1::BrowseResponse {
-    /// Its entries, without those of a kind that this build does not know.
+    /// Returns the listed items, skipping those of a kind that this build does not know.
     pub fn items(&self) -> impl Iterator<Item = &Item> {
         self.entries.iter().filter_map(|entry| entry.item.as_ref())
     }

@@ -25,13 +25,13 @@ enum End {
     Succeeds,
     /// In a terminal, where the password is typed at each question.
     AsksForPassword,
-    /// It still runs, or has succeeded. Other tests see it through.
+    /// The command is still running or has succeeded. Other tests see it through.
     RunsOn,
-    /// The same, in a terminal.
+    /// Like [`Self::RunsOn`], but the command runs in a terminal.
     Draws,
-    /// The same, against `vsd dev`.
+    /// Like [`Self::RunsOn`], but the command runs against `vsd dev`.
     RunsOnInDev,
-    /// It is for a failure, which other tests make; here it ends with this exit code.
+    /// The command deals with a failure that only other tests set up, so here it exits with this code.
     Refused(i32),
 }
 

@@ -47,7 +47,7 @@ pub(crate) struct Ended {
     pub(crate) outcome: Outcome,
     pub(crate) output: String,
     pub(crate) wall: Duration,
-    /// Of the test, and of all processes that it has waited for.
+    /// The CPU time of the test and of all processes that it has waited for.
     pub(crate) processor: Duration,
 }
 

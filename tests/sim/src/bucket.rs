@@ -50,7 +50,7 @@ pub(crate) struct Bucket {
 #[derive(Debug)]
 pub(crate) struct StoredObject {
     pub(crate) bytes: Bytes,
-    /// It has arrived after its version had ended. Only the daily listing finds such garbage.
+    /// Whether the object arrived after its version had ended. Only the daily listing finds such garbage.
     pub(crate) is_late: bool,
 }
 

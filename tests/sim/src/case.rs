@@ -157,7 +157,7 @@ impl Fault {
         }
     }
 
-    /// The same fault with this victim.
+    /// Sets the fault's victim, if this kind of fault has one.
     #[must_use]
     pub fn aimed_at(mut self, number: u64) -> Self {
         if let Some(victim) = self.victim() {

@@ -26,7 +26,7 @@ enum CaseKind {
     Usual,
     /// Clients play videos while nodes go down and come back.
     Playback,
-    /// The same with one long network partition.
+    /// Like [`Self::Playback`], with one long network partition.
     Parted,
     /// Replicas are damaged silently, then nodes are removed until there are fewer nodes than
     /// replicas.

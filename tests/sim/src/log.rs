@@ -50,7 +50,7 @@ struct Pending {
 
 struct State {
     entries: Vec<Arc<CommandEntry>>,
-    /// Of each entry.
+    /// The state change that each of `entries` made.
     changes: Vec<Arc<Change>>,
     truth: Replica,
     /// What a consumer of the events knows, once there are any.

@@ -28,7 +28,7 @@ pub struct Drive {
     pub key: Uuid,
     /// The directory's id, once it has one.
     pub dir: Option<DirId>,
-    /// Its contents when it was last in use. All of them are durable.
+    /// A reader of the drive's contents as they were when it was last in use. All of them are durable.
     pub reader: Option<EngineReader<SimDisk>>,
     /// Chunks that are stored but were unreadable or withheld at the last open, and since when.
     pub hidden: BTreeMap<ChunkKey, Duration>,
@@ -41,7 +41,7 @@ pub struct Drive {
     pub dropped: BTreeSet<ChunkKey>,
     /// Checked and repaired since its last fault.
     pub repaired: bool,
-    /// It is not mounted, and keeps what it had.
+    /// Whether the drive is unmounted. It keeps its contents.
     pub is_away: bool,
     pub is_draining: bool,
     /// Additional delay of each call.

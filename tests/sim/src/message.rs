@@ -98,7 +98,7 @@ pub enum Reply {
     Put(Result<(), Refused>),
     Got(Result<Bytes, Refused>),
     Held(Vec<ReplicaState>),
-    /// It is not the expected node.
+    /// The request reached a different node than the sender expected.
     Misdirected,
     Pong,
 
@@ -120,7 +120,7 @@ pub struct UploadStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotProposed {
     NotLeader,
-    /// It may still be committed.
+    /// The outcome is unknown: the command may still be committed.
     Unknown,
 }
 

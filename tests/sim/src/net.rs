@@ -67,7 +67,7 @@ const TOGETHER_PERMILLE: u64 = 500;
 pub enum NoAnswer {
     /// Connection refused, so it was not served.
     Refused,
-    /// It may have been served.
+    /// No response arrived, but the request may have been served.
     Silence,
 }
 

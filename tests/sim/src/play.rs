@@ -171,7 +171,8 @@ impl Client {
         Some(placement(&known))
     }
 
-    /// The same after a failed fetch: also `None` if a retry would ask the same nodes again.
+    /// Reloads the placement after a failed fetch. Returns `None` if there is no newer metadata, or if a retry would ask the same
+    /// nodes.
     async fn newer(&self, video: VideoId, machine: usize, known: &Known) -> Option<Placement> {
         let asked_by = |known: &Known| {
             let known = lock(known);

@@ -12,9 +12,9 @@ use crate::media_file::MediaFile;
 /// What was promised about a video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// Its original is stored.
+    /// The video's original is stored.
     Stored,
-    /// It is playable.
+    /// The video is playable.
     Ready,
 }
 
@@ -24,7 +24,7 @@ pub struct Promise {
     pub file: MediaFile,
     pub level: Level,
     pub keeps_original: bool,
-    /// It may or may not be visible, because it was deleted or may have been.
+    /// Whether the video is allowed to be invisible, because it was or may have been deleted.
     pub may_be_hidden: bool,
 }
 

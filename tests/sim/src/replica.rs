@@ -17,7 +17,7 @@ use vsd_core_state::meta::{
 #[derive(Debug, Default)]
 pub struct Change {
     writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    /// Of the state after it.
+    /// The digest of the state after this change.
     pub digest: u64,
 }
 

@@ -27,7 +27,7 @@ use crate::{client::Client, invariant::live1::Picture, node::Node, random::Strea
 const PICTURE_US: u64 = 500_000;
 const SLICE_PAUSE: Duration = Duration::from_secs(2);
 const TAKE_PAUSE_MAX: Duration = Duration::from_secs(30);
-/// The other streams end because their publisher does not come back.
+/// The share of streams that are ended explicitly. The rest end because their publisher does not come back.
 const ENDED_PERMILLE: u64 = 600;
 
 /// What one connection sends.

@@ -32,7 +32,7 @@ const FOUND: [u64; 3] = [407, 14_134, 18_120];
 /// Seeds whose trace is compared between two runs.
 const GATE: u64 = 10;
 
-/// The same seed gives the same trace.
+/// The simulator is deterministic: two runs of one seed give identical traces.
 #[test]
 fn the_same_seed_gives_the_same_trace() {
     for seed in 0..GATE {

@@ -40,7 +40,7 @@ const ATTEMPTS: u32 = 50;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Exit codes of an upload whose node is down: unavailable, timed out.
 const NODE_DOWN: [i32; 2] = [7, 10];
-/// So few that snapshots and log truncation happen between kills.
+/// A snapshot interval so short that snapshots and log truncation happen between kills.
 const SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=100";
 
 /// Kills a node so many times under load, and checks what is stored.

@@ -14,7 +14,7 @@ pub struct SharedVideo {
     pub(super) sha256: Vec<u8>,
     pub(super) bytes: u64,
     pub(super) file_name: String,
-    /// Its state when the history began.
+    /// The video's state when the history began.
     pub(super) initial: VideoState,
 }
 

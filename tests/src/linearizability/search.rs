@@ -8,7 +8,7 @@ use super::model::{Model, OperationOf};
 const PENDING_MAX: u32 = u64::BITS;
 /// Most configurations of a search, so that it does not take all memory.
 pub(super) const CONFIGURATIONS_MAX: usize = 2_000_000;
-/// The same for searches that only make a violation shorter.
+/// The maximum number of configurations in a search that only shrinks a violation.
 const CONFIGURATIONS_QUICK: usize = 1_000;
 
 /// Whether a short search shows that the history has no order.

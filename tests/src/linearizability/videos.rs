@@ -34,7 +34,7 @@ pub enum Input {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// It succeeded, with the revision after it where the answer has one.
+    /// The operation succeeded. Holds the resulting revision if the response has one.
     Done(Option<u64>),
     Conflict,
     Seen(VideoState),

@@ -19,7 +19,7 @@ use crate::{
 };
 
 const CLIENTS: u64 = 20;
-/// Of five clients one uploads, two download and two play.
+/// The length of the cycle of client roles: in every five clients, one uploads, two download and two play.
 const ROLES: u64 = 5;
 /// A client's pause between two actions.
 const PAUSE: Duration = Duration::from_secs(1);

@@ -17,7 +17,7 @@ pub(super) fn find() -> Option<PathBuf> {
     folder.is_dir().then_some(folder)
 }
 
-/// The same for a test that needs it, which is reported as skipped if there is none.
+/// Returns the media collection's folder. If there is none, reports the calling test as skipped.
 #[must_use]
 pub fn folder() -> Option<PathBuf> {
     let folder = find();

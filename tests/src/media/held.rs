@@ -30,7 +30,7 @@ exec ffmpeg "$@"
 pub struct HeldFfmpeg(TempDir);
 
 impl HeldFfmpeg {
-    /// It holds nothing yet.
+    /// Creates the ffmpeg wrapper, which does not block any run yet.
     #[must_use]
     pub fn new() -> Self {
         let ffmpeg = Self(TempDir::with_prefix("vs-test-").expect("a temporary folder is created"));

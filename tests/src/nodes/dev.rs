@@ -80,7 +80,7 @@ impl Dev {
         self.child.id()
     }
 
-    /// Its log, with those of its nodes.
+    /// Returns the log of `vsd dev`, including the logs of its nodes.
     #[must_use]
     pub fn log(&self) -> String {
         fs::read_to_string(self.root.path().join("log")).unwrap_or_default()

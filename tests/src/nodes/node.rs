@@ -379,7 +379,7 @@ impl Node {
         assert!(matches!(child.try_wait(), Ok(None)), "the node has ended by itself");
     }
 
-    /// Its child processes, also those that it has not reaped.
+    /// Returns the node's descendant processes, including those that it has not reaped.
     #[must_use]
     pub fn children(&self) -> Vec<Process> {
         descendants(self.pid())
@@ -391,7 +391,7 @@ impl Node {
         memory_peak_bytes(self.pid())
     }
 
-    /// Its log, over all starts.
+    /// Returns the node's log across all restarts.
     #[must_use]
     pub fn log(&self) -> String {
         let bytes = fs::read(self.log_path()).unwrap_or_default();

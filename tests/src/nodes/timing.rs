@@ -5,7 +5,7 @@ use std::process::Command;
 /// The long waits of a node, which `vsd/core/state/src/timing.rs` lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timing {
-    /// Those of a real node, for tests of how long a failure is felt.
+    /// The timeouts of a production node, for tests of how long a failure is noticeable.
     Standard,
     /// Short waits with the elections and heartbeats of a real node, for tests of elections.
     StandardElections,

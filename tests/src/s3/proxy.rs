@@ -22,7 +22,7 @@ pub enum Mode {
     Faulty,
     /// Closes every connection.
     Away,
-    /// The same for good, after so many more objects or parts were put.
+    /// Closes every connection for good, once this many more objects or parts have been put.
     AwayAfterPuts(usize),
     /// Refuses bodies above this length, as a store does that is nearly full.
     TakesAtMost(usize),

@@ -60,7 +60,7 @@ impl S3 {
         )
     }
 
-    /// Its keys as `NAME=VALUE`, the secret one last.
+    /// Returns the credentials as `NAME=VALUE` environment variables, the secret key last.
     #[must_use]
     pub fn variables(&self) -> Vec<String> {
         let text = fs::read_to_string(self.credentials_file()).expect("the script has written it");

@@ -110,7 +110,7 @@ impl App {
         text(&item.unwrap_or_else(|| panic!("no {name} in {list}"))["Id"]).to_owned()
     }
 
-    /// The same for a video or a series.
+    /// Returns the id of the video or series with this name.
     #[track_caller]
     pub(crate) fn id_of(&self, name: &str) -> String {
         self.id_in("/Items?recursive=true", name)

@@ -34,7 +34,7 @@ const CHAPTERS: &str = ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=1\nt
 pub(super) struct Household {
     pub(super) library: Library,
     pub(super) eva: Tools,
-    /// It is logged in as `eva`.
+    /// An app that is logged in as `eva`.
     pub(super) app: App,
     /// The file of `Harbour`: 4 s in Matroska, with audio and subtitles in English and German.
     pub(super) film: PathBuf,

@@ -13,7 +13,7 @@ use super::{
     household::Household,
 };
 
-/// These lists are the promise, whatever the table of routes says.
+/// The routes that need no login. They are listed here so that the test does not rely on the server's route table.
 const PUBLIC: [&str; 12] = [
     "/",
     "/System/Info/Public",

@@ -16,7 +16,7 @@ const VIDEOS: u64 = 10;
 const OVERLAP_MIN: f64 = 0.05;
 /// Least completed operations between two faults.
 const OPERATIONS_PER_FAULT: usize = 20;
-/// So few that nodes which were down get a snapshot.
+/// A snapshot interval so short that nodes which were down get a snapshot.
 const SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=200";
 /// Least numbers of operations and leader changes.
 const SHORT: (usize, usize) = (1_500, 3);

@@ -50,7 +50,7 @@ struct Shared {
     accepted: Vec<Request>,
 }
 
-/// It runs until the test's process ends.
+/// An HTTP server that receives webhooks. It runs until the test process exits.
 #[derive(Debug)]
 pub(crate) struct Receiver {
     pub(crate) url: String,

@@ -41,7 +41,7 @@ use super::publisher;
 const POOL_MAX: usize = 256;
 /// Bytes that a decoder may allocate for any input: fixed buffers and initial capacities.
 const ALLOCATED_BYTES: u64 = 8 << 20;
-/// The same for each byte of its input.
+/// The additional bytes that a decoder may allocate for each byte of input.
 const ALLOCATED_PER_BYTE: u64 = 64;
 
 /// The chunk and the sources that recipes are decoded for: those of the golden file.
@@ -138,7 +138,7 @@ fn credentials() {
     manifest("credentials", vec![sample.into()], |_| false, accepts).run();
 }
 
-/// Its corpus is what ffmpeg has sent after its handshake, in each of the three codecs.
+/// Fuzzes RTMP connections. The corpus is what ffmpeg sent after its handshake, in each of the three codecs.
 #[test]
 fn rtmp_connections() {
     manifest("rtmp", Vec::new(), |_| false, publisher::accepts).run();

@@ -13,7 +13,7 @@ use vsd_core_media::{
 use vsd_core_state::stream_format::{VideoFormat, nal};
 
 const HANDSHAKE: [u8; 3_073] = [3; 3_073];
-/// It is odd, so that headers are cut at every place.
+/// The size of each read. It is odd, so that headers are split at every offset.
 const READ_BYTES: usize = 97;
 
 /// Whether something could be recorded.

@@ -17,7 +17,7 @@ use super::{
 
 /// How `vsctl show` says that subtitles or a poster are gone.
 const TRACKS_LOST: &str = "could not be read when the video was repaired";
-/// Both schemes promise to survive so many losses, if there are enough machines.
+/// The number of losses that both redundancy schemes promise to survive, if there are enough machines.
 const PROMISED_LOSSES: usize = 2;
 
 pub(super) fn tracks_in(shown: &Value) -> impl Iterator<Item = &Value> {

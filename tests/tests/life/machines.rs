@@ -31,7 +31,7 @@ impl Disks {
 pub(super) struct Machines {
     pub(super) disks: Disks,
     root: PathBuf,
-    /// Those that the owner still has.
+    /// The nodes that the owner still has.
     pub(super) nodes: Vec<Node>,
     /// How many were ever set up.
     count: usize,

@@ -34,7 +34,7 @@ pub(super) struct Owner {
     /// The videos that any run of the backup has copied.
     pub(super) backed_up: BTreeSet<String>,
     pub(super) snapshot: Option<Snapshot>,
-    /// It is started when the first video goes to a tier.
+    /// The S3 server, which is started when the first video moves to a tier.
     pub(super) s3: Option<S3>,
     /// The prefix of the tier `cold`, if this library has one.
     pub(super) tier_prefix: Option<String>,
@@ -42,7 +42,7 @@ pub(super) struct Owner {
     pub(super) last_read: BTreeMap<String, Value>,
     /// The MD5 of the pictures of each track that was decoded, by the SHA-256 of the track.
     pub(super) decoded: BTreeMap<String, String>,
-    /// It comes last, so that it is deleted when the machines have stopped.
+    /// The owner's home folder. This field is last, so that the folder is deleted after the machines have stopped.
     pub(super) home: TempDir,
 }
 
@@ -101,7 +101,7 @@ impl Owner {
         output
     }
 
-    /// The same for a command that has to succeed. A video may be busy with a worker or a move.
+    /// Runs a command that must succeed. Retries on a conflict, since a video may be busy with a worker or a move.
     #[track_caller]
     pub(super) fn command(&self, line: &str) -> Checked {
         let output = self.try_command(line);

@@ -64,8 +64,8 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
     assert_eq!(stream.end(), CLIP_FRAMES);
 }
 
-/// It runs in a network of its own, whose loopback device has a second address. What is sent to that
-/// address comes from it, as from another machine.
+/// A script that runs in its own network namespace, whose loopback device has a second address. What is sent to that address comes
+/// from it, as from another machine.
 const FROM_ANOTHER_MACHINE: &str = r#"
     ip link set lo up && ip address add 192.0.2.1/32 dev lo || exit
     vsd serve --bootstrap --data-dir "library-$1" --set "node.marker_dir=$PWD/marker-$1" \

@@ -134,7 +134,7 @@ pub(crate) fn assert_verify_and_fsck_pass(cluster: &mut Cluster) {
 pub(crate) struct Gate(TempDir);
 
 impl Gate {
-    /// It writes the video of a run, and then ends by its mode: `hold`, `fail` or `pass`. So the last
+    /// Creates a gate whose ffmpeg writes the video of a run, and then acts on its mode: `hold`, `fail` or `pass`. So the last
     /// piece of each run is held.
     pub(crate) fn holding() -> Self {
         let script = r#"#!/bin/sh

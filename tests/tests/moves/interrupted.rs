@@ -12,9 +12,9 @@ use vs_tests::{
 };
 
 const VIDEO_BYTES: u64 = 12 << 20;
-/// So slow that faults can be injected at a chosen progress.
+/// A repair rate so low that faults can be injected at a chosen point of progress.
 const SLOW: (&str, &str) = ("repair.rate", "2MiB/s");
-/// So slow that there is hardly any progress during a fault.
+/// A repair rate so low that there is hardly any progress during a fault.
 const VERY_SLOW: (&str, &str) = ("repair.rate", "64KiB/s");
 const FAST: (&str, &str) = ("repair.rate", "1GiB/s");
 /// How often a move is repeated if it ends before all faults were injected.

@@ -19,7 +19,7 @@ use crate::{
     media::encoding::{get, source_video, urls},
 };
 
-/// So many addresses that each of three gateways gets one.
+/// The clients' address numbers, enough for each of three gateways to get a client.
 const CLIENTS: std::ops::Range<u8> = 2..50;
 
 struct Nginx(OutsideServer);

@@ -11,7 +11,7 @@ use vs_tests::{
 };
 
 const VIDEO_BYTES: u64 = 12 << 20;
-/// So slow that a repair can be interrupted.
+/// A repair rate so low that a repair can be interrupted.
 const SLOW: (&str, &str) = ("repair.rate", "512KiB/s");
 const FAST: (&str, &str) = ("repair.rate", "1GiB/s");
 /// Repair and garbage collection begin soon.

@@ -56,7 +56,7 @@ const CORES: &[(&str, &str)] = &[
     ("vsd-core-media", "vsd/core/media"),
     ("vsplay-core", "vsplay/core"),
 ];
-/// These would bring clocks, sockets and files in by the back door.
+/// Dependencies that core crates must not have, because they would bring in clocks, sockets and files.
 const NOT_IN_CORES: &[&str] =
     &["tokio", "nix", "hyper", "tonic", "axum", "rand", "jiff", "tempfile"];
 /// Parts of `std` that touch the world, and clocks.

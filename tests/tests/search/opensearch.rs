@@ -1,4 +1,4 @@
-//! The same cases against a real OpenSearch: `make opensearch`.
+//! Runs the search test cases against a real OpenSearch: `make opensearch`.
 
 use serde_json::json;
 use vs_tests::{

@@ -14,7 +14,7 @@ use vs_tests::{
 use super::shelf::{await_titles, write_with_cues};
 use crate::browsing::household::upload;
 
-/// It says how many seconds it was given and in which language, and does not know French.
+/// A mock of whisper.cpp. Its transcript gives the length of the audio and the requested language. It fails for French.
 const STAND_IN: &str = r#"#!/bin/sh
 seconds=$(($(wc -c) / 32000))
 [ "$4" != fr ] || { echo 'error: the model is broken' >&2; exit 3; }

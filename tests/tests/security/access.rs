@@ -48,7 +48,7 @@ const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded")
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
-    /// It reached its handler, whatever that made of an empty request.
+    /// The request reached its handler, whatever the handler made of an empty message.
     Served,
     NeedsLogin,
     Denied,

@@ -75,7 +75,8 @@ impl Samples {
         );
     }
 
-    /// The same, but for the search index, which has the words of subtitles.
+    /// Asserts that no sample occurs in the node's data or temporary files, except in the search index, which has the words of
+    /// subtitles.
     #[track_caller]
     fn assert_hidden_outside_index(&self, node: &Node) {
         let index = node.data_dir().join("search");

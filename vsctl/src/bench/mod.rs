@@ -45,7 +45,7 @@ pub(crate) struct RunArgs {
     /// Also write the results as JSON
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
-    /// Also write them as JUnit XML
+    /// Also write the results as JUnit XML
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
     /// Players at the same time

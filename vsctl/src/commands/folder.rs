@@ -69,7 +69,7 @@ pub(crate) enum FolderCommand {
         /// The folder to look into
         #[arg(default_value = "/")]
         path: String,
-        /// Also list the folders within those
+        /// List subfolders recursively
         #[arg(short, long)]
         recursive: bool,
     },

@@ -25,7 +25,7 @@ const CREDIT_BYTES_MAX: f64 = 80e6;
 /// A chunk is late if it needs more than this part of the time until it is due: the hedge needs
 /// time too.
 const LATE_PART: f64 = 0.5;
-/// The other way must be expected to be this many times faster.
+/// The minimum expected speedup for which a hedged request is sent.
 const GAIN_MIN: f64 = 2.0;
 
 /// How one member of a stripe could be obtained for a rebuild.

@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::ui::theme::truncate;
 
-/// So much of a common start stays, as a reminder of what it was.
+/// The minimum width that is kept of a common prefix, as a reminder of what it was.
 const START_COLUMNS_MIN: usize = 8;
 
 /// Fits a title into `columns`. The words that it shares with the start of one of the titles beside it

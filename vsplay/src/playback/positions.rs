@@ -13,7 +13,7 @@ use vsplay_core::report::ms;
 
 /// A position this close to the start or the end gets no file, so the video starts over.
 const MARGIN: Duration = Duration::from_secs(5);
-/// Neither starting nor quitting waits longer for the cluster.
+/// The longest that starting or quitting waits for the cluster.
 const SEND_TIMEOUT: Duration = Duration::from_secs(2);
 const SENT_AT_ONCE: usize = 16;
 

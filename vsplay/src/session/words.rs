@@ -6,7 +6,7 @@ use vs_wire::v1::{self, Shelf};
 
 use crate::playback::open::{ANSWER_TIMEOUT, Library};
 
-/// So many matches are looked through for one with exactly the typed name.
+/// The number of search results that are checked for an exact match of the typed name.
 const MATCHES_MAX: u32 = 100;
 
 /// What a run begins with.

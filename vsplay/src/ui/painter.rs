@@ -158,7 +158,7 @@ struct Screen {
     canvas: Option<Canvas>,
     gallery: Gallery,
     frame: Option<Frame>,
-    /// Not all of the frame is shown.
+    /// Whether part of the frame has not been drawn yet.
     is_behind: bool,
     may_step_down: bool,
 }

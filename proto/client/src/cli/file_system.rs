@@ -6,7 +6,7 @@ use vs_core::hash::Hash;
 
 use super::block_device::disks_of;
 
-/// It differs between machines, and is the same in the containers of one.
+/// The file with the kernel's boot id, which differs between machines but is shared by the containers of one machine.
 const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 
 /// Names the file system that has this path or would have it, and the disks beneath. The names reveal

@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::error::{ErrorCode, Failure};
 
-/// Its value is the id of the cluster. It is no flag, because an earlier `vsctl` would refuse one.
+/// The environment variable in which a supervisor passes the cluster id. An earlier `vsctl` would reject a flag for this.
 pub const SUPERVISOR_VARIABLE: &str = "VSCTL_SUPERVISOR";
 
 #[derive(Serialize, Deserialize)]

@@ -189,7 +189,7 @@ impl Client {
         Ok(Self { channel, addr: addr.to_owned(), interceptor })
     }
 
-    /// The same connection for one call of a client session.
+    /// Returns a client that shares this connection and sends `call_id`, which identifies one call of a client session.
     #[must_use]
     pub(crate) fn with_call_id(&self, call_id: Option<CallId>) -> Self {
         let mut client = self.clone();

@@ -164,13 +164,13 @@ impl ChunkClient {
         &self.connector
     }
 
-    /// The same client for a reader that gives up on a node after this long.
+    /// Sets how long a read may stall before the client gives up on the node.
     #[must_use]
     pub fn with_stall_timeout(self, stall_timeout: Duration) -> Self {
         Self { stall_timeout, ..self }
     }
 
-    /// The same client with this check of what it reads.
+    /// Sets how the client verifies the chunks that it reads.
     #[must_use]
     pub fn with_check(self, check: ChunkCheck) -> Self {
         Self { check, ..self }

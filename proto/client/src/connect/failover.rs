@@ -88,7 +88,7 @@ impl CallOptions {
         Self { node_timeout: Duration::MAX, ..Self::with_timeout(limit) }
     }
 
-    /// The same options for a call that asks `first` before other nodes.
+    /// Makes the call try `first` before the other nodes.
     #[must_use]
     pub fn via(self, first: &Client) -> Self {
         Self { first_node: Some(first.clone()), ..self }

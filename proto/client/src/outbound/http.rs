@@ -41,7 +41,7 @@ use crate::connect::connection::NodeStream;
 const USER_AGENT: &str = concat!("v-stack/", env!("CARGO_PKG_VERSION"));
 const KEPT_CONNECTIONS_MAX: usize = 8;
 const ADDRESS_TIMEOUT: Duration = Duration::from_secs(2);
-/// It does over IPv6 what a link-local address does over IPv4.
+/// The IPv6 address of the AWS instance metadata service. Unlike the IPv4 address, it is not link-local.
 const AWS_METADATA_IP: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
 
 type RequestBody = BoxBody<Bytes, Infallible>;

@@ -94,9 +94,9 @@ pub struct VideoManifest {
     /// From the epoch that places the asset to the current one.
     pub layouts: Vec<Layout>,
     pub nodes: HashMap<NodeId, v1::NodeInfo>,
-    /// Of a stale read: how long ago the answering node was last in sync.
+    /// The time since the responding node was last in sync. Set only for a stale read.
     pub age: Option<Duration>,
-    /// Those of a live stream come with the manifest, because they change.
+    /// The last parts of a live stream's tracks, which come with the manifest because they still change.
     last_parts: Vec<Vec<u8>>,
     source: Arc<dyn ManifestSource>,
     deadline: Duration,
@@ -142,7 +142,7 @@ impl VideoManifest {
         Self::load_from(&FailoverClient::single_node(client.clone()), name, stale, deadline).await
     }
 
-    /// The same from any node of the cluster, as for the parts later.
+    /// Loads a video's manifest from any node of the cluster. Later requests for its parts fail over in the same way.
     ///
     /// # Errors
     /// The server's, or `Integrity` when the manifest is inconsistent.

@@ -48,7 +48,7 @@ enum NodeBehavior {
     Good,
     /// Applies one change and drops the connection before it answers, then is good again.
     ApplyAndDrop,
-    /// The same, and stays down.
+    /// Applies one change, drops the connection before it responds, and stays down.
     ApplyAndDie,
     Dead,
     Refuse(ErrorCode),

@@ -17,9 +17,9 @@ pub(super) enum Token<'a> {
     Float(f64),
     Text(&'a str),
     Bytes(&'a [u8]),
-    /// So many values follow.
+    /// The start of an array with this many values.
     Array(u32),
-    /// So many pairs of key and value follow.
+    /// The start of a map with this many key-value pairs.
     Map(u32),
 }
 

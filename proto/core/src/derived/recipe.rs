@@ -207,7 +207,7 @@ mod tests {
     const GOLDEN: &[u8] = include_bytes!("golden/recipe-v1.bin");
     const SOURCE_BYTES: [u64; 2] = [1_000, 6_000_000_000];
 
-    /// It has both sources, an offset beyond 32 bits, a step back, and literals at both ends.
+    /// Returns a frame and its copied ranges, with two sources, an offset beyond 32 bits, a step back, and literals at both ends.
     fn example() -> (Vec<u8>, Vec<CopiedRange>) {
         let copies = vec![
             CopiedRange { at: 4, length: 200, source: 1, offset: 5_000_000_000 },

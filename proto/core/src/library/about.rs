@@ -56,7 +56,7 @@ impl About {
         (self != Self::default()).then(|| Box::new(self))
     }
 
-    /// Its short texts, which are all but the plot.
+    /// Returns the short texts: genres, directors, actors, roles, set and age rating. The plot is left out.
     pub fn names(&self) -> impl Iterator<Item = &String> {
         let cast = self.cast.iter().flat_map(|actor| [&actor.name, &actor.role]);
         let people = self.directors.iter().chain(cast);

@@ -53,7 +53,7 @@ impl Artwork {
         if self == Self::Backdrop { "fanart" } else { self.track_name() }
     }
 
-    /// Its name in the folder of the series, without an extension, as Kodi and Jellyfin read it.
+    /// Returns the file stem under which Kodi and Jellyfin look for this artwork in a series' folder, if it belongs there.
     #[must_use]
     pub fn name_in_series_folder(self, season: Option<u32>) -> Option<String> {
         match (self, season) {

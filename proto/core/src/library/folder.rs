@@ -66,13 +66,13 @@ impl FolderPath {
         self.0.is_empty()
     }
 
-    /// Its names, the outermost first.
+    /// Returns the components of the path, outermost first.
     #[must_use]
     pub fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.0.split('/').filter(|name| !name.is_empty())
     }
 
-    /// Its own name, which is empty for the top.
+    /// Returns the last component of the path, which is empty for the top folder.
     #[must_use]
     pub fn name(&self) -> &str {
         self.names().next_back().unwrap_or_default()

@@ -100,7 +100,7 @@ impl Mark {
     }
 }
 
-/// Such as `intro from 0:30 to 1:45`.
+/// Formats a mark as in `intro from 0:30 to 1:45`.
 impl fmt::Display for Mark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(

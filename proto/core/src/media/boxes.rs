@@ -2,7 +2,7 @@
 
 /// Fields of a visual sample entry before its boxes.
 pub const VISUAL_ENTRY_BYTES: usize = 78;
-/// The same of an audio sample entry. They end with the sample rate, in 16.16 bits.
+/// The size of an audio sample entry's fields before its child boxes. They end with the sample rate, in 16.16 bits.
 pub const AUDIO_ENTRY_BYTES: usize = 28;
 
 /// The boxes directly inside `parent`, with their contents. Stops at the first invalid one.

@@ -31,7 +31,7 @@ impl TrackFlag {
         Self::Generated,
     ];
 
-    /// Its name in messages and in JSON.
+    /// Returns the flag's name in messages and in JSON.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {

@@ -14,7 +14,7 @@ pub const PAGE_SEGMENTS: u32 = 64;
 /// What the first frame of a fragment is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum FragmentStart {
-    /// It needs earlier frames.
+    /// The fragment cannot be decoded without earlier frames.
     #[serde(rename = "d")]
     Dependent,
     /// The start of an open GOP or of a gradual refresh. ffmpeg can start here, browsers cannot.

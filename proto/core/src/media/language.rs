@@ -96,8 +96,8 @@ impl LanguageTag {
         Self::parse_with(text, any_language)
     }
 
-    /// The same for a word in the name of a file. Only common languages count there, because most
-    /// words of three letters are the code of some language.
+    /// Parses a word of a file name as a language. Only common languages count there, because most words of three letters are the
+    /// code of some language.
     #[must_use]
     pub fn parse_common(word: &str) -> Option<Self> {
         Self::parse_with(word, common_language)
@@ -148,7 +148,7 @@ impl LanguageTag {
             && wanted.subtags().all(|subtag| self.subtags().any(|own| own == subtag))
     }
 
-    /// Its name in English, such as `Portuguese (Brazil)`.
+    /// Returns the language's English name, such as `Portuguese (Brazil)`.
     #[must_use]
     pub fn name(&self) -> String {
         let language = english_name(self.language);

@@ -71,13 +71,14 @@ pub struct Sample {
 }
 
 impl Fragment {
-    /// Its samples in decoding order. `None` unless they follow each other in its `mdat`.
+    /// Returns the fragment's samples in decoding order. `None` unless they follow each other in its `mdat`.
     #[must_use]
     pub fn samples(&self, header: &Header) -> Option<Vec<Sample>> {
         Some(self.decoded_samples(header)?.into_iter().map(|(_, sample)| sample).collect())
     }
 
-    /// The same, each with the ticks in which it is decoded. The edit list does not apply to those.
+    /// Like [`Self::samples`], but pairs each sample with its range of decode time in ticks. The edit list is not applied to these
+    /// ranges.
     #[must_use]
     pub fn decoded_samples(&self, header: &Header) -> Option<Vec<(Range<u64>, Sample)>> {
         let traf = find(find(&self.bytes, b"moof")?, b"traf")?;

@@ -7,7 +7,7 @@ use super::language::LanguageTag;
 
 const NAME: &str = "transcript";
 
-/// It is displayed as the name of its track: `transcript`, or `transcript-de`.
+/// A transcript of a video's speech. It is displayed as the name of its track: `transcript` or `transcript-de`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Transcript {
     /// What is spoken, if somebody has said so.

@@ -80,8 +80,8 @@ impl FullNodes {
     }
 }
 
-/// The same with full nodes: if they are to hold fewer slots, they first give up those whose
-/// replicas may be missing. Then these replicas need not be written there any more.
+/// Computes a layout, taking `full` nodes into account. A full node that is to hold fewer slots first gives up those whose replicas
+/// may be missing. Then these replicas need not be written there any more.
 #[must_use]
 pub fn compute_layout_with_full_nodes(
     epoch: Epoch,

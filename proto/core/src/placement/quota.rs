@@ -3,10 +3,10 @@
 /// A node that can hold slots.
 #[derive(Clone, Debug)]
 pub(crate) struct EligibleNode {
-    /// Its position among the nodes of the layout.
+    /// The node's index among the nodes of the layout.
     pub(crate) node_index: u16,
     pub(crate) weight_milli: u32,
-    /// Its zone, as a number.
+    /// The number of the node's zone.
     pub(crate) zone: usize,
 }
 

@@ -22,13 +22,13 @@ use crate::{
 /// Why a node did not return a chunk, with a message for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FetchError {
-    /// It does not have the chunk.
+    /// The node does not have the chunk.
     #[error("{0}")]
     Absent(String),
-    /// Its copy is corrupt.
+    /// The node's copy of the chunk is corrupt.
     #[error("{0}")]
     Corrupt(String),
-    /// It is unreachable, too slow, or sent an invalid response.
+    /// The node is unreachable, is too slow, or sent an invalid response.
     #[error("{0}")]
     Unavailable(String),
 }

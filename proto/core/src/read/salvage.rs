@@ -9,7 +9,7 @@ use crate::manifest::{ChunkRef, ORIGINAL_TRACK, Part};
 /// What is left of a chunk. Only a chunk without gaps was checked against its hash.
 #[derive(Clone, Debug, Default)]
 pub struct SalvagedChunk {
-    /// It has its full length, with zeros in the gaps.
+    /// The chunk's data at its full length, with zeros in the gaps.
     pub bytes: Bytes,
     pub gaps: Vec<Gap>,
 }

@@ -8,7 +8,7 @@ pub const EMPTY_WEBVTT: &str = "WEBVTT\n";
 pub(super) struct Cue {
     pub(super) start_ms: u64,
     pub(super) end_ms: u64,
-    /// Not escaped. It may have the tags `<i>`, `<b>` and `<u>`.
+    /// The cue's text, unescaped. It may have the tags `<i>`, `<b>` and `<u>`.
     pub(super) text: String,
     pub(super) is_at_top: bool,
 }

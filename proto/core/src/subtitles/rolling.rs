@@ -18,7 +18,7 @@ struct Word {
     /// With the space before it, if it has one.
     text: String,
     start_ms: u64,
-    /// That of the cue in which it was typed.
+    /// The end time of the cue in which the word first appeared.
     shown_until_ms: u64,
     ends_line: bool,
 }

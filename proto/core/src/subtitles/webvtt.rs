@@ -95,7 +95,7 @@ pub fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
     lines.split(|line| line.is_empty()).filter_map(plain_cue).collect()
 }
 
-/// The same subtitles as SubRip. Of the markup only italics, bold and underlining stay.
+/// Converts subtitles from WebVTT to SubRip. Of the markup only italics, bold and underlining stay.
 #[must_use]
 pub fn to_subrip(subtitles: &str) -> String {
     let time =

@@ -4,7 +4,7 @@
 use rand::{prelude::*, rngs::StdRng};
 
 pub(crate) const CUES_PER_VIDEO: u64 = 50;
-/// It is in half of all cues.
+/// A word that occurs in half of all cues.
 pub(crate) const COMMON_WORD: &str = "the";
 const WORDS_PER_CUE: usize = 7;
 /// The vocabulary has two to this power of words.

@@ -111,7 +111,7 @@ impl Cluster {
         Ok(result)
     }
 
-    /// It counts from before the proposal, so the commit itself is included.
+    /// Measures the latency of webhook delivery. Timing starts before the proposal, so it includes the commit.
     fn webhook_delay(
         &self,
         lab: &mut BenchContext<'_>,

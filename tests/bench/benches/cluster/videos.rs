@@ -45,9 +45,9 @@ const AUDIO_CHUNK_BYTES: u32 = 160_000;
 /// What is stored of a video.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Content {
-    /// Its manifest lists chunks that no node has.
+    /// Each video's manifest lists chunks that no node has.
     Absent,
-    /// The same, with every tenth video a film.
+    /// Like [`Self::Absent`], but every tenth video is a film.
     AbsentWithFilms,
     Subtitles,
 }

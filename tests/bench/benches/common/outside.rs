@@ -41,7 +41,7 @@ fn script(args: &[&str]) -> Command {
     command
 }
 
-/// It is killed with all its processes when this is dropped.
+/// A running third-party server. Dropping it kills all its processes.
 pub(crate) struct OutsideServer {
     pub(crate) addr: SocketAddr,
     server: Server,

@@ -25,7 +25,7 @@ const REQUESTS: usize = 100;
 struct Played {
     wait_ms: f64,
     stalls: f64,
-    /// Of the picture at the end.
+    /// The height of the video at the end of playback.
     lines: u32,
 }
 

@@ -7,7 +7,7 @@ use crate::common::{BenchResult, http::Connection};
 /// When a piece begins, in seconds, and its path.
 pub(crate) type Piece = (f64, String);
 
-/// Those of video and audio, in the order in which they are needed. `video` is a path.
+/// Lists the video and audio pieces in the order in which a player needs them. `video` is a path.
 pub(crate) fn list_pieces(addr: SocketAddr, video: &str) -> BenchResult<Vec<Piece>> {
     let mut connection = Connection::open(addr)?;
     let mut text = |path: &str| BenchResult::Ok(String::from_utf8(connection.get(path)?.to_vec())?);

@@ -41,7 +41,7 @@ pub(crate) struct Experience {
 }
 
 pub(crate) struct Viewer {
-    /// It uses the first.
+    /// The addresses of the servers. The viewer uses the first.
     servers: Vec<SocketAddr>,
     connection: Option<TcpStream>,
     leaves_at: Instant,

@@ -27,7 +27,7 @@ const SETTINGS: [[&str; 2]; 3] =
 pub(crate) struct Nodes {
     root: PathBuf,
     pub(crate) servers: Vec<Server>,
-    /// They ask the first node.
+    /// The command-line clients, which connect to the first node.
     pub(crate) tools: Tools,
 }
 

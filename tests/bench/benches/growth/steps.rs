@@ -36,7 +36,7 @@ pub(crate) struct Figure {
     pub(crate) what: &'static str,
     pub(crate) unit: &'static str,
     pub(crate) value: f64,
-    /// It holds at any size.
+    /// The limit for `value`, which applies at any library size.
     pub(crate) limit: Option<f64>,
 }
 

@@ -6,7 +6,7 @@ use futures::future::try_join_all;
 
 use crate::{common::BenchResult, http::Http};
 
-/// It returns only with an error.
+/// Plays a live stream over HLS and counts the bytes received. Returns only on an error.
 pub(crate) async fn watch(url: &str, received_bytes: &AtomicUsize) -> BenchResult<()> {
     let http = Http::new();
     let multivariant = http.get_text(url).await?;

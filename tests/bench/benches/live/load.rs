@@ -117,7 +117,7 @@ fn await_first_bytes(stream: &Stream, protocol: Protocol) -> BenchResult<()> {
     })
 }
 
-/// It returns only with an error.
+/// Plays `stream` over `protocol` and counts the bytes received. Returns only on an error.
 async fn watch(stream: &Stream, protocol: Protocol, received: &AtomicUsize) -> BenchResult<()> {
     match protocol {
         Protocol::Hls => hls_viewer::watch(&stream.hls_url, received).await,
@@ -125,7 +125,7 @@ async fn watch(stream: &Stream, protocol: Protocol, received: &AtomicUsize) -> B
     }
 }
 
-/// It comes back after an error, as a page does, and so never returns.
+/// Plays `stream` and reconnects after each error, as the web player does. Never returns.
 async fn keep_watching(
     stream: &Stream,
     protocol: Protocol,
@@ -228,7 +228,7 @@ fn ffmpeg(program: &Path, args: &str) -> Command {
     command
 }
 
-/// It sends a clip over and over, until it is dropped.
+/// A process that publishes a clip in a loop until this value is dropped.
 struct Publisher(Child);
 
 impl Publisher {

@@ -15,7 +15,7 @@ use tokio::{net::UdpSocket, time::timeout_at};
 
 use crate::{common::BenchResult, http::Http};
 
-/// It returns only with an error.
+/// Plays a live stream over WebRTC and counts the bytes received. Returns only on an error.
 pub(crate) async fn watch(url: &str, received_bytes: &AtomicUsize) -> BenchResult<()> {
     let socket = UdpSocket::bind("127.0.0.1:0").await?;
     let own = socket.local_addr()?;

@@ -66,7 +66,7 @@ impl BenchCluster {
         Self::start_with(lab, name, count, &[])
     }
 
-    /// The same, with these further arguments for each node.
+    /// Like [`Self::start`], but passes the extra `args` to each node.
     pub(crate) fn start_with(
         lab: &BenchContext<'_>,
         name: &str,

@@ -158,7 +158,7 @@ fn move_to_tier(node: &BenchCluster, id: &str) -> BenchResult<Duration> {
     Ok(was_waiting_at.elapsed())
 }
 
-/// It replaces the one that was made before.
+/// Writes a file that repeats the large test video, and returns its path. Overwrites the file of the previous call.
 fn repeated_video(lab: &BenchContext<'_>, times: u32) -> BenchResult<PathBuf> {
     let once = make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
     let repeated = lab.root.join("repeated.mp4");

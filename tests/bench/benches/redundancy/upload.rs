@@ -23,7 +23,7 @@ use crate::{
 const NODES: usize = 3;
 pub(crate) const LARGE_MBIT_S: u32 = 20;
 
-/// These give a file of about 218 MB.
+/// The test video's bitrate. With its duration, this gives a file of about 218 MB.
 const VIDEO_MBIT_S: u32 = 6;
 const VIDEO_S: u32 = 290;
 

@@ -14,7 +14,7 @@ use crate::{
 
 /// The hash of a chunk, and its asset.
 type Key = ([u8; 32], u64);
-/// Its sequence number and its place.
+/// A chunk's sequence number and location.
 type Place = [u64; 2];
 
 /// A rebalance lists the chunks of one slot at a time.

@@ -23,7 +23,7 @@ const READ_ATTEMPTS: u64 = 3;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Picture {
     pub(crate) ballot: Ballot,
-    /// It counts from 0 in each take.
+    /// The frame number, which starts at 0 in each take.
     pub(crate) number: u64,
 }
 

@@ -66,7 +66,7 @@ pub(crate) enum TokenCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct LsArgs {
-    /// Also those that have ended
+    /// Include expired and revoked ones
     #[arg(long)]
     all: bool,
 }

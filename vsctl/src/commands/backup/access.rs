@@ -74,7 +74,7 @@ struct Account {
     password_hash: Option<String>,
     quota_bytes: Option<u64>,
     created_at_ms: u64,
-    /// Both are empty unless it was made by single sign-on.
+    /// The OpenID provider. Like `subject`, it is empty unless the account was created by single sign-on.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     issuer: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]

@@ -112,7 +112,7 @@ impl Reader<'_> {
         page.events.iter().map(|json| EventRow::parse(json)).collect()
     }
 
-    /// Also returns the `--since` that goes on, if there are more.
+    /// Reads the first `count` events. If there are more, also returns the `--since` value that continues after them.
     async fn first(&mut self, count: usize) -> Result<(Vec<EventRow>, Option<String>), Failure> {
         let mut rows = Vec::new();
         while self.has_more && rows.len() <= count {

@@ -49,7 +49,7 @@ pub(crate) struct ImportArgs {
     /// The URL of a video, a playlist, a channel or a feed
     #[arg(value_name = "URL", required_unless_present = "from_file")]
     urls: Vec<String>,
-    /// Also those in this file; a line is URL [FOLDER]
+    /// Read URLs from a file; a line is URL [FOLDER]
     #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
     from_file: Option<PathBuf>,
     /// Put the videos into this folder [default: the channel's]

@@ -26,7 +26,7 @@ use super::{
 };
 use crate::{app::App, output::human};
 
-/// So many files are probed. The others are taken to be like them.
+/// The number of files that are probed. The forecast extrapolates from them to the rest.
 const SAMPLE_FILES: usize = 100;
 const PROBES_AT_ONCE: usize = 4;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(20);

@@ -99,7 +99,7 @@ impl Link {
 /// The network of a run, apart from its seed.
 #[derive(Clone, Debug)]
 pub enum Scenario {
-    /// So many nodes have this profile, and the others the normal one.
+    /// The given number of nodes have this profile, and the rest have the normal one.
     Profile(Profile, usize),
     /// One normal node falls to [`STEP_MBPS`] at [`STEP_S`].
     Step,

@@ -21,7 +21,7 @@ pub(super) enum Numbering {
         season: u32,
         episodes: Episodes,
     },
-    /// They are counted from the first, without seasons.
+    /// Episodes are numbered from the start of the series, without seasons.
     Absolute(Episodes),
     ByDate(Date),
 }
@@ -30,7 +30,7 @@ pub(super) enum Numbering {
 pub(super) struct Episode {
     pub(super) show: Option<String>,
     pub(super) numbering: Numbering,
-    /// Its own name, which may be empty.
+    /// The episode's own title, which may be empty.
     pub(super) name: String,
 }
 
@@ -44,7 +44,7 @@ impl Episode {
 }
 
 impl Numbering {
-    /// Such as `S01E02-E03`, `E07` or `2024-03-14`.
+    /// Returns the episode's label, such as `S01E02-E03`, `E07` or `2024-03-14`.
     pub(super) fn label(self) -> String {
         let (season, Episodes { first, last }) = match self {
             Self::BySeason { season, episodes } => (format!("S{season:02}"), episodes),

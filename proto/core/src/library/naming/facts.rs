@@ -92,7 +92,7 @@ pub struct VideoFacts {
     /// Each episode has its own copy, so whoever sees an episode sees it, and nobody else.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub about_series: Option<Box<About>>,
-    /// They count if the file has none.
+    /// Fallback chapters, which are used if the video file has none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<Chapter>,
 
@@ -105,7 +105,7 @@ pub struct VideoFacts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peak_viewers: Option<u64>,
 
-    /// They take the place of those that its chapters stand for. This needs command version 21.
+    /// Explicit skip marks, which override those derived from the chapters. This needs command version 21.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Vec<Mark>>,
 }
@@ -116,7 +116,7 @@ impl VideoFacts {
         *self == Self::default()
     }
 
-    /// Those that a cluster can store before [`KINDS_VERSION`](crate::limit::KINDS_VERSION).
+    /// Returns only the facts that a cluster can store before [`KINDS_VERSION`](crate::limit::KINDS_VERSION).
     #[must_use]
     pub fn before_kinds(&self) -> Self {
         Self {
@@ -137,7 +137,7 @@ impl VideoFacts {
         *self != self.before_kinds()
     }
 
-    /// Those that the name of a video depends on, which leaves out the long ones.
+    /// Returns a copy without the large fields, on which a video's name does not depend.
     #[must_use]
     pub fn for_naming(&self) -> Self {
         Self { about: None, about_series: None, chapters: Vec::new(), marks: None, ..self.clone() }
@@ -180,7 +180,7 @@ impl VideoFacts {
         self.replaced_ms.or(self.peak_viewers).is_some()
     }
 
-    /// The same without such facts.
+    /// Removes the facts that need [`CHANNELS_VERSION`](crate::limit::CHANNELS_VERSION).
     #[must_use]
     pub fn before_channels(self) -> Self {
         Self { replaced_ms: None, peak_viewers: None, ..self }
@@ -202,7 +202,7 @@ impl VideoFacts {
         }
     }
 
-    /// These facts, with those of `others` where these say nothing.
+    /// Fills in the unset facts from `others`.
     #[must_use]
     pub fn or(self, others: Self) -> Self {
         Self {

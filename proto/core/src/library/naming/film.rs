@@ -18,7 +18,7 @@ use crate::natural::without_case_and_accents;
 /// The words that name an edition by themselves, in lower case.
 const EDITION_WORDS: &str =
     "3d colorized criterion extended imax remastered theatrical uncut unrated";
-/// These do together with the word before them, as in `Director's Cut`.
+/// The words that name an edition together with the word before them, as in `Director's Cut`.
 const EDITION_NOUNS: &str = "collection cut edition matte version";
 /// The words that may come before such a noun even where no year has ended the title.
 const EDITION_ADJECTIVES: &str = "collector's director director's directors open special ultimate";
@@ -109,7 +109,7 @@ impl Film {
         (is_film && !title.is_empty()).then_some(Self { name, edition })
     }
 
-    /// Such as `Heat (1995) - Extended`.
+    /// Returns the film's name with its edition, such as `Heat (1995) - Extended`.
     pub(super) fn title(&self) -> String {
         match &self.edition {
             Some(edition) => format!("{} - {edition}", self.name),

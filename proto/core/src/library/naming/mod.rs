@@ -60,7 +60,7 @@ pub struct Naming {
     pub season: Option<u32>,
     /// The first one in the file. For one that has a date, 314 is the 14th of March.
     pub episode: Option<u32>,
-    /// Such as `S01E02-E03`, `E07` or `2024-03-14`, for an episode that has a number.
+    /// The label of an episode that has a number or a date, such as `S01E02-E03`, `E07` or `2024-03-14`.
     pub label: Option<String>,
     pub year: Option<u32>,
     /// The name of its film, without edition and part. Something else that has parts has one too.
@@ -281,7 +281,7 @@ pub fn season_of_folder(name: &str) -> Option<u32> {
     markers::season_of_folder(name).map(|found| found.marker)
 }
 
-/// Such as `S01E02`.
+/// Formats a season and an episode number as in `S01E02`.
 #[must_use]
 pub fn episode_label(season: u32, episode: u32) -> String {
     format!("S{season:02}E{episode:02}")

@@ -102,7 +102,7 @@ impl Recognised {
 }
 
 impl Work {
-    /// That of its show or film.
+    /// Returns the name of the show or film, if known.
     pub(super) fn name(&self) -> Option<&str> {
         match self {
             Self::Episode(episode) => episode.show.as_deref(),

@@ -85,7 +85,7 @@ const REMARKS: &[&str] = &[
 pub const DATABASES: [&str; 3] = ["imdb", "tmdb", "tvdb"];
 const CHECKSUM_DIGITS: usize = 8;
 
-/// Such as `1080p`, `[BluRay]`, `x264-GRP`, `4K` or `[00C0FFEE]`.
+/// Whether `word` is a release tag, such as `1080p`, `[BluRay]`, `x264-GRP`, `4K` or `[00C0FFEE]`.
 pub(super) fn is_tag(word: &str) -> bool {
     is_checksum(word)
         || any_piece(word, |piece| {
@@ -125,7 +125,7 @@ pub(super) fn before_tags<'a, 'w>(words: &'a [&'w str]) -> &'a [&'w str] {
     if is_one_plain_word { title } else { &title[..title.len() - remarks] }
 }
 
-/// Such as `PROPER` or `LiMiTED`.
+/// Whether `word` has a capital after its first letter, as in `PROPER` or `LiMiTED`.
 pub(super) fn has_inner_capital(word: &str) -> bool {
     bare(word).chars().skip(1).any(|c| c.is_ascii_uppercase())
 }
@@ -202,7 +202,7 @@ fn is_among(word: &str, list: &[&str]) -> bool {
     list.iter().any(|known| known.eq_ignore_ascii_case(word))
 }
 
-/// Of `1080p`, `1080i` and `1920x1080`.
+/// Parses the height from a resolution such as `1080p`, `1080i` or `1920x1080`.
 fn lines_of(word: &str) -> Option<u32> {
     let after_width = word.split_once(['x', 'X']).filter(|(width, _)| width.parse::<u32>().is_ok());
     let digits = word.strip_suffix(['p', 'P', 'i']).or(after_width.map(|(_, height)| height))?;

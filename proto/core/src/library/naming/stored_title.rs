@@ -50,12 +50,12 @@ pub fn title_of_folder(path: &FolderPath) -> Option<String> {
     Some(release_title(name).unwrap_or_else(|| name.to_owned()))
 }
 
-/// Such as `movie` or `title00`.
+/// Whether `name` says nothing about the content, as with `movie` or `title00`.
 pub(super) fn is_generic_name(name: &str) -> bool {
     GENERIC_NAMES.contains(&name.to_lowercase().trim_end_matches(|c: char| c.is_ascii_digit()))
 }
 
-/// Such as `1080p`, `[BluRay]` or `x264-GRP`.
+/// Whether `word` is a release tag, such as `1080p`, `[BluRay]` or `x264-GRP`.
 pub(super) fn is_release_tag(word: &str) -> bool {
     let word = bare(word).to_lowercase();
     RELEASE_TAGS.iter().any(|tag| {
@@ -104,7 +104,7 @@ pub(super) fn bare(word: &str) -> &str {
     word.trim_matches(['(', ')', '[', ']'])
 }
 
-/// Such as `CD2`.
+/// Whether `word` numbers a part of a film, as `CD2` does.
 fn is_part(word: &str) -> bool {
     let name = word.trim_end_matches(|c: char| c.is_ascii_digit());
     name != word && ["cd", "part", "disc"].contains(&name.to_lowercase().as_str())

@@ -36,14 +36,14 @@ pub(super) fn begins_like_clip(name: &str) -> bool {
     CAMERA_WORDS.split(' ').any(|word| word.eq_ignore_ascii_case(first))
 }
 
-/// Such as `IMG_7104` or `IMG_E7104`, but not `Signal Fox`.
+/// Whether `name` looks like a camera's file name, such as `IMG_7104` or `IMG_E7104`, but not `Signal Fox`.
 pub(super) fn is_camera_name(name: &str) -> bool {
     let rest = name.trim_start_matches(|c: char| c.is_ascii_alphabetic());
     let rest = rest.trim_start_matches([' ', '_', '-', 'E']);
     begins_like_clip(name) && (rest.is_empty() || rest.starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// The same for the name of a show or a film, whose year gets its brackets: `Coast (2019)`.
+/// Normalises the name of a show or a film, and puts a trailing year in brackets: `Coast (2019)`. Returns `None` if it is empty.
 pub(super) fn plain_name(text: &str) -> Option<String> {
     let name = plain_words(text);
     match name.rsplit_once(' ') {

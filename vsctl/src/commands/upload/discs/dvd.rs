@@ -14,7 +14,7 @@ use super::{
 const INDEX_MAGIC: &[u8; 12] = b"DVDVIDEO-VTS";
 /// Where the index names the sector of its map of the title's units.
 const UNIT_MAP_POINTER: u64 = 0xe4;
-/// So many sectors of a title are looked at for copy protection.
+/// The number of sectors of a title that are checked for copy protection.
 const SECTORS_CHECKED: u64 = 64;
 
 #[derive(Debug)]
