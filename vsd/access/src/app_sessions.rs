@@ -47,7 +47,7 @@ pub struct SessionTokens {
 
 opaque_debug!(SessionTokens);
 
-/// It is no JWT, so that a proxy cannot take it for an access token.
+/// The payload of a refresh token. The token is not a JWT, so that a proxy cannot mistake it for an access token.
 #[derive(Serialize, Deserialize)]
 struct RefreshToken {
     session: Hash,

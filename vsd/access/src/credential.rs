@@ -25,7 +25,7 @@ use crate::{
 /// What was found in a request.
 pub enum PresentedCredential {
     Secret(Credential),
-    /// It becomes a credential once its signature is checked.
+    /// An unverified JWT, which becomes a credential once its signature is checked.
     Jwt(String),
 }
 

@@ -20,7 +20,7 @@ const HALF_CHARS: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     Pictures = 1,
-    /// Its file, its HLS and its subtitles.
+    /// The item's file, HLS streams and subtitles.
     Media = 2,
 }
 

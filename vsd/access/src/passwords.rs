@@ -167,7 +167,7 @@ async fn open_session(
     add_session(meta, account, session).await
 }
 
-/// The same for a browser, whose secret is drawn here.
+/// Opens a session for a browser, and returns its new random secret.
 #[boxed]
 pub async fn open_browser_session(meta: &Meta, account: &AccountRecord) -> Result<Secret, Failure> {
     let secret = Secret(rand::random());
@@ -222,7 +222,7 @@ pub(crate) async fn hash_password(password: String) -> Result<String, Failure> {
         .ok_or_else(|| Failure::new(ErrorCode::Internal, "cannot hash the password"))
 }
 
-/// The same for a password that a caller sets, which it may do only over TLS.
+/// Validates and hashes a password that a caller sets. Fails if the connection is not secure enough for passwords.
 pub(crate) async fn hash_of_new_password(call: &Call, password: String) -> Result<String, Failure> {
     if !call.may_set_password() {
         let failure = Failure::new(ErrorCode::Conflict, "passwords need TLS");

@@ -41,7 +41,7 @@ pub struct NewToken {
 }
 
 impl NewToken {
-    /// Its request, still without a secret.
+    /// Builds the request that creates this token, without a secret yet.
     fn into_request(self) -> v1::CreateTokenRequest {
         v1::CreateTokenRequest {
             lifetime_ms: self.lifetime.map(as_millis),

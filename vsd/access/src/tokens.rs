@@ -120,7 +120,7 @@ pub(crate) fn link_plays(
     Ok(Visibility::of_link(view, &link, &view.folder_rules()?)?.sees(video))
 }
 
-/// Whether it is a link whose video is in the trash, or no longer its account's to share.
+/// Whether a token is a link whose video is in the trash, or which its account may no longer share.
 fn is_suspended(view: &View<'_>, token: &TokenRecord) -> Result<bool, Failure> {
     let Grant::Link { video, .. } = token.grant else { return Ok(false) };
     match view.video(video)? {
@@ -206,7 +206,7 @@ struct ResolvedGrant {
     account: Option<AccountId>,
     /// The name of what a link shares, which is its label unless it is given another.
     name: String,
-    /// What its maker should know of a link.
+    /// Notices for the user who creates a link.
     notices: Vec<String>,
 }
 

@@ -111,7 +111,7 @@ impl AccessService {
         Ok(())
     }
 
-    /// It trusts that the caller may change the video.
+    /// Sets who may see a video. Does not check that the caller may change the video.
     async fn store_viewers(
         &self,
         call: &Call,
@@ -133,7 +133,7 @@ impl AccessService {
     }
 }
 
-/// Those of these accounts and groups that the video's own setting lets see it already.
+/// Returns the accounts and groups in `names` that the video's own viewer setting already admits.
 fn present_viewers(
     view: &View<'_>,
     video: &VideoRecord,

@@ -34,13 +34,13 @@ pub struct Call {
     pub from: Option<IpAddr>,
     /// Whether the caller uses TLS, to this node or to the proxy in front of it.
     pub uses_tls: bool,
-    /// Whether it came to `gateway.http_listen`.
+    /// Whether the request arrived at `gateway.http_listen`.
     pub is_on_web_port: bool,
     /// The host and port that the caller has asked for.
     pub host: Option<Authority>,
     /// `/s/SECRET`, if the request came by a link.
     pub link: Option<String>,
-    /// Its place in a client's session, by which a repeated change is applied once (CON-3).
+    /// The request's position in a client session, which ensures that a retried change is applied once (CON-3).
     pub origin: CommandOrigin,
     /// What an HTTP request has chosen with `?stale=`. An RPC has this in its message.
     pub consistency: Consistency,
@@ -70,7 +70,8 @@ impl Call {
         Self { from: Some(from), uses_tls, ..Self::default() }
     }
 
-    /// Whether it may set a password: over TLS, or at the port without TLS from a private network.
+    /// Whether the connection may carry a new password: it uses TLS, or reaches the web port from a
+    /// private network.
     pub fn may_set_password(&self) -> bool {
         self.uses_tls || (self.is_on_web_port && self.from.is_some_and(is_private))
     }
@@ -86,13 +87,13 @@ impl Call {
         self.subject.get().map(String::as_str)
     }
 
-    /// The same call with another origin.
+    /// Returns a clone of this call with another origin.
     pub fn with_origin(&self, origin: CommandOrigin) -> Self {
         Self { origin, ..self.clone() }
     }
 
-    /// The same call, for a command that does no harm if it is applied twice. This node proposes
-    /// such a command again when the leader changes.
+    /// Returns a clone of this call for an idempotent command, which this node proposes again when
+    /// the leader changes.
     pub fn repeatable(&self) -> Self {
         self.with_origin(CommandOrigin::Node)
     }

@@ -3,8 +3,9 @@
 //! People name a subject there as `vsd::upload`, whichever crate has it. The log knows its lines by
 //! their real modules, such as `vsd_library::upload`, so each such directive is repeated for those.
 
-/// These log too much. openraft logs every message that a dead node does not take, and rskafka each
-/// retry, of which a sink reports the last. `log.level` can turn them on.
+/// Filter directives that silence noisy crates. openraft logs every message that does not reach a
+/// dead node, and rskafka every retry, although a sink reports the last one. `log.level` can turn
+/// them on.
 const OFF_BY_DEFAULT: &str = "openraft=off,rskafka=off";
 /// h2 logs the bytes of headers, and tokens with them.
 const ALWAYS_OFF: &str = "h2::hpack=off";

@@ -16,7 +16,7 @@ pub type Labels = Vec<(&'static str, String)>;
 /// One value of a metric.
 #[derive(Debug)]
 pub enum Value {
-    /// Of a counter if its name ends in `_total`, or else of a gauge.
+    /// An integer: a counter if the metric's name ends in `_total`, otherwise a gauge.
     Whole(u64),
     Fraction(f64),
     Histogram(Histogram),

@@ -39,7 +39,7 @@ pub struct TempNode {
     /// The defaults, with the temporary folder as the data directory.
     pub config: Config,
     _server: AbortOnDropHandle<()>,
-    /// It is dropped last, since it removes the folder.
+    /// The node's metadata. This field is dropped last, because dropping it removes the temporary folder.
     pub meta: TempMeta,
 }
 

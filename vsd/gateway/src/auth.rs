@@ -46,13 +46,13 @@ struct Refresh {
     refresh_token: String,
 }
 
-/// It has either a name or an invitation.
+/// A request to register an account, with either a name or an invitation.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Newcomer")]
 struct RegisterRequest {
     name: Option<String>,
-    /// Its URL, or the last part of that.
+    /// The invitation's URL, or the last part of that URL.
     invitation: Option<String>,
     #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: String,

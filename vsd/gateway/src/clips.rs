@@ -22,15 +22,15 @@ use crate::state::Shared;
 pub(crate) struct NewClip {
     /// The clip begins at the first keyframe from here on.
     from_ms: u64,
-    /// It goes to the end by default.
+    /// Where the clip ends. The default is the end of the video.
     to_ms: Option<u64>,
-    /// Of a new video.
+    /// The clip's title, if it becomes a new video.
     title: String,
     /// The clip takes the place of the video's content, which goes to the trash under a new id.
     replace: bool,
-    /// It is refused if the video has another revision. So a request that is sent twice trims only once.
+    /// The revision that the video must have, or the request is refused. This keeps a retried request from trimming twice.
     if_revision: u64,
-    /// It only says what would be kept.
+    /// Only report what would be kept, and change nothing.
     dry_run: bool,
 }
 

@@ -47,7 +47,7 @@ type Client = mpsc::Sender<Result<Event, Infallible>>;
 pub(crate) struct StreamParams {
     /// Begin after the event with this id, or with the oldest for 0. By default only new events come.
     since: Option<u64>,
-    /// Such as `video.ready,node.*`.
+    /// The event types to send, separated by commas, such as `video.ready,node.*`.
     #[serde(rename = "type")]
     types: String,
 }

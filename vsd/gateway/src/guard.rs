@@ -172,7 +172,7 @@ fn reads_asset(request: &Request) -> bool {
     request.method() == Method::GET && request.uri().path().starts_with("/assets/")
 }
 
-/// Whether it is something that a viewer does, and so may be sent by the page of another gateway.
+/// Whether a request is one that a player makes, and so may come from the page of another gateway.
 fn is_of_player(request: &Request) -> bool {
     let is_posted_to =
         |route| matches_route(route, request.method().as_str(), request.uri().path());

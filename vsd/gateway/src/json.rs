@@ -136,7 +136,7 @@ pub(crate) struct ManifestTrack {
 pub(crate) struct Health {
     pub(crate) status: HealthStatus,
     pub(crate) api_version: &'static str,
-    /// Of this node's `vsd`.
+    /// The version of this node's `vsd`.
     pub(crate) version: String,
     pub(crate) notes: Vec<String>,
     pub(crate) totals: Totals,

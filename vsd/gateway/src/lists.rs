@@ -32,7 +32,7 @@ pub(crate) struct Paging {
     pub(crate) page_token: String,
 }
 
-/// The same for folders.
+/// The query parameters for a page of subfolders.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct FolderParams {

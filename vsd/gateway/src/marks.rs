@@ -43,7 +43,7 @@ struct NewMark {
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ChosenSkips {
-    /// Of `intro`, `recap`, `credits` and `sponsor`.
+    /// The kinds of marks to skip: any of `intro`, `recap`, `credits` and `sponsor`.
     kinds: Vec<String>,
 }
 

@@ -37,7 +37,7 @@ pub(crate) struct OembedParams {
     url: String,
     maxwidth: Option<u32>,
     maxheight: Option<u32>,
-    /// Only `json` is given.
+    /// The response format. Only `json` is supported.
     #[schemars(extend("enum" = ["json"]))]
     format: Option<String>,
 }

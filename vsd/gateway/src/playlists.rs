@@ -62,7 +62,7 @@ fn audience<'de, D: Deserializer<'de>>(json: D) -> Result<Option<Audience>, D::E
     ))
 }
 
-/// Without `before` and `position`, the videos come last.
+/// Videos and their place in a playlist. Without `before` and `position`, they come last.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PlacedVideos {

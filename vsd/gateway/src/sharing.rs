@@ -39,7 +39,7 @@ pub(crate) struct NewLink {
     folder: Option<String>,
     playlist: Option<String>,
     channel: Option<String>,
-    /// Whether it also gives the uploaded file.
+    /// Whether the link also allows downloading the uploaded file.
     download: bool,
     /// A week by default; with 0 the link does not expire.
     #[schemars(range(max = u32::MAX))]
@@ -54,7 +54,7 @@ pub(crate) struct NewLink {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Link {
     id: String,
-    /// It is given only when the link is made.
+    /// The link's URL, which is returned only when the link is created.
     url: Option<String>,
     /// The HTML that puts its player into another site. It is given with `url`, but not for a folder.
     embed_html: Option<String>,
@@ -66,7 +66,7 @@ pub(crate) struct Link {
     channel_id: Option<String>,
     playlist_id: Option<String>,
     download: bool,
-    /// Without any, all sites may frame its player.
+    /// The sites that may embed the link's player. If empty, all sites may.
     frame_sites: Vec<String>,
     /// The account that has made it.
     user: Option<String>,

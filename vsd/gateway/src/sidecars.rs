@@ -36,7 +36,7 @@ use crate::{form::FileBytes, json::VideoDetail, state::Shared};
 pub(crate) struct SidecarForm {
     #[schemars(rename = "files", with = "Vec<FileBytes>")]
     sidecars: Vec<v1::Sidecar>,
-    /// Only to finish an upload: all its bytes from its offset on.
+    /// The remaining bytes of an upload, from its offset on. Used only to finish an upload.
     #[schemars(with = "Option<FileBytes>")]
     rest: Bytes,
     #[schemars(skip)]

@@ -103,7 +103,7 @@ pub(crate) struct EditBody {
     recorded_at: Option<String>,
     /// `film`, `episode`, `clip` or `extra`.
     kind: Option<String>,
-    /// Such as `Extended`. Empty for none.
+    /// The film's edition, such as `Extended`. Empty for none.
     edition: Option<String>,
     /// Makes it an extra of the film or the series with this name.
     extra_of: Option<String>,

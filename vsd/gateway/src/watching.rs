@@ -40,7 +40,7 @@ pub(crate) struct Played {
 pub(crate) struct PreferredLanguages {
     /// BCP 47, such as `pt-BR`.
     audio: Option<String>,
-    /// The same, or `off`.
+    /// The subtitle language as a BCP 47 tag, or `off`.
     subtitles: Option<String>,
 }
 

@@ -26,7 +26,7 @@ use crate::{
 /// What the gate has to check of a request.
 #[derive(Debug)]
 pub struct Claim {
-    /// Such as `GET /Items/{item}`.
+    /// The name of the matched route, such as `GET /Items/{item}`.
     pub route: Option<&'static str>,
     pub need: Need,
     /// The gate still has to find out whether it is valid.

@@ -97,7 +97,7 @@ pub(crate) fn needs_login() -> Failure {
         .hint("log in with your password, or by Quick Connect")
 }
 
-/// It is the same for an item that the caller may not see.
+/// Returns the error for an item that does not exist, or that the caller may not see.
 pub(crate) fn no_item() -> Failure {
     not_found("such item")
 }

@@ -65,7 +65,7 @@ pub(crate) enum Access {
 type Handler = Box<dyn Fn(AppRequest) -> BoxFuture<'static, Reply> + Send + Sync>;
 
 pub(crate) struct Route {
-    /// Its method, and the pattern of its path.
+    /// The route's method and path pattern.
     pub(crate) name: &'static str,
     pub(crate) access: Access,
     handler: Handler,

@@ -98,7 +98,7 @@ impl App {
 #[derive(Debug)]
 struct Socket {
     app: App,
-    /// It is closed once the socket is.
+    /// The channel for commands to the app. It closes when the socket does.
     commands: mpsc::Sender<Message>,
 }
 

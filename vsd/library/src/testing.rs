@@ -51,7 +51,7 @@ impl TempLibrary {
         self.add_video_lasting(Duration::from_micros(1), describe).await
     }
 
-    /// The same for a video of this duration.
+    /// Adds a video like [`Self::add_video_with`], with the given duration.
     pub async fn add_video_lasting(
         &self,
         duration: Duration,

@@ -29,7 +29,8 @@ impl LiveService {
         }
     }
 
-    /// Those who wait for a stream that has not begun do not count.
+    /// Records a live stream's viewer count if it is a new peak. Viewers who wait for a scheduled
+    /// stream do not count.
     pub(crate) async fn note_peak(&self, stream: &StreamRecord) {
         let meta = &self.hub.meta;
         let viewers = self.viewers_of(stream);

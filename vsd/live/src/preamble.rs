@@ -7,8 +7,9 @@ use vsd_core_state::stream_format::{AudioFormat, Format, VideoFormat};
 
 /// How long pictures wait for the format of the audio, which cameras and drones send late.
 const AUDIO_WAIT_US: u64 = 2_000_000;
-/// These end the wait of a publisher whose clock stands still, or whose pictures are huge.
+/// The number of buffered pictures that ends the wait for audio, in case the publisher's clock stands still.
 const WAITING_PICTURES_MAX: usize = 240;
+/// The number of buffered bytes that ends the wait for audio, in case the pictures are huge.
 const WAITING_BYTES_MAX: usize = 32 << 20;
 
 /// How many frames of audio may come before the first picture, which is about ten seconds.

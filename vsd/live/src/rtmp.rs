@@ -107,7 +107,7 @@ async fn serve_connection(
 struct Connection {
     socket: NodeStream,
     session: Session,
-    /// Whether it has TLS, or needs none.
+    /// Whether the connection uses TLS, or needs none.
     is_allowed: bool,
     buffer: Vec<u8>,
 }

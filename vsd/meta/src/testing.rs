@@ -41,7 +41,7 @@ impl TempMeta {
         Self::at(ADDR.to_owned()).await
     }
 
-    /// The same for a node that serves its chunks at this address.
+    /// Creates temporary metadata for a single node that serves its chunks at `addr`.
     #[boxed]
     pub async fn at(addr: String) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder is created");

@@ -56,7 +56,7 @@ pub(crate) struct Batch {
 #[derive(Debug)]
 pub(crate) struct Candidates {
     pub(crate) ids: Vec<VideoId>,
-    /// Only the engine can read it. `None` after the last ones.
+    /// The engine's opaque cursor for the next page, or `None` on the last page.
     pub(crate) next_cursor: Option<String>,
 }
 
@@ -67,7 +67,7 @@ pub(crate) struct IndexSize {
     pub(crate) bytes: u64,
 }
 
-/// Without a live index, all that needs one fails with [`no_index`].
+/// A full-text search backend. Methods that need a live index fail with [`no_index`] if there is none.
 #[tonic::async_trait]
 pub(crate) trait Engine: Debug + Send + Sync {
     fn name(&self) -> &'static str;

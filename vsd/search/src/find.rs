@@ -64,13 +64,13 @@ struct Search<'a> {
     filter: Option<Filter>,
     series_matches: SeriesMatches,
     engine: Result<&'a dyn Engine, NoIndex>,
-    /// It stops once it has this many matches.
+    /// The number of matches at which the search stops.
     count: usize,
 
     series: Vec<SeriesSummary>,
     /// The matches so far, the best first.
     videos: Vec<VideoId>,
-    /// Those of them that were found by a chapter or a cue.
+    /// The matches in `videos` that were found by a chapter or a cue.
     found_at_moment: HashSet<VideoId>,
     seen: HashSet<VideoId>,
     /// The number of all matches by name, which is known without listing them.
@@ -200,7 +200,8 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// So many videos of the catalog fill the page, unless they may fail a filter.
+    /// Returns how many catalog videos are needed to fill the page. Unlimited with a filter, which
+    /// may reject any of them.
     fn candidates_needed(&self) -> usize {
         if self.filter.is_some() { usize::MAX } else { self.count }
     }

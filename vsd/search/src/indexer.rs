@@ -37,7 +37,7 @@ use vsd_meta::Meta;
 
 use crate::engine::{Batch, Checkpoint, Engine, Generation, Origin};
 
-/// Without events, the index is looked at this often, since it may have gone.
+/// How often the index is checked while no events arrive, since it may have disappeared.
 const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 /// Lets events gather, and leaves the machine to others while a backlog is indexed.
 const ROUND_PAUSE: Duration = Duration::from_millis(250);
@@ -62,7 +62,7 @@ pub(crate) struct Indexer {
     pub(crate) reader: Arc<NodeReader>,
     pub(crate) engine: Box<dyn Engine>,
     pub(crate) origin: Origin,
-    /// Why its last round has failed, if it has.
+    /// Why the indexer's last round failed, if it did.
     pub(crate) failure: Mutex<Option<Failure>>,
 }
 

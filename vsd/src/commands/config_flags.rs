@@ -34,7 +34,7 @@ pub(crate) struct ConfigFlags {
     /// Configuration file
     #[arg(long, value_name = "FILE", env = "VSD_CONFIG")]
     config: Option<PathBuf>,
-    /// Of metadata, storage, uploader, gateway, worker, live
+    /// Roles of this node: any of metadata, storage, uploader, gateway, worker, live
     #[arg(long = "role", value_name = "LIST", value_delimiter = ',')]
     roles: Vec<String>,
     /// Where metadata and chunks are stored

@@ -190,7 +190,7 @@ struct Checked {
     /// The snapshot's file, which is ready to be read again.
     file: File,
     bytes: u64,
-    /// Its last entry.
+    /// The index of the snapshot's last log entry.
     index: u64,
     saved: Option<SnapshotInfo>,
     /// The head of a snapshot that comes from a tier.

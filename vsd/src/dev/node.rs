@@ -35,7 +35,7 @@ pub(crate) struct DevNode {
     /// The fault that a lab injected, and when it ends.
     active_fault: Option<(Blow, Instant)>,
     starts: u32,
-    /// How it ended, if by itself.
+    /// The exit status of the process, if it ended by itself.
     ended: Option<String>,
 }
 
@@ -103,7 +103,7 @@ impl DevNode {
         Some(status)
     }
 
-    /// Whether it runs, or will again.
+    /// Whether the node is running, or will run again after an injected fault.
     pub(crate) fn is_expected(&self) -> bool {
         self.child.is_some() || self.active_fault.is_some()
     }

@@ -36,7 +36,7 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Whether it is plain where that is not allowed.
+    /// Whether the connection is plaintext where TLS is required.
     pub(super) fn needs_tls(&self) -> bool {
         self.transport == Transport::Plain && self.port == Port::Main && !self.was_open
     }

@@ -139,7 +139,7 @@ impl<'a> LinkPath<'a> {
 /// What is known of one request. It lasts as long as the bodies of request and answer.
 pub(super) struct Pass {
     pub(super) rules: Arc<Rules>,
-    /// Such as `GET /videos/*`, or the path of an RPC.
+    /// The route's name, such as `GET /videos/*`, or the path of an RPC.
     pub(super) route: &'static str,
     pub(super) credential: Option<Credential>,
     need: Need,
@@ -247,7 +247,8 @@ impl Pass {
         Ok(())
     }
 
-    /// The same at the port for Jellyfin's apps, where nobody is let in for being on this machine.
+    /// Authenticates and authorizes a request on the port for Jellyfin's apps, where local callers
+    /// get no special trust.
     async fn admit_app(&mut self, call: &mut Call, claim: Claim) -> Result<(), Failure> {
         self.route = claim.route.unwrap_or(NO_ROUTE);
         self.need = claim.need;

@@ -17,7 +17,7 @@ const BOUNDS_S: [f64; 9] = [0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0];
 pub(super) enum Outcome {
     /// This node could not serve it.
     Failed,
-    /// It was answered, if only with the caller's own mistake.
+    /// The request succeeded, or failed with a client error.
     Ok,
     /// The caller was not allowed to make it, or was above a limit.
     Refused,
@@ -54,10 +54,10 @@ impl Outcome {
 pub(super) enum Kind {
     /// A client expects its answer at once.
     Prompt,
-    /// It is a client's, and takes as long as its upload or its work does.
+    /// A client request that takes as long as its upload or its work does.
     Long,
-    /// It comes from a node or from monitoring. Heartbeats and probes are so many that they would
-    /// hide what clients meet.
+    /// A request from a node or from monitoring. Heartbeats and probes are so frequent that they
+    /// would mask what clients experience.
     Internal,
 }
 

@@ -8,8 +8,8 @@ use vs_core::{
 };
 
 const CODE_CHARS: usize = 6;
-/// Without the characters that are mistaken for others from a sofa, and without vowels, so that a code
-/// is no word.
+/// The characters of a login code. Omits those that look alike from a distance, and vowels, so that
+/// no code spells a word.
 const ALPHABET: &[u8] = b"BCDFGHJKMNPQRSTVWXZ234679";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -48,7 +48,7 @@ pub(super) fn app_name(client: &str) -> &'static str {
     known.map_or("An unknown Jellyfin app", |(_, name)| name)
 }
 
-/// Such as `Samsung TV` or `Firefox on Linux`.
+/// Derives a display name from a user agent, such as `Samsung TV` or `Firefox on Linux`.
 pub(super) fn device_name(user_agent: &str) -> String {
     let first_of = |signs: &Signs| {
         signs.iter().find(|(sign, _)| user_agent.contains(sign)).map(|(_, name)| *name)

@@ -40,7 +40,7 @@ const WAITING_MAX: usize = 10_000;
 /// What a TV keeps in its cookie while it waits.
 #[derive(Serialize, Deserialize)]
 pub(super) struct DeviceTicket {
-    /// That of its session, once the code is confirmed.
+    /// The secret of the session that the TV gets once its code is confirmed.
     pub(super) secret: [u8; 32],
     pub(super) device: String,
     pub(super) address: Option<IpAddr>,

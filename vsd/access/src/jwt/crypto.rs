@@ -20,7 +20,7 @@ static RING: CryptoProvider = CryptoProvider {
     key_utils: KeyUtils::new_unimplemented(),
 };
 
-/// Only the first call has an effect.
+/// Installs `ring` as the default crypto provider for JWTs. Idempotent.
 pub(super) fn install() {
     let _ = RING.install_default();
 }

@@ -78,8 +78,8 @@ opaque_debug!(Callback);
 #[derive(Debug)]
 pub struct ProviderProbe {
     pub keys: usize,
-    /// Those of `oidc.scopes` that it does not list. Some providers refuse every log-in that asks
-    /// for one of them.
+    /// The scopes in `oidc.scopes` that the provider does not list. Some providers refuse every
+    /// login that requests one.
     pub unknown_scopes: Vec<String>,
 }
 
@@ -90,8 +90,8 @@ struct Tokens {
 }
 
 impl Attempt {
-    /// Only the browser that has begun an attempt can finish it. Otherwise a link could log somebody in to
-    /// the account of its sender.
+    /// Restores a login attempt from its cookie. Only the browser that began an attempt can finish
+    /// it, or a link could log a user in to its sender's account.
     pub fn resume(meta: &Meta, cookie: Option<&str>, callback: &Callback) -> Result<Self, Failure> {
         let attempt = cookie.and_then(|cookie| Self::read(meta, cookie));
         attempt.filter(|it| it.state == callback.state && wall_ms() < it.expires_ms).ok_or_else(

@@ -47,7 +47,7 @@ opaque_debug!(Claims);
 #[derive(Debug)]
 pub struct Person {
     pub id: ExternalId,
-    /// Only for a new account. It identifies nobody.
+    /// The name for a new account. It is never used to identify the user.
     pub name: String,
     pub role: AccountRole,
     pub(crate) display_name: Option<String>,

@@ -42,7 +42,7 @@ const TOKEN_LIFETIME_MS: u64 = 86_400_000;
 enum NightlyTask {
     /// Another node has it.
     None,
-    /// It leads, and no node can make a backup: there is no schedule, or its node is down.
+    /// This node is the leader, and no node can make a backup: there is no schedule, or the scheduled node is down.
     CleanUp(LeaderTerm),
     /// With a term, the duty lasts only as long as this node leads.
     BackUp(Box<BackupSchedule>, Option<LeaderTerm>),

@@ -10,7 +10,8 @@ use vsd_store::storage::store::ChunkStore;
 
 use super::check::{Check, list_or};
 
-/// It is longer than a disk takes to spin up, and shorter than `vsctl doctor` waits for a node.
+/// The timeout of the read check: longer than a disk takes to spin up, shorter than `vsctl doctor`
+/// waits for a node.
 const READ_TIMEOUT: Duration = Duration::from_secs(22);
 /// A disk fails the check if so many chunks in a row cannot be read. Less is left to the scrub.
 const SAMPLE_CHUNKS: usize = 3;

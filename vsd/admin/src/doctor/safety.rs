@@ -26,7 +26,7 @@ enum Copies {
     Damaged {
         videos: u64,
     },
-    /// They survive fewer losses than their schemes promise.
+    /// Some videos survive fewer losses than their redundancy schemes promise.
     AtRisk {
         videos: u64,
     },

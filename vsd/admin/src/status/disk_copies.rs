@@ -27,7 +27,7 @@ type VideoNames = BTreeMap<u64, String>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DiskSurvival {
     AnyDisk,
-    /// The same, but the key for encryption at rest may be on a single disk.
+    /// The data survives the loss of any one disk, but the key for encryption at rest may be on a single disk.
     AnyDiskWithKey,
     /// The chunks are mirrored, but the metadata journal is not.
     WithoutJournal,

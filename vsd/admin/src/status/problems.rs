@@ -85,9 +85,9 @@ impl Subject {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// It should be looked at.
+    /// An operator should look at the problem.
     Warning,
-    /// It endangers videos, or keeps the library from working.
+    /// The problem endangers videos, or keeps the library from working.
     Failure,
 }
 

@@ -18,7 +18,7 @@ pub(crate) struct RedundancyIssues {
     /// With misplaced or missing replicas.
     pub(crate) misplaced: u64,
     pub(crate) damaged: usize,
-    /// Of the first few damaged videos.
+    /// The titles of the first few damaged videos.
     pub(crate) damaged_titles: Vec<String>,
     /// The ids of the first few damaged videos in the trash, whose chunks count as missing too.
     pub(crate) damaged_in_trash: Vec<String>,

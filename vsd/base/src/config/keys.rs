@@ -429,7 +429,7 @@ impl NodeConfig {
         SocketAddr::new(ip, self.listen.port())
     }
 
-    /// Whether it may not run without TLS and accounts.
+    /// Whether the node requires TLS and accounts: it listens beyond loopback, and `insecure` is off.
     pub fn needs_tls(&self) -> bool {
         !self.listen.ip().is_loopback() && !self.insecure
     }

@@ -102,8 +102,8 @@ fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
     operation
 }
 
-/// Such as `getVideosByIdViews`. Generated clients name their functions after it, so it follows from
-/// method and path, which never change.
+/// Returns a route's `operationId`, such as `getVideosByIdViews`. Generated clients name their
+/// functions after it, so it is derived from the method and the path, which never change.
 fn operation_id(route: &RouteSpec) -> String {
     let path = if route.path == "/" { "home".to_owned() } else { route.path.replace('{', "by/") };
     let words = path.split(|c: char| !c.is_ascii_alphanumeric());

@@ -30,7 +30,7 @@ pub(super) struct ProblemJson {
     /// What has happened.
     title: String,
     status: u16,
-    /// Why it has happened.
+    /// The cause of the failure.
     detail: String,
     code: &'static str,
     /// What to do.

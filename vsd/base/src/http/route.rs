@@ -104,7 +104,7 @@ impl Header {
         Self { name, about, is_required: false, values: None }
     }
 
-    /// It is required, and one of these words.
+    /// Declares a required header whose value is one of `words`.
     pub const fn among(
         name: &'static str,
         about: &'static str,
@@ -120,7 +120,7 @@ impl Header {
 }
 
 impl RouteSpec {
-    /// Such as `GET /videos/*`, which is how the gate and the audit log name it.
+    /// Returns the route's name for the gate and the audit log, such as `GET /videos/*`.
     pub fn name(&self) -> String {
         let parts = self.path.split('/').map(|part| if part.starts_with('{') { "*" } else { part });
         format!("{} {}", self.method, parts.collect::<Vec<_>>().join("/"))
@@ -171,38 +171,38 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
         self
     }
 
-    /// It takes `?stale=true`, which its handler finds as the `consistency` of the call.
+    /// Lets the route accept `?stale=true`, which the handler sees as the call's `consistency`.
     pub fn may_be_stale(mut self) -> Self {
         self.spec.may_be_stale = true;
         self.handler = self.handler.route_layer(map_request(choose_consistency));
         self
     }
 
-    /// It takes the fields of `T` in its query string.
+    /// Declares the fields of `T` as the route's query parameters.
     pub fn query<T: JsonSchema>(mut self) -> Self {
         self.spec.query = Some(T::json_schema);
         self
     }
 
-    /// It reads these headers.
+    /// Declares request headers that the route reads.
     pub fn headers(mut self, headers: &[Header]) -> Self {
         self.spec.headers.extend(headers);
         self
     }
 
-    /// It takes a `T` as its body.
+    /// Declares a request body with the schema of `T`.
     pub fn takes<T: JsonSchema>(mut self, media_type: &'static str) -> Self {
         let schema: SchemaOf = SchemaGenerator::subschema_for::<T>;
         self.spec.body = Some(Content { media_type, schema: Some(schema) });
         self
     }
 
-    /// It answers 200 with a `T` as JSON.
+    /// Declares a 200 response with a `T` as JSON.
     pub fn gives_json<T: JsonSchema>(self) -> Self {
         self.answers_json::<T>(StatusCode::OK)
     }
 
-    /// It answers this status with a `T` as JSON.
+    /// Declares a response with this status and a `T` as JSON.
     pub fn answers_json<T: JsonSchema>(mut self, status: StatusCode) -> Self {
         let schema: SchemaOf = SchemaGenerator::subschema_for::<T>;
         let contents = vec![Content { media_type: JSON, schema: Some(schema) }];
@@ -210,19 +210,19 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
         self
     }
 
-    /// It answers 200 with a body of this type.
+    /// Declares a 200 response with a body of this media type.
     pub fn gives(self, media_type: &'static str) -> Self {
         self.answers_with(StatusCode::OK, &[media_type])
     }
 
-    /// It answers this status with a body of one of these types.
+    /// Declares a response with this status and a body of one of these media types.
     pub fn answers_with(mut self, status: StatusCode, media_types: &[&'static str]) -> Self {
         let contents = media_types.iter().map(|&media_type| Content { media_type, schema: None });
         self.spec.answers.push(Answer { status, about: None, contents: contents.collect() });
         self
     }
 
-    /// It answers this status, whose meaning is `about`.
+    /// Declares a response with this status and the description `about`.
     pub fn answers(mut self, status: StatusCode, about: &'static str) -> Self {
         self.spec.answers.push(Answer { status, about: Some(about), contents: Vec::new() });
         self

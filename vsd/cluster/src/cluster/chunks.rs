@@ -48,7 +48,7 @@ pub struct ChunkQueryClient {
 #[derive(Clone, Debug)]
 enum NodeConnection {
     Connected(Client),
-    /// It did not answer, and is not asked again for a while.
+    /// The node did not respond, and is not retried for a while.
     Unreachable(Instant),
 }
 

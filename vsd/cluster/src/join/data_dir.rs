@@ -77,7 +77,7 @@ pub struct NodeIdentity {
     /// The key of the join request: the cluster gives one id to one key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) join_key: Option<Uuid>,
-    /// Of the directory of chunks, in format 1.
+    /// The id of the chunk directory, in format 1 of the file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dir: Option<DirId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -112,7 +112,7 @@ pub struct DataDir {
 /// How an empty directory is initialized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InitMode {
-    /// Not at all: it is an error.
+    /// Fail instead of initializing the directory.
     Refuse,
     /// For the first node of a cluster with this id.
     Bootstrap(ClusterId),

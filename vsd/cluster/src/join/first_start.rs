@@ -22,7 +22,7 @@ pub enum StartMode {
     Bootstrap { is_old_given_up: bool },
     /// By joining the cluster that one of these nodes is a member of.
     Join(Vec<String>),
-    /// Not at all: it must have data.
+    /// Refuse to start: the node must already have data.
     Existing,
 }
 

@@ -40,7 +40,8 @@ pub(super) struct Holder<'a> {
     pub(super) failure: Option<(io::Error, Instant)>,
     /// The bytes of chunks that the directory had taken when it last recorded a position.
     stamped_at_bytes: u64,
-    /// Whether it has a stamp of an earlier run. After a rejoin, that may be of another history.
+    /// Whether the directory has a stamp of an earlier run. After a rejoin, the stamp may belong to
+    /// another history.
     has_old_stamp: bool,
 }
 
@@ -175,7 +176,7 @@ pub(super) struct Candidate {
     takes_writes: bool,
     has_failed: bool,
     has_journal: bool,
-    /// Its file system.
+    /// The device id of the directory's file system.
     device: Option<u64>,
     disk: DiskId,
     pub(super) is_draining: bool,

@@ -24,7 +24,7 @@ pub struct SurveyedDir {
     /// `None` if its `dir.toml` is missing or damaged.
     identity: Option<DirIdentity>,
     stamp: Option<LogPosition>,
-    /// Its journal files, the newest first.
+    /// The directory's journal files, newest first.
     files: Vec<JournalFile>,
     /// Why a file that is newer than all of [`Self::files`] cannot be read.
     pub unreadable: Option<ScanError>,

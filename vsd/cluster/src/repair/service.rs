@@ -34,7 +34,7 @@ const LEADER_TIMEOUT: Duration = Duration::from_secs(6);
 pub struct RepairService {
     pub meta: Meta,
     pub node: NodeId,
-    /// Of this process.
+    /// The handle of this process's repairer.
     pub repairer: RepairerHandle,
 }
 

@@ -41,7 +41,8 @@ impl Recording {
         Self { at_ms, offset_minutes: Some(0) }
     }
 
-    /// Its own offset, or else the one that `zone` gives for its moment.
+    /// Returns the recording's UTC offset in minutes. Falls back to the offset that `zone` gives
+    /// for the time of recording.
     pub fn offset_in(self, zone: impl FnOnce(u64) -> i16) -> i16 {
         self.offset_minutes.unwrap_or_else(|| zone(self.at_ms))
     }

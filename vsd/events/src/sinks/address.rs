@@ -72,7 +72,7 @@ struct KafkaOptions {
 pub(super) struct Pieces<'a> {
     pub(super) user: Option<String>,
     pub(super) hosts: &'a str,
-    /// Without its first slash.
+    /// The URL's path, without its leading slash.
     pub(super) path: &'a str,
     pub(super) query: &'a str,
 }
@@ -92,7 +92,7 @@ impl Address {
         }
     }
 
-    /// Whether it needs a signing secret or a password.
+    /// Whether the sink needs a signing secret or a password.
     pub(super) fn uses_secret(&self) -> bool {
         match self {
             Self::Webhook(_) => true,

@@ -60,9 +60,9 @@ struct Delivery {
 #[derive(Default)]
 struct Batch {
     messages: Vec<Message>,
-    /// Of each message.
+    /// The stream position of each message.
     positions: Vec<StreamPosition>,
-    /// Of the last event that was read, of any type. Without one, it is the sink's position.
+    /// The position of the last event read, of any type, or the sink's position if none was read.
     end: StreamPosition,
     has_more: bool,
 }

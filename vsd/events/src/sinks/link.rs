@@ -19,7 +19,7 @@ use crate::cloud_event::Message;
 const WEBHOOK_GATHER_TIME: Duration = Duration::from_millis(10);
 const BROKER_GATHER_TIME: Duration = Duration::from_millis(100);
 
-/// It connects when there is something to send, and again after each failure.
+/// A lazy connection to a sink. It connects when there is something to send, and reconnects after each failure.
 pub(super) struct Link {
     meta: Meta,
     spec: SinkSpec,

@@ -26,7 +26,7 @@ pub(super) struct NewAccount {
     name: String,
     #[schemars(extend("enum" = ["viewer", "uploader", "editor", "operator", "admin"]))]
     role: String,
-    /// Without one, the account has only tokens.
+    /// The account's password. Without one, the account can use only tokens.
     #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: Option<String>,
     quota_bytes: Option<u64>,

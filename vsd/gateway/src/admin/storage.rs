@@ -40,7 +40,7 @@ pub(super) struct Segment {
     /// The chunks of a segment in a tier have no nodes.
     tier: Option<String>,
     chunks: Vec<Chunk>,
-    /// Of the stripes that begin in this segment.
+    /// The parity chunks of the stripes that begin in this segment.
     parity: Vec<Chunk>,
 }
 

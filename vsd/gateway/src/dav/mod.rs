@@ -123,7 +123,7 @@ async fn stored_path(
     Ok(stored)
 }
 
-/// Of several forms of a name, the one that was asked for, or else any.
+/// Returns the form of a name that equals `asked`, or else the first one.
 fn closest<'a>(forms: &'a [String], asked: &str) -> Option<&'a str> {
     forms.iter().find(|form| *form == asked).or(forms.first()).map(String::as_str)
 }

@@ -36,13 +36,13 @@ pub(crate) struct NewChannel {
     /// The description of each of its streams.
     #[serde(default)]
     description: String,
-    /// Where its videos go.
+    /// The folder for the channel's videos.
     #[serde(default)]
     folder: String,
-    /// Only its owner and operators see it, and whoever gets a link.
+    /// Whether only the owner, operators and holders of a link see the channel.
     #[serde(default)]
     private: bool,
-    /// How long its streams wait for their publisher, if not as the setting `live.grace` says.
+    /// How long the channel's streams wait for their publisher. The default is the setting `live.grace`.
     #[serde(default)]
     grace_ms: u64,
     /// Who may write beside its streams: everyone, which is the default, accounts or off.

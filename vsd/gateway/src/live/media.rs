@@ -32,7 +32,7 @@ const OFFER_BYTES_MAX: usize = 64 << 10;
 
 pub(super) const QUALITIES: [&str; 2] = ["source", "low"];
 
-/// Only a live stream takes notice of these.
+/// Playback parameters that apply only to live streams.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct LiveParams {
@@ -70,7 +70,7 @@ impl LiveParams {
 
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(super) struct Reload {
-    /// As for master.m3u8.
+    /// A random number that identifies the viewer, as for master.m3u8.
     viewer: Option<u32>,
     /// `false` gives ordinary HLS.
     parts: Option<bool>,

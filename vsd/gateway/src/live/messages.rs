@@ -21,7 +21,7 @@ use crate::state::{Gateway, Shared};
 pub(super) struct ChatPollParams {
     /// The number of the last message that the caller has.
     after: u64,
-    /// As for master.m3u8.
+    /// A random number that identifies the viewer, as for master.m3u8.
     viewer: Option<u32>,
 }
 

@@ -30,13 +30,13 @@ pub(crate) struct NewStream {
     pub(crate) description: String,
     #[serde(default)]
     pub(crate) folder: String,
-    /// Only its owner and operators see it, and whoever gets a link.
+    /// Whether only the owner, operators and holders of a link see the stream.
     #[serde(default)]
     pub(crate) private: bool,
-    /// When it is to begin, such as `2027-01-08T09:00:00Z`. Without an offset it is in `node.time_zone`.
+    /// The stream's scheduled start, such as `2027-01-08T09:00:00Z`. Without an offset it is in `node.time_zone`.
     #[serde(default)]
     pub(crate) starts_at: String,
-    /// How long it waits for its publisher, if not as its channel or the setting `live.grace` says.
+    /// How long the stream waits for its publisher. The default is its channel's value, or else the setting `live.grace`.
     #[serde(default)]
     pub(crate) grace_ms: u64,
 }

@@ -36,11 +36,11 @@ impl ImageType {
 struct ImageInfo<'a> {
     image_type: ImageType,
     image_tag: Option<&'a str>,
-    /// It is not known before the picture is made.
+    /// Always 0, because the size is unknown until the picture is made.
     size: u64,
 }
 
-/// It names all kinds even for an item without pictures, since Roku crashes on an empty list.
+/// Lists an item's images. Names all types even for an item without pictures, since Roku crashes on an empty list.
 pub(crate) async fn list(request: AppRequest) -> Reply {
     let item = request.describe(&request.target_of(request.item()?).await?).await?;
     let image_tag = item.pictures.image_tags.primary.as_deref();

@@ -55,7 +55,8 @@ pub(crate) async fn mark_watched(request: AppRequest) -> Reply {
     user_data(request).await
 }
 
-/// The same for a favourite. Only a video can be one, and the answer says so for anything else.
+/// Marks a video as a favourite on `POST`, and unmarks it on `DELETE`. Other items stay unmarked,
+/// as the response shows.
 pub(crate) async fn mark_favourite(request: AppRequest) -> Reply {
     if let Target::Video(video) = request.target_of(request.item()?).await? {
         set_favourite(&request, video, request.head.method == Method::POST).await?;

@@ -45,8 +45,9 @@ pub(crate) struct Item {
     pub(crate) user_data: UserData,
     pub(crate) date_created: Option<Date>,
     pub(crate) run_time_ticks: Option<Ticks>,
-    /// That of its source, since older releases of Swiftfin send this as the `tag` of the stream.
-    /// Without a source it is empty, since some clients fail if the field is missing.
+    /// The entity tag of the item's media source, since older releases of Swiftfin send this as the
+    /// `tag` of the stream. Empty without a source, since some clients fail if the field is
+    /// missing.
     pub(crate) etag: String,
 
     pub(crate) collection_type: Option<&'static str>,

@@ -35,7 +35,7 @@ pub(crate) struct FileStream<'a> {
     pub(crate) language: Option<&'a str>,
     /// Bitmap subtitles, for example, have none.
     pub(crate) track: Option<&'a Track>,
-    /// Whether it is subtitles that were added, and so are not in the file.
+    /// Whether the stream is a subtitle track that was added, and so is not in the file.
     pub(crate) is_external: bool,
 }
 

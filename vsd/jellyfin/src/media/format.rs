@@ -15,7 +15,7 @@ use vsd_core_state::meta::table::SourceStream;
 pub(crate) struct Format {
     /// By ffmpeg's name.
     pub(crate) codec: String,
-    /// Its sample entry, such as `hvc1`. That of an uploaded file is not stored.
+    /// The type of the sample entry, such as `hvc1`. It is not stored for an uploaded file.
     pub(crate) tag: Option<String>,
     pub(crate) coding: Option<Coding>,
     pub(crate) range: Range,
@@ -67,7 +67,8 @@ impl Range {
 }
 
 impl Format {
-    /// Of a stream of the uploaded file. Its track tells more, if that is a copy of it.
+    /// Returns the format of a stream in the uploaded file, with further details from `track` if
+    /// that is a stream copy.
     pub(crate) fn in_file(stream: &SourceStream, track: Option<&Track>) -> Self {
         let copy = track.filter(|track| track.transcoded_from.is_none());
         Self {
@@ -81,7 +82,7 @@ impl Format {
         }
     }
 
-    /// Of a track that HLS offers, which may be a rendition that is not made yet.
+    /// Returns the format of a track that HLS offers, which may be a rendition that is not encoded yet.
     pub(crate) fn in_hls(stream: &Stream) -> Self {
         Self {
             tag: stream.codec.name.split('.').next().map(str::to_owned),

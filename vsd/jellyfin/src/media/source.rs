@@ -15,7 +15,7 @@ use crate::protocol::{ids::ItemId, values::Ticks};
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct MediaSource {
-    /// That of its item, by which Android TV asks for it.
+    /// The source's id. It equals the item's id, by which Android TV requests the source.
     id: ItemId,
     /// The item key, which apps send as the `tag` of the stream.
     pub(crate) e_tag: String,
@@ -96,7 +96,7 @@ enum Delivery {
     /// As a file of their own.
     External,
     Hls,
-    /// Not at all: bitmaps are not drawn into the picture.
+    /// The subtitles are omitted, since bitmaps are not burned into the picture.
     Drop,
 }
 

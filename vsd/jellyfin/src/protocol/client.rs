@@ -35,7 +35,7 @@ impl Client {
         self.app.starts_with("Findroid")
     }
 
-    /// Such as `Findroid on Pixel 8`.
+    /// Returns a display name for the app and its device, such as `Findroid on Pixel 8`.
     pub(crate) fn label(&self) -> String {
         let app = if self.app.is_empty() { "A Jellyfin app" } else { &self.app };
         if self.device.is_empty() { app.to_owned() } else { format!("{app} on {}", self.device) }

@@ -83,7 +83,7 @@ impl Params {
         self.list(name).any(|listed| listed.eq_ignore_ascii_case(word))
     }
 
-    /// The same, or the list is not given.
+    /// Whether the list parameter `name` is absent or contains `word`, ignoring case.
     pub(crate) fn admits(&self, name: &'static str, word: &str) -> bool {
         self.text(name).is_none() || self.lists(name, word)
     }

@@ -56,8 +56,9 @@ pub struct NodeEncoderHost {
 struct Counters {
     running: usize,
     durations: Histogram,
-    /// These two are by the name of the encoder.
+    /// The number of pieces made, by encoder name.
     pieces: BTreeMap<String, u64>,
+    /// The number of failed ffmpeg runs, by encoder name.
     ffmpeg_failures: BTreeMap<String, u64>,
 }
 

@@ -23,7 +23,7 @@ pub struct Trial {
 #[derive(Clone, Debug)]
 pub enum Outcome {
     Works(EncoderId),
-    /// It was not tried, because this file does not exist.
+    /// The encoder was not tried, because this device file does not exist.
     NoDevice(String),
     Failed(String),
 }

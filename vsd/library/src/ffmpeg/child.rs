@@ -86,7 +86,7 @@ const CPU_SECONDS_MAX: u64 = 24 * 3600;
 pub(crate) struct ChildProcess {
     child: Child,
     stdout: ChildStdout,
-    /// What it writes to [`FIRST_OUTPUT_FD`] and the descriptors after it.
+    /// The pipes that the child writes to as [`FIRST_OUTPUT_FD`] and the descriptors after it.
     pub(crate) outputs: Vec<pipe::Receiver>,
     stderr_head: JoinHandle<String>,
 }
@@ -398,7 +398,7 @@ pub async fn output_of(
     run_to_end(media, program, args, source, None).await
 }
 
-/// The same for a program that reads these bytes from its standard input.
+/// Runs a program to completion with `input` as its standard input, and returns its standard output.
 pub(crate) async fn output_for_input(
     media: &MediaConfig,
     program: &Path,

@@ -45,7 +45,7 @@ impl FfmpegRunner {
         Self { media, priority: Priority::Low, version: Arc::default() }
     }
 
-    /// The same ffmpeg under other limits.
+    /// Returns a runner with other limits and another priority, which shares the cached ffmpeg version.
     pub fn limited(&self, media: MediaConfig, priority: Priority) -> Self {
         Self { media, priority, version: self.version.clone() }
     }
@@ -161,8 +161,8 @@ pub struct Ffmpeg {
 }
 
 impl Ffmpeg {
-    /// It does not count as stalled while this number of bytes that it has read is growing. A pass
-    /// that makes only subtitles may write nothing for a long time.
+    /// Keeps the process from counting as stalled while `input_bytes` grows. A pass that makes only
+    /// subtitles may write nothing for a long time.
     pub(crate) fn busy_while_reading(self, input_bytes: Arc<AtomicU64>) -> Self {
         Self { input_bytes: Some(input_bytes), ..self }
     }

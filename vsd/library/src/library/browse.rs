@@ -254,7 +254,7 @@ impl Library {
         Ok((state, found))
     }
 
-    /// Those of these videos that the caller sees now, and that are not in the trash. This blocks.
+    /// Describes the videos in `ids` that the caller sees now and that are not in the trash. Blocks the thread.
     pub fn describe_shown(
         &self,
         caller: &Caller,

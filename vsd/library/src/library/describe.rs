@@ -71,7 +71,7 @@ impl Library {
         Ok(self.read_detail(caller, name, consistency).await?.0)
     }
 
-    /// The same, after the nodes were asked which of its chunks they have.
+    /// Returns a video's details, with its redundancy measured by asking the nodes which of its chunks they have.
     #[boxed]
     pub(crate) async fn measured_detail(
         &self,

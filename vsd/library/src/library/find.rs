@@ -19,7 +19,8 @@ pub fn find_video(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoR
     find_video_among(view, caller, name, None)
 }
 
-/// The same without a scan of all videos, if `alike` has those whose name may differ only in case.
+/// Finds a video like [`find_video`]. `alike` avoids a full scan by listing the videos whose name
+/// may differ only in case.
 pub(super) fn find_video_among(
     view: &View<'_>,
     caller: &Caller,
@@ -54,7 +55,7 @@ pub(super) fn find_video_among(
     }
 }
 
-/// The same for a video that is to be played, which one in the trash is not.
+/// Finds a video to play. Like [`find_video`], but fails for a video in the trash.
 pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
     let video = find_video(view, caller, name)?;
     if video.trashed.is_some() {
@@ -65,7 +66,7 @@ pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<Vid
     Ok(video)
 }
 
-/// The same for a video that is to be changed.
+/// Finds a video like [`find_video`], and checks that the caller may change it.
 pub fn find_own_video(
     view: &View<'_>,
     caller: &Caller,
@@ -81,7 +82,8 @@ pub fn find_own_video(
     Ok(video)
 }
 
-/// The same for a change of its tracks or its redundancy, which videos of the same file share.
+/// Finds a video whose tracks or redundancy are to change. Videos of the same file share those, so
+/// the caller must be allowed to see and change all of them.
 pub(super) fn find_own_content(
     view: &View<'_>,
     caller: &Caller,
@@ -134,7 +136,7 @@ pub fn find_channel(
     }
 }
 
-/// The same for a channel that is to be changed.
+/// Finds a channel like [`find_channel`], and checks that the caller may change it.
 pub fn find_own_channel(
     view: &View<'_>,
     caller: &Caller,

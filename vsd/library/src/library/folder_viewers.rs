@@ -23,7 +23,7 @@ use super::{
 /// The rule that a caller sets for a folder.
 struct NewRule {
     folder: FolderPath,
-    /// As in `FolderRule`.
+    /// The account whose videos the rule applies to, or `None` for all videos.
     owner: Option<AccountId>,
     viewers: Option<Principals>,
 }

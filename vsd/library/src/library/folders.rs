@@ -33,7 +33,7 @@ struct RenamePlan {
     videos: Vec<VideoId>,
     uploads: Vec<UploadId>,
     widening: Widening,
-    /// The same for the videos that the caller does not see.
+    /// Who gains access to the videos that the caller does not see.
     of_hidden: Widening,
     counts: v1::RenameFolderResponse,
 }

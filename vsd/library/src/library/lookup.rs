@@ -37,7 +37,7 @@ impl Library {
         self.find_with(caller, name, Consistency::Linearizable).await
     }
 
-    /// The same, or by this node's state.
+    /// Finds a video that the caller may see, reading the metadata with the given consistency.
     #[boxed]
     pub async fn find_with(
         &self,

@@ -45,7 +45,7 @@ impl Library {
         Ok(v1::Manifest { age_ms, ..manifest })
     }
 
-    /// The same for a video that was found in this state.
+    /// Builds the manifest of a video that was found in `view`.
     pub(crate) fn manifest_of(
         &self,
         view: &View<'_>,

@@ -40,14 +40,14 @@ pub type ByteStream = BoxStream<'static, Result<Bytes, Failure>>;
 /// One version of a video, ready to be read.
 #[derive(Debug)]
 pub struct Media {
-    /// Without the hidden ones.
+    /// The video's tracks, except hidden ones.
     pub tracks: Vec<Track>,
     pub chapters: Vec<Chapter>,
     /// None until the fragments are indexed.
     pub presentation: Option<Presentation>,
     pub video: OpenVideo,
     reader: Arc<NodeReader>,
-    /// Of the renditions whose pieces have been asked for, by name.
+    /// The cached plans of the renditions whose pieces have been requested, by name.
     plans: Mutex<BTreeMap<String, Arc<Plan>>>,
 }
 
@@ -138,7 +138,8 @@ impl Media {
         JoinedFile::of(&self.tracks).filter(|_| !self.manifest().video.stream().is_open())
     }
 
-    /// The same as [`Self::read`], also for that stand-in.
+    /// Reads a byte range of a track like [`Self::read`]. For the original of an ended stream,
+    /// reads its [`Self::recording`].
     pub fn read_file(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
         let Some(recording) = self.recording().filter(|_| track.kind == TrackKind::Original) else {
             return self.read(track, range);

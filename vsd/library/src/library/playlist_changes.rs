@@ -233,7 +233,7 @@ fn plan(
     }
 }
 
-/// Each of them once, in the order of the names.
+/// Resolves names to playable videos, in the given order and without duplicates.
 fn videos_named(
     view: &View<'_>,
     caller: &Caller,

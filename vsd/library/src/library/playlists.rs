@@ -105,7 +105,8 @@ impl Library {
         Ok(self.with_playlists(caller, read).await?.1)
     }
 
-    /// Also returns the state that was read.
+    /// Runs `read` on the playlists that the caller sees, and returns the state that was read along
+    /// with the result.
     pub(super) async fn with_playlists<T>(
         &self,
         caller: &Caller,

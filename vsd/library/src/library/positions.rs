@@ -123,7 +123,8 @@ impl Positions {
         }
     }
 
-    /// Without a quorum this gives up soon, since the node has to stop all the same.
+    /// Commits pending playback positions at shutdown. Times out soon without a quorum, since the
+    /// node must stop anyway.
     #[boxed]
     pub async fn commit_before_stop(&self) {
         if !matches!(tokio::time::timeout(LAST_COMMIT_TIMEOUT, self.commit()).await, Ok(Ok(()))) {

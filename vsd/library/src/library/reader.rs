@@ -191,8 +191,8 @@ impl NodeReader {
         self.cache.get_or_load(CacheKey::Derived(chunk.hash), chunk.bytes, rebuild).await
     }
 
-    /// The same from what the disks have now, and hashed, for a check. The cache may hold a chunk
-    /// that is lost.
+    /// Rebuilds a chunk of a derived original and verifies its hash. Bypasses the cache, which may
+    /// hold a chunk that is lost.
     pub(super) async fn derived_chunk_from_disks(
         &self,
         video: &OpenVideo,
@@ -202,7 +202,7 @@ impl NodeReader {
         self.rebuild(video, original, chunk, None, &ChunkCache::new(0)).await
     }
 
-    /// Without a `crc`, the result is hashed.
+    /// Rebuilds a chunk of a derived original, and verifies it by `crc`, or by its hash if there is none.
     async fn rebuild(
         &self,
         video: &OpenVideo,

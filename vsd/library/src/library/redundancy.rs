@@ -36,7 +36,7 @@ pub const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing 
                                         take removed nodes back with `vsd rejoin`; only then \
                                         `vsctl backup restore DIR ID`, \
                                         or upload the same file again";
-/// The same for a library that has never had a second node.
+/// What to do about a damaged video in a library that has never had a second node.
 pub const LONE_DAMAGE_ADVICE: &str = "mount any disk that is missing; then `vsctl backup restore DIR ID`, or upload the \
      same file again. Without either, `vsctl download ID --salvage` gives what is left";
 
@@ -122,7 +122,7 @@ impl PolicyContext {
         scheme_policy::desired_scheme(asset, views, self.now, &self.policy, self.room)
     }
 
-    /// The same with the views read, if they matter.
+    /// Returns the scheme that an asset should have. Reads its view count only if the policy depends on it.
     fn desired_in(&self, view: &View<'_>, asset: &AssetRecord) -> Result<DesiredScheme, Failure> {
         Ok(match self.desired(asset.into(), 0) {
             DesiredScheme {

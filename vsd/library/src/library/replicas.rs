@@ -43,7 +43,7 @@ pub const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 struct PlacedGroup {
     group: ChunkGroup,
     misplaced: Vec<MisplacedReplica>,
-    /// It belongs to an unfinished rendition, which the video can do without.
+    /// Whether the group belongs to an unfinished rendition, which the video can do without.
     is_draft: bool,
 }
 

@@ -24,7 +24,7 @@ use super::{
 #[derive(Debug, Default)]
 pub struct SegmentPage {
     pub items: Vec<PlacedSegment>,
-    /// It is empty on the last page.
+    /// The token for the next page. Empty on the last page.
     pub next_page_token: String,
 }
 

@@ -88,7 +88,7 @@ impl Library {
         })
     }
 
-    /// Those of these videos that the caller sees, in the same order.
+    /// Returns the videos in `ids` that the caller sees, in the given order.
     #[boxed]
     pub async fn shown_videos(
         &self,

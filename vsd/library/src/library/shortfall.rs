@@ -58,8 +58,8 @@ pub fn shortfall_of_video(
     }))
 }
 
-/// The same for the viewers of a folder. `rule_owner` is as in `FolderRule`, and `uploader` is the
-/// account whose videos are thought of.
+/// Reports which intended viewers of a folder would still be denied access, if any. `rule_owner` is
+/// as in `FolderRule`, and `uploader` is the account whose videos are considered.
 pub(super) fn shortfall_of_folder(
     view: &View<'_>,
     folder: &FolderPath,
@@ -90,8 +90,8 @@ pub(super) fn shortfall_of_folder(
     Ok(Some(v1::Shortfall { what, move_to: None, viewers: None }))
 }
 
-/// Those whom `viewers` mean, and who do not see the video. "Every account" does not mean those
-/// that an admin has limited to other folders.
+/// Returns the accounts that `viewers` includes but that cannot see the video. `None` includes
+/// every account, except those that an admin has limited to other folders.
 fn blocked<'a>(audience: &Audience<'a>, viewers: Option<&Principals>) -> Vec<Blocked<'a>> {
     let is_meant = |(account, denial): &Blocked<'_>| match (viewers, denial) {
         (None, DenialReason::OutsideLimit) => false,

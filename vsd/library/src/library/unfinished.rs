@@ -104,7 +104,7 @@ pub struct UnfinishedRendition<'a> {
 }
 
 impl UnfinishedRendition<'_> {
-    /// That of a video comes with whichever piece is made first.
+    /// Returns the init segment. For video, waits until any one piece is encoded.
     #[boxed]
     pub async fn init(&self, call: &Call) -> Result<Bytes, Failure> {
         let began = Instant::now();

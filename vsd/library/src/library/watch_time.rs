@@ -57,7 +57,7 @@ impl WatchTime {
         }
     }
 
-    /// Without a quorum this gives up soon, since the node has to stop all the same.
+    /// Commits pending watch time at shutdown. Times out soon without a quorum, since the node must stop anyway.
     pub(super) async fn commit_before_stop(&self) {
         if !matches!(timeout(LAST_COMMIT_TIMEOUT, self.commit()).await, Ok(Ok(()))) {
             tracing::warn!("the latest time watched could not be stored");

@@ -132,7 +132,7 @@ impl Library {
         Ok(skips)
     }
 
-    /// The same as this node knows them.
+    /// Returns the kinds of marks that the caller skips automatically, from this node's possibly stale state.
     pub fn skips(&self, caller: &Caller) -> Result<Option<Skips>, Failure> {
         skips_in(&self.meta.local().view(), caller)
     }

@@ -116,7 +116,7 @@ impl Thumbnails {
         self.picture_of(found, source_for(found, role)?, role).await
     }
 
-    /// The same from one of the video's tracks.
+    /// Returns a JPEG for this role, made from the video's track `source`.
     #[boxed]
     pub async fn picture_of(
         &self,

@@ -50,7 +50,8 @@ impl Uploader {
         self.begin_with_access(call, request, access).await
     }
 
-    /// The same, if it is already decided whose the upload is.
+    /// Begins an upload whose owner and viewers are already decided. A node without the uploader
+    /// role forwards the request.
     pub(super) async fn begin_with_access(
         &self,
         call: &Call,

@@ -69,7 +69,7 @@ const _: () = assert!(SEGMENT_BYTES_MAX <= BUDGET_BYTES);
 #[derive(Clone, Debug)]
 pub struct UploaderOptions {
     pub node: NodeId,
-    /// Without `uploader` the node begins no uploads.
+    /// The node's roles. Without `uploader` it begins no uploads.
     pub roles: Vec<Role>,
     /// Writes the chunks of uploads.
     pub host: Arc<DaemonHost>,

@@ -17,7 +17,7 @@ pub(super) enum SpoolInput {
     Plain {
         url: String,
     },
-    /// It is encrypted, or still arrives.
+    /// A file that is served over loopback, because it is encrypted at rest or still arriving.
     Served(LoopbackFile),
 }
 

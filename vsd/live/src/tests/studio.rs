@@ -51,7 +51,7 @@ impl Studio {
         Self::with(creation(WEDDING)).await
     }
 
-    /// The same with a private stream.
+    /// Creates a studio whose stream is private.
     pub(super) async fn private() -> Self {
         Self::with(v1::CreateStreamRequest { private: true, ..creation(WEDDING) }).await
     }

@@ -33,7 +33,7 @@ use crate::{
     hub::{Hub, Quality, Variant},
 };
 
-/// How often it is counted, and its right to watch is checked again.
+/// How often a viewer is counted, and its permission to watch is checked again.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// A viewer may begin with a keyframe of this age. Otherwise it waits for the next.
 const KEYFRAME_AGE_US_MAX: u64 = 200_000;

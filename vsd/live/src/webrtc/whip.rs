@@ -19,7 +19,7 @@ use crate::publication::Publication;
 /// How often a publisher is asked for a keyframe. A browser sends a keyframe only when it is asked,
 /// and a segment needs one.
 const KEYFRAME_INTERVAL: Duration = Duration::from_secs(2);
-/// How often it is asked while pictures cannot be decoded.
+/// How often a keyframe is requested while pictures cannot be decoded.
 const KEYFRAME_RETRY: Duration = Duration::from_millis(400);
 
 #[boxed]
@@ -64,7 +64,7 @@ struct Tracks {
 /// ties that to the other's.
 #[derive(Clone, Copy)]
 struct TrackClock {
-    /// Of several tracks or layers of one kind, the first to arrive is taken.
+    /// The track and simulcast layer in use. If there are several of one kind, the first to arrive wins.
     source: (Mid, Option<Rid>),
     first_sent_us: u64,
     first_arrived_us: u64,

@@ -30,7 +30,8 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub const JOIN_HINT: &str =
     "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
 
-/// Such a node has no chunks, so unlike others it gains nothing from `vsd rejoin`.
+/// Returns the error for a removed ephemeral node. The hint omits `vsd rejoin`, since the node has
+/// no chunks to keep.
 pub fn ephemeral_removed() -> Failure {
     Failure::new(ErrorCode::Conflict, "this ephemeral node was removed from the cluster")
         .hint("start it again with an empty node.data_dir")

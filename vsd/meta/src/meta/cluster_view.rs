@@ -56,7 +56,7 @@ const STATUS_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const STATUS_HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the state is rebuilt: watchers get a change within this time.
 const REFRESH_INTERVAL: Duration = BEAT;
-/// The same on a node that rests, where only the figures of its disks can change.
+/// How often the state is rebuilt on an idle node, where only its disk statistics can change.
 const RESTING_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// With more nodes, heartbeats are answered with the state of the last refresh: building one takes
 /// long.
@@ -452,7 +452,7 @@ impl ClusterMonitor {
         Ok(state)
     }
 
-    /// Before any leader has sent its state: what the log says of the members.
+    /// Builds the cluster's state from the membership in the log, as a fallback until a leader has sent its state.
     fn build_from_log(&self, metrics: &Metrics) -> Result<v1::ClusterState, TableError> {
         let read = self.0.state.read();
         let view = read.view();

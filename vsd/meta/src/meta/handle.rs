@@ -176,7 +176,7 @@ impl Meta {
         Ok(self.read().await?)
     }
 
-    /// The same for a command of this node, which is not audited.
+    /// Commits a command on this node's own behalf, without an audit entry, and returns a state that includes it.
     pub async fn change_as_node(&self, command: impl Into<Command>) -> Result<StateRead, Failure> {
         self.propose(command.into()).await?.into_result()?;
         Ok(self.read().await?)
@@ -202,8 +202,9 @@ impl Meta {
         Ok(self.read_with_index().await?.0)
     }
 
-    /// The same, with an index among those of all incarnations: the state holds everything up to
-    /// it, and it is not below that of anything that was applied anywhere before this call.
+    /// Reads like [`Self::read`], and also returns a log index that is comparable across
+    /// incarnations. The state holds everything up to that index, which is at least that of every
+    /// entry applied anywhere before this call.
     ///
     /// # Errors
     /// When no quorum confirms that there is nothing newer.
@@ -324,7 +325,7 @@ impl Meta {
         self.inner.monitor.current()
     }
 
-    /// The same, now and whenever it changes.
+    /// Subscribes to the cluster's state as this node knows it: the current value and later changes.
     pub fn watch_cluster_state(&self) -> watch::Receiver<Arc<v1::ClusterState>> {
         self.inner.monitor.watch()
     }

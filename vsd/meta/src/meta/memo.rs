@@ -11,7 +11,8 @@ use tokio::sync::watch;
 use vs_core::sync::lock;
 
 const VALUES_MAX: usize = 10_000;
-/// Without a quorum the state stands still, but what a value refers to may grow old.
+/// The maximum age of a cached value. Without a quorum the state stands still, but what a value
+/// refers to may become stale.
 const AGE_MAX: Duration = Duration::from_secs(2);
 
 #[derive(Debug)]

@@ -39,7 +39,7 @@ pub(super) struct Proposal {
     pub(super) entry: CommandEntry,
     pub(super) bytes: usize,
     pub(super) reply: oneshot::Sender<Outcome>,
-    /// It counts as in flight until its entry ends, also when its caller has stopped waiting.
+    /// Counts the proposal as in flight until its entry has an outcome, even if the caller has stopped waiting.
     pub(super) permit: OwnedSemaphorePermit,
 }
 

@@ -22,7 +22,8 @@ use super::{
     types::{MetaError, Raft, RaftId, leader_term},
 };
 
-/// It does not grow with `metadata.election_timeout`, since a follower may have a shorter one.
+/// The interval of Raft heartbeats. It does not grow with `metadata.election_timeout`, since a
+/// follower may have a shorter one.
 pub const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// How often a cluster of one tries to elect itself.
 const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);

@@ -66,7 +66,7 @@ struct Inner {
     metrics: watch::Receiver<Metrics>,
     began: Instant,
     heard: Mutex<LeaderContact>,
-    /// It no longer leads, although it may not have been deposed yet.
+    /// Whether this node has stopped acting as the leader, although it may not have been deposed yet.
     resigning: AtomicBool,
     elected: Mutex<ElectionStats>,
     /// Notified whenever the election timer is reset.

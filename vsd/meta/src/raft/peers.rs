@@ -49,7 +49,7 @@ use vsd_core_state::meta::{TableError, View};
 
 /// What a connection between nodes begins with.
 pub const PREFACE: &[u8; 8] = b"VSPEER1\n";
-/// The same if TLS follows.
+/// The first bytes of a connection between nodes that continues with TLS.
 pub const TLS_PREFACE: &[u8; 8] = b"VSPEER2\n";
 
 const CLUSTER: &str = "vs-cluster";

@@ -19,7 +19,7 @@ use super::{
 
 /// How long a voter may take to answer.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
-/// The same for `vsd recover`, where a person waits.
+/// How long a voter may take to respond during `vsd recover`, where an operator is waiting.
 const OFFLINE_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Probes the voters, and returns the error that says which of them answer, or that this node was
@@ -77,9 +77,9 @@ pub struct NodeProbe {
     pub node: NodeId,
     pub answered: bool,
     pub is_leader: bool,
-    /// How far its state is, if it says so.
+    /// The log position that the node has applied, if it reports one.
     pub applied: Option<LogPosition>,
-    /// It says that the asking node was removed from the cluster.
+    /// Whether the probed node says that the asking node was removed from the cluster.
     says_removed: bool,
     pub line: String,
 }

@@ -68,7 +68,7 @@ impl fmt::Display for Witness {
 #[derive(Clone, Debug, Default)]
 pub struct DiskEvidence {
     pub positions: Vec<(PathBuf, LogPosition)>,
-    /// Whether they hold a journal that the node was still writing as the only voter.
+    /// Whether the directories hold a journal that the node was still writing as the only voter.
     pub was_sole_voter: bool,
 }
 

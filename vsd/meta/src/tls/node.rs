@@ -79,7 +79,7 @@ struct Issued {
     certificate: Arc<CertifiedKey>,
     for_browsers: Arc<CertifiedKey>,
     for_cluster: Arc<ServerConfig>,
-    /// It asks for no certificate, or browsers would ask their user.
+    /// The configuration that requests no client certificate, because browsers would prompt their user for one.
     for_others: Arc<ServerConfig>,
 }
 

@@ -69,7 +69,7 @@ fn action(verb: &str, id: &str, version: u64) -> String {
     )
 }
 
-/// Only queries that parse no syntax are used.
+/// Builds the search request for a clause, using only query types that parse no syntax.
 pub(super) fn search(clause: &Clause, after: Option<Value>) -> Value {
     let field = clause.field.name();
     let query = if clause.must_be_near {
@@ -162,7 +162,7 @@ pub(super) struct StoredDocument {
 #[serde(default)]
 pub(super) struct Source {
     pub(super) passages: String,
-    /// That of another release may have another form.
+    /// The checkpoint as raw JSON, since another release may have written it in another format.
     pub(super) checkpoint: Value,
 }
 

@@ -118,7 +118,7 @@ impl TempSearch {
         self.library.add_track(&anybody(), request).await.expect("the subtitles are stored");
     }
 
-    /// Only an upload brings chapters, so this proposes what an uploader would.
+    /// Adds a video with chapters. Only an upload brings chapters, so this proposes what an uploader would.
     #[boxed]
     async fn add_concert(&self) {
         let begin = UploadBegin {

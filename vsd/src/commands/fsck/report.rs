@@ -53,7 +53,7 @@ pub(crate) struct Finding {
     pub(crate) chunk: Option<ChunkKey>,
     /// Videos that need it.
     pub(crate) needed_by: Vec<String>,
-    /// How it was fixed.
+    /// How the problem was fixed.
     remedy: Option<String>,
 }
 

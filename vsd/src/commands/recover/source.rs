@@ -153,7 +153,8 @@ impl<'a> Sources<'a> {
         positions.filter_map(loss_of).collect()
     }
 
-    /// Without the Raft log, only a journal with an intact end proves that no upload came later.
+    /// Reports a possible loss after `built`. Without the Raft log, only a journal with an intact
+    /// end proves that no upload came later.
     fn doubt_about_end(&self, built: LogPosition) -> Option<Loss> {
         let newest = self.survey.newest_file();
         let Some(newest) =

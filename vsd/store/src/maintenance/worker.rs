@@ -261,7 +261,7 @@ impl<D: Disk> WorkerShared<D> {
     }
 }
 
-/// Its futures block the thread, which does nothing else.
+/// Hosts maintenance on a dedicated thread, which the futures of this implementation block.
 impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     type Disk = D;
 

@@ -350,7 +350,7 @@ impl<D: Disk + 'static> Directory<D> {
         self.read(slot, move |reader| reader.check(&key)).await
     }
 
-    /// The same for callers that ask again and again. A damaged chunk is read ever more rarely.
+    /// Checks a chunk like [`Self::check`], for callers that retry. Reads of a damaged chunk back off.
     pub(super) async fn check_with_backoff(
         &self,
         slot: ReadPermit,
@@ -403,7 +403,7 @@ impl<D: Disk + 'static> Directory<D> {
         self.calls.may_spin_up()
     }
 
-    /// Whether its chunks count as lost.
+    /// Whether the directory's chunks count as lost.
     pub fn is_lost(&self) -> bool {
         self.loss_detector.loss_reason(&self.calls).is_some()
     }

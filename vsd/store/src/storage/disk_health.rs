@@ -171,7 +171,8 @@ impl InFlightCalls {
         self.begin_check()
     }
 
-    /// The same for a call that the kernel answers from memory, which keeps no disk awake.
+    /// Records a call as in flight until the result is dropped. For calls that the kernel serves
+    /// from memory, which keep no disk awake.
     pub(crate) fn begin_check(self: &Arc<Self>) -> InFlightCall {
         let mut calls = self.calls();
         let number = calls.next;

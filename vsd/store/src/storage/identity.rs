@@ -72,7 +72,7 @@ pub struct DirIdentity {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FsckMarker {
     pub format: u32,
-    /// Of the directory that was checked.
+    /// The key of the directory that was checked.
     pub key: Uuid,
     pub(crate) checked_at_ms: u64,
 }

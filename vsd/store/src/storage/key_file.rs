@@ -14,7 +14,7 @@ use vs_core::{
 use vsd_base::config::StorageConfig;
 use vsd_core_engine::storage::cipher::{KeyRing, StorageKey};
 
-/// As in `LoadCredential=storage-key:/etc/vsd.key`.
+/// The name of the key's systemd credential, as in `LoadCredential=storage-key:/etc/vsd.key`.
 const CREDENTIAL: &str = "storage-key";
 
 pub const LOST_KEY_HINT: &str =

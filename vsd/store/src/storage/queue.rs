@@ -39,11 +39,11 @@ impl UnneededChunk {
 /// The result of deleting an unneeded replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeleteOutcome {
-    /// It is deleted, durably.
+    /// The replica was durably deleted.
     Dropped,
-    /// It stays: the decision no longer held.
+    /// The replica was kept, because the decision to delete it no longer held.
     Outdated,
-    /// It was not there.
+    /// The replica did not exist.
     Absent,
 }
 

@@ -521,7 +521,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// Counts the damaged chunks of a directory, without those of a video that was healed or purged.
     pub fn unrepaired_chunks(&self, dir: &Directory<D>) -> u64 {
-        /// So many are looked up in the metadata. Any further ones count.
+        /// The maximum number of chunks to look up in the metadata. Any further ones count as unrepaired.
         const LOOKUPS_MAX: usize = 1_000;
 
         let mut obsolete = dir.reader().damaged(None, LOOKUPS_MAX);

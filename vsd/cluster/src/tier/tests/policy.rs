@@ -26,7 +26,7 @@ async fn with_videos() -> Tiers {
     tiers
 }
 
-/// The same on a disk that is this full.
+/// Creates the library of [`with_videos`], whose node reports a disk that is `percent` full.
 async fn with_disk_at(percent: u64) -> Tiers {
     let tiers = with_videos().await;
     let disk = v1::NodeInfo {

@@ -32,7 +32,7 @@ impl Tiers {
         Self { service, bucket: MemoryBucket::start().await, node }
     }
 
-    /// The same with the tier `cold` in `s3://films/tier`.
+    /// Creates a library with the tier `cold` in `s3://films/tier`.
     pub(super) async fn with_cold() -> Self {
         let tiers = Self::new().await;
         tiers.add(tiers.settings("cold", "s3://films/tier")).await.expect("it is added");

@@ -21,8 +21,8 @@ impl<'a> Listings<'a> {
         self.first_cuts(self.namesakes(video)).first().copied().unwrap_or(video)
     }
 
-    /// Of the videos of one film, those that sort first by this stand for it: the first part of the
-    /// plainest edition, among those that can be played.
+    /// Returns the sort key that picks the video to represent a film. Playable videos sort first,
+    /// and among them the first part of the plainest edition.
     pub(super) fn precedence(self, video: &'a VideoSummary) -> (bool, Option<&'a Cut>) {
         (!self.is_ready(video), cut(video))
     }

@@ -22,7 +22,7 @@ struct Subfolder<'a> {
     videos: usize,
     cover: Option<&'a VideoSummary>,
     content: Content<'a>,
-    /// That of the video that comes first in the wanted order.
+    /// The rank of the subfolder's first video in the requested order.
     rank: Rank,
 }
 
@@ -172,7 +172,7 @@ impl<'a> Listings<'a> {
         self.add_some_subfolders(pager, path, order, Direction::Usual, |_| true);
     }
 
-    /// The same for those whose names are wanted.
+    /// Adds the subfolders of `path` whose names pass `is_wanted` to the page.
     pub(super) fn add_some_subfolders(
         self,
         pager: &mut Pager,

@@ -42,7 +42,8 @@ impl LimitIndex {
         }
     }
 
-    /// Newest first. `None` if the account has no limit, or if there are more than `at_most`.
+    /// Lists the videos that a limited account may see, newest first. `None` if it has no limit, or
+    /// if there are more than `at_most`.
     pub(super) fn candidates(
         &self,
         account: &AccountRecord,

@@ -24,7 +24,7 @@ pub type History = HashMap<VideoId, Progress>;
 pub struct Listings<'a> {
     pub catalog: &'a Catalog,
     pub visibility: &'a Visibility,
-    /// Only some lists read it.
+    /// The caller's watch history, which only some listings read.
     pub history: &'a History,
 }
 
@@ -34,12 +34,13 @@ impl<'a> Listings<'a> {
         video.trashed_at.is_none() && self.visibility.sees_placed(video.placed())
     }
 
-    /// Newest first.
+    /// Lists the videos that the caller sees and that are not in the trash, newest first.
     pub(super) fn videos(self) -> impl DoubleEndedIterator<Item = &'a VideoSummary> {
         self.catalog.candidates(self.visibility, None).filter(move |video| self.shows(video))
     }
 
-    /// The same for a condition that few videos meet, so that little of each is read.
+    /// Lists the visible videos that match, newest first. Tests `matches` before visibility, which
+    /// is faster if few videos match.
     pub(super) fn videos_where(
         self,
         matches: impl Fn(&VideoSummary) -> bool,
@@ -65,7 +66,8 @@ impl<'a> Listings<'a> {
         asset.is_some_and(|asset| is_begun(progress.position_ms, asset.duration_ms))
     }
 
-    /// Those of the videos in an index that lists have: the caller sees them, and no better copy.
+    /// Looks up videos by their index keys, and keeps each that the caller sees, unless the caller
+    /// also sees a better copy.
     pub(super) fn listed(
         self,
         ages: impl IntoIterator<Item = &'a AgeKey>,

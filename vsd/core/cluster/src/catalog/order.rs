@@ -44,7 +44,7 @@ impl Direction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
     Known(i64),
-    /// It has no date or no rating.
+    /// The entry has no date or rating to sort by.
     Unknown,
 }
 

@@ -35,7 +35,7 @@ pub struct SeriesSummary {
     pub seasons: usize,
     pub episodes: usize,
     pub watched: usize,
-    /// Its first episode that is ready.
+    /// The first episode that is ready, whose picture represents the series.
     pub cover: Option<VideoId>,
     /// The episode to play now. `None` once all are watched.
     pub next: Option<VideoId>,

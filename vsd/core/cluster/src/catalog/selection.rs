@@ -51,7 +51,7 @@ pub enum Place {
     BelowFolder(FolderPath),
     /// The episodes of a series, or of one season, from one episode on.
     Series { name: String, season: Option<u32>, from: Option<VideoId> },
-    /// These videos, in this order.
+    /// An explicit list of videos, in the given order.
     Videos(Vec<VideoId>),
     /// As [`Shelf::Continue`](super::Shelf::Continue).
     Begun,
@@ -63,9 +63,9 @@ pub enum Place {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Kinds {
     pub videos: Vec<VideoKind>,
-    /// Only [`Place::Library`] has series.
+    /// Whether to list series. Only [`Place::Library`] has any.
     pub series: bool,
-    /// Only [`Place::Folder`] has folders.
+    /// Whether to list folders. Only [`Place::Folder`] has any.
     pub folders: bool,
 }
 
@@ -74,15 +74,15 @@ pub struct Kinds {
 pub struct Conditions {
     /// All of these words are in its names.
     pub words: String,
-    /// Its name sorts here or later.
+    /// The inclusive lower bound of the entry's name.
     pub name_from: Option<NaturalKey>,
     pub name_before: Option<NaturalKey>,
-    /// It has one of these, in any case.
+    /// The entry must have one of these genres, ignoring case.
     pub genres: Vec<String>,
     pub years: Vec<u32>,
     pub is_watched: Option<bool>,
     pub is_begun: bool,
-    /// It is one of these videos, or a series that has one.
+    /// The entry must be one of these videos, or a series that contains one.
     pub among: Option<HashSet<VideoId>>,
 }
 
@@ -95,7 +95,7 @@ pub enum Sorting {
     By(Order),
     /// What was played last comes first.
     Played,
-    /// The same seed gives the same order, so that pages do not overlap.
+    /// Pseudorandom order. Equal seeds give equal orders, so that pages do not overlap.
     Shuffled {
         seed: u64,
     },
@@ -196,7 +196,7 @@ impl<'a> Listings<'a> {
         videos.into_iter().zip(0..).map(candidate).collect()
     }
 
-    /// It may also have videos of other kinds.
+    /// Returns the candidate videos of a place. `kinds` is only a hint: the result may include other kinds.
     fn videos_of_place(self, place: &Place, kinds: &[VideoKind]) -> Vec<&'a VideoSummary> {
         match place {
             _ if kinds.is_empty() => Vec::new(),

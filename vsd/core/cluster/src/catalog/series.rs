@@ -19,8 +19,9 @@ pub struct Neighbours {
     pub number: usize,
     /// How many its season has.
     pub count: usize,
-    /// These may be of other seasons.
+    /// The previous video, which may be in another season.
     pub previous: Option<VideoId>,
+    /// The next video, which may be in another season.
     pub next: Option<VideoId>,
 }
 
@@ -31,7 +32,7 @@ pub struct SeasonSummary {
     pub number: u32,
     pub episodes: usize,
     pub watched: usize,
-    /// Its first episode.
+    /// The first episode, whose picture represents the season.
     pub cover: VideoId,
 }
 
@@ -217,7 +218,7 @@ impl<'a> Listings<'a> {
         next.or_else(|| regular.iter().copied().find(|video| self.is_open(video)))
     }
 
-    /// Whether it can be offered as the next one.
+    /// Whether a video can be offered as the next one: it is ready and unwatched.
     fn is_open(&self, video: &VideoSummary) -> bool {
         !self.is_watched(video) && self.is_ready(video)
     }

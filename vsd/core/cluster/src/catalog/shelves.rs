@@ -33,15 +33,15 @@ pub enum Shelf {
     Continue,
     /// For each series that is being watched, the episode that comes next.
     NextEpisodes,
-    /// These streams, which are live.
+    /// The given live streams.
     Live(Vec<VideoId>),
-    /// Without the moving halves of Live Photos.
+    /// Recently added videos, without the video halves of Live Photos.
     RecentlyAdded,
-    /// The same with each series and each film once, and without extras.
+    /// Recently added titles: each series and each film once, without extras.
     NewTitles,
     /// What is no episode and no extra, by date of recording, the latest first.
     Recorded,
-    /// The same without films.
+    /// Videos that are not films, episodes or extras, by date of recording, latest first.
     Clips,
     /// The subfolders of a folder, and then its videos.
     Folder(FolderPath),
@@ -172,7 +172,7 @@ impl<'a> Listings<'a> {
         begun.collect::<BTreeSet<_>>().into_iter()
     }
 
-    /// Newest first.
+    /// Lists the best copy of each visible video, newest first, without Live Photos.
     fn added(self) -> impl Iterator<Item = &'a VideoSummary> {
         self.videos().filter(move |video| !video.is_live_photo && self.is_best_copy(video))
     }

@@ -86,7 +86,7 @@ pub struct AssetSummary {
     pub(super) has_picture: bool,
     /// In a frame of its first video track.
     pub(super) pixels: u32,
-    /// Of its audio tracks, as far as they are known.
+    /// The known languages of the asset's audio tracks.
     pub(super) languages: Box<[String]>,
     pub duration_ms: u64,
     /// By the tags of its container.
@@ -255,7 +255,8 @@ impl Catalog {
         self.videos.values()
     }
 
-    /// The same without most of those that a limited account does not see, from this position on.
+    /// Lists candidates after `after`, newest first. May skip videos that a limited account cannot
+    /// see, but the caller must still check visibility.
     pub(super) fn candidates(
         &self,
         visibility: &Visibility,
@@ -298,7 +299,8 @@ impl Catalog {
         self.assets.iter().filter_map(|(id, row)| Some((*id, row.summary.as_ref()?, row.usage)))
     }
 
-    /// The same as far as a caller sees their videos, so that no total gives a private one away.
+    /// Lists live assets with a usage that counts only the videos visible to the caller, so that no
+    /// total reveals a private video.
     pub fn assets_seen(
         &self,
         visibility: &Visibility,

@@ -48,7 +48,7 @@ impl AssetSummary {
         self.tiering.as_deref().copied().unwrap_or_default()
     }
 
-    /// What it takes on the nodes, or would take with so many copies.
+    /// Returns the bytes that the asset takes on nodes, counting data in a tier as if it had `copies` copies there.
     fn disk_bytes(&self, copies: u64) -> u64 {
         self.physical_bytes + self.tiering().bytes * copies
     }

@@ -10,7 +10,7 @@ use super::video::{AgeKey, VideoSummary};
 /// Videos by a name, newest first within each.
 pub(super) type ByName = BTreeMap<NaturalKey, BTreeSet<AgeKey>>;
 
-/// It also has the videos in the trash, and knows nothing of who sees them.
+/// An index of series, films and extras by name. It includes videos in the trash, and ignores visibility.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct TitleIndex {
     pub(super) series: ByName,

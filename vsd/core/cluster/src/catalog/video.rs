@@ -31,17 +31,17 @@ pub struct VideoSummary {
     pub trashed_at: Option<ClusterTime>,
     pub folder: FolderPath,
     pub access: VideoAccess,
-    /// What it is called as a file, without an extension: its title if somebody has set one, and
-    /// otherwise the name that it was uploaded with.
+    /// The video's file name without an extension: its title if a user has set one, otherwise the
+    /// name that it was uploaded with.
     pub file_stem: Box<str>,
     pub(super) created_ms: u64,
     pub(super) views: u64,
-    /// Its last view, or else its upload.
+    /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
     pub(super) dates: RecordingDates,
     pub(super) kind: VideoKind,
     pub(super) film: Option<Box<Film>>,
-    /// Those of a film, or of the series of an episode.
+    /// The details of the film, or of the series if the video is an episode.
     pub(super) details: Option<Box<Details>>,
     pub(super) is_live_photo: bool,
     /// Present for a film, an episode with a number, or a download with the id of its source.
@@ -135,7 +135,7 @@ pub(super) struct Sequence {
     /// `None` for a part of a film.
     pub(super) series: Option<String>,
     pub(super) step: Step,
-    /// Its own name. It orders episodes that have no numbers, and tells those with one number apart.
+    /// The sort key of the video's own title. It orders unnumbered episodes, and breaks ties between equal numbers.
     pub(super) title_key: NaturalKey,
 }
 

@@ -73,7 +73,8 @@ impl FailureDetector {
         }
     }
 
-    /// The same, but unknown for a node that is assumed up and has never sent a heartbeat.
+    /// Returns a node's [liveness](Self::liveness), but `Unknown` if it is only assumed up and has
+    /// never sent a heartbeat.
     #[must_use]
     pub fn state(&self, node: NodeId, now_ms: u64) -> NodeState {
         match self.liveness(node, now_ms) {

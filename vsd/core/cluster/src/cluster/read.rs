@@ -30,7 +30,7 @@ pub struct ChunkReader<'a, N> {
     scheme: Scheme,
     layouts: Vec<Layout>,
     nodes: Vec<NodeId>,
-    /// They are asked last. A node that does not answer is added.
+    /// The nodes to try last. A node that does not respond is added.
     unavailable: Mutex<Vec<NodeId>>,
 }
 
@@ -90,7 +90,7 @@ impl<'a, N: NodeHost> ChunkReader<'a, N> {
         Ok((0..track.parts.len()).map(load).collect::<Result<_, _>>()?)
     }
 
-    /// The same for several tracks, in their order.
+    /// Returns the chunk list of each track under this version, in the order of `tracks`.
     pub async fn list_each(
         &self,
         version: Version,

@@ -57,7 +57,8 @@ impl ChangeCursor {
         Ok(changed.flatten())
     }
 
-    /// The same with all assets in place of `None`.
+    /// Advances the cursor, and returns the assets that changed since the last call, or all assets
+    /// if the changes are unknown.
     pub(crate) async fn advance_or_list<S: NodeHost>(
         &mut self,
         host: &S,
@@ -91,7 +92,7 @@ async fn all_assets<S: NodeHost>(
 #[derive(Debug, Default)]
 pub(crate) struct AssetSelection {
     cursor: ChangeCursor,
-    /// Those that have met it, or have not been looked at since they changed.
+    /// The assets that met the condition, or have not been checked since they changed.
     assets: BTreeSet<AssetId>,
 }
 

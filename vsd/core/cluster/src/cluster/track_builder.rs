@@ -64,7 +64,7 @@ impl GroupData {
         (group, members)
     }
 
-    /// Its data, and then the parity that the scheme has.
+    /// Returns the group's data chunks, followed by parity chunks if the scheme is erasure-coded.
     fn members(&self, scheme: Scheme) -> Vec<Bytes> {
         let mut members = self.data.clone();
         if scheme.is_erasure_coded() {
@@ -77,7 +77,7 @@ impl GroupData {
 /// A group whose members are computed and named.
 #[derive(Debug, Clone)]
 pub struct EncodedGroup {
-    /// As in [`GroupData`].
+    /// The group's number, as in [`GroupData`].
     pub no: u64,
     pub part: u32,
     pub group: ChunkGroup,
@@ -207,8 +207,8 @@ impl TrackBuilder {
         self.push_unhashed_segment(start_us, duration_us, chunks)
     }
 
-    /// The same for a caller who hashes the track on another thread, and ends it with
-    /// [`Self::finish_with_hash`].
+    /// Appends a segment without updating the track's hash, and returns the groups that it filled.
+    /// The caller hashes the track on another thread, and ends it with [`Self::finish_with_hash`].
     pub fn push_unhashed_segment(
         &mut self,
         start_us: u64,
@@ -290,7 +290,8 @@ impl TrackBuilder {
         self.finish_with_hash(sha256)
     }
 
-    /// The same with the hash of its init segment and all its chunks.
+    /// Returns the finished track and its last manifest part, if any. `sha256` must cover the init
+    /// segment and all chunks.
     #[must_use]
     pub fn finish_with_hash(mut self, sha256: Hash) -> (Track, Option<EncodedPart>) {
         debug_assert!(

@@ -14,7 +14,7 @@ use vsd_core_engine::storage::BATCH_BYTES_MAX;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterView {
     pub leader: Option<NodeId>,
-    /// Of the newest layout.
+    /// The epoch of the newest layout.
     pub epoch: Epoch,
     /// All registered nodes by id, removed ones too.
     pub nodes: Vec<ClusterNode>,
@@ -160,7 +160,7 @@ impl DiskUsage {
 /// Nodes without space for what is placed on them, as repair found.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct FullNodeReport {
-    /// Those nodes, and how many bytes the newest layout places on each.
+    /// The bytes that the newest layout places on each full node.
     pub nodes: BTreeMap<NodeId, u64>,
     /// Bytes that repair has written to any node in this term.
     pub written_bytes: u64,

@@ -154,8 +154,10 @@ pub fn encoding_failed() -> Failure {
 pub const PUT_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long after the quorum a handoff node replaces a node that is up and has not answered.
 pub const HANDOFF_DELAY: Duration = Duration::from_secs(1);
-/// The same for a silent node, and how long a write may take without a quorum.
+/// How long after the start of a PUT a handoff node replaces a silent node. Also how long that PUT
+/// may last after the quorum.
 pub const HANDOFF_DELAY_SILENT: Duration = Duration::from_millis(300);
+/// The timeout of a PUT to a silent node while the write has no quorum.
 pub const PUT_TIMEOUT_SILENT: Duration = Duration::from_secs(5);
 /// How long a write may take after its quorum.
 pub const STRAGGLER_MAX: Duration = Duration::from_secs(10);

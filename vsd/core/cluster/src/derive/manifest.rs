@@ -16,8 +16,8 @@ pub struct DerivedTrack {
 }
 
 impl DerivedTrack {
-    /// Its segments and parts are those that the original has when it is stored: a segment for
-    /// each chunk. Readers rely on that when an original shrinks while they read it.
+    /// Builds the manifest of a derived original, with the segments and parts of a stored one: one
+    /// segment per chunk. Readers rely on that when an original shrinks while they read it.
     pub fn new(
         original: &ProvenOriginal,
         container: &str,

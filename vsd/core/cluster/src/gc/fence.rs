@@ -84,7 +84,7 @@ impl GcFence {
         (batch, are_valid)
     }
 
-    /// These deletes completed or failed.
+    /// Records that a batch of deletes has completed or failed.
     pub fn end_deletes(&mut self, batch: DeleteBatchId) {
         self.deletes_in_flight.remove(&batch);
     }

@@ -38,7 +38,7 @@ pub enum NeededChunks {
 pub struct NodeRetention<'a> {
     view: View<'a>,
     node: NodeId,
-    /// Oldest first.
+    /// The layouts, oldest first.
     layouts: Vec<Layout>,
     /// The lowest epoch of this incarnation after which no layout lists an earlier id of the node.
     epoch_min: Epoch,

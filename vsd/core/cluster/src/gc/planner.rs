@@ -88,7 +88,7 @@ pub struct GcPlanner {
     /// The last listed chunk, and whether there are more.
     after: Option<ChunkKey>,
     has_more: bool,
-    /// Not needed according to the last answer.
+    /// The chunks that are unneeded according to the last response.
     garbage: Chunks,
     /// Assets that were never allocated, and when that was first seen.
     never_allocated: BTreeMap<AssetId, Duration>,

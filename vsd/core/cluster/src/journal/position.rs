@@ -16,7 +16,7 @@ pub struct LogPosition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Divergence {
-    /// It lies beyond the end of the history.
+    /// The position is beyond the end of the history.
     Ahead,
     /// The history has another entry there.
     Forked,

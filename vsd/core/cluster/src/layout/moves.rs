@@ -117,7 +117,7 @@ impl Replica {
 pub enum SpaceCheck {
     /// There is space for everything beside what the node has now.
     Fits,
-    /// Only after the chunks that move away are deleted; until then some have to wait.
+    /// There is space only after the chunks that move away are deleted. Until then some moves have to wait.
     FitsAfterDeletes,
     /// The size of its disks is not known.
     Unknown,

@@ -33,7 +33,7 @@ use crate::{
 #[derive(Debug, Default)]
 pub(super) struct AdoptionHistory {
     damaged: AssetSelection,
-    /// Those that this leader has looked for in a tier, in vain.
+    /// The assets that this leader has searched a tier for without success.
     searched: BTreeSet<(TierId, AssetId)>,
 }
 

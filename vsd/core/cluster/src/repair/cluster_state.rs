@@ -45,7 +45,7 @@ impl MisplacedReplicas {
         }
     }
 
-    /// Those of one group, sorted.
+    /// Returns the misplaced replicas of one group, sorted by chunk and location.
     #[must_use]
     pub fn of_group(&self, group: &ChunkGroup) -> Vec<MisplacedReplica> {
         let of = group.members.iter().filter_map(|member| self.0.get(&member.hash));
@@ -395,7 +395,7 @@ impl PassContext {
 
 #[cfg(test)]
 impl PassContext {
-    /// Without nodes and layouts.
+    /// Returns a context without nodes or layouts.
     pub(crate) fn empty() -> Self {
         Self {
             log_index: 0,

@@ -51,7 +51,7 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause after a pass that found nothing to do, as a multiple of its duration. It does not follow
 /// a survey of all assets, after which new uploads would wait for long.
 const IDLE_DELAY_FACTOR: u32 = 20;
-/// The same after a pass that could not do everything.
+/// The pause after a pass that was blocked, as a multiple of the pass's duration.
 const RETRY_DELAY_FACTOR: u32 = 4;
 /// How long a pass works through its tasks before it reacts to changes in the cluster.
 const RESURVEY_AFTER_MIN: Duration = Duration::from_secs(1);

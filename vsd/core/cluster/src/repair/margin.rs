@@ -15,7 +15,7 @@ use vsd_core_state::meta::{
     table::{AssetRecord, Redundancy},
 };
 
-/// So many assets are named in a hint.
+/// The maximum number of assets that a hint names.
 const NAMED_MAX: usize = 20;
 
 /// What a survey has found of all videos outside the trash that have chunks on nodes.

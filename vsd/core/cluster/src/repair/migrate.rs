@@ -88,13 +88,13 @@ pub(super) struct Migration<'a, S> {
 /// What the new version is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Goal {
-    /// It has this scheme, and the current layout places it.
+    /// Store the asset with this scheme, placed by the current layout.
     Scheme(Scheme),
-    /// Its tracks are in this [tier](super::tiering).
+    /// Move the asset's tracks to this [tier](super::tiering).
     Tier(TierId),
-    /// The same, in [objects that are there already](super::adoption), beginning with this one.
+    /// [Adopt](super::adoption) objects that are already in the tier, beginning with this one.
     Adopt(TierId, ObjectId),
-    /// Its original is [derived](super::shrink). All other chunks stay where they are.
+    /// Replace the stored original with a [derived](super::shrink) one. All other chunks stay where they are.
     Shrink,
 }
 

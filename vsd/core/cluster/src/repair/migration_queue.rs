@@ -62,11 +62,11 @@ struct AssetQueue {
     /// The policy and the width of the layout by which the others have their scheme.
     basis: Option<(RedundancyPolicy, usize)>,
     cursor: ChangeCursor,
-    /// Those that the current scan has yet to look at.
+    /// The assets that the current scan has yet to check.
     due: BTreeSet<AssetId>,
-    /// Those whose migration cannot begin now. Every scan looks at them.
+    /// The assets whose migration cannot begin now. Every scan checks them again.
     waiting: BTreeSet<AssetId>,
-    /// Those that are due at some time.
+    /// The assets to check again at a given time.
     timers: BTreeSet<(ClusterTime, AssetId)>,
 }
 

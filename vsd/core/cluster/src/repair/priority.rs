@@ -153,7 +153,7 @@ pub struct RetryTracker<N> {
 #[derive(Clone, Copy, Debug)]
 struct FailedTask {
     at: Duration,
-    /// How long it counts as failed; doubles every time.
+    /// How long the task counts as failed. Doubles with each failure.
     backoff: Duration,
 }
 

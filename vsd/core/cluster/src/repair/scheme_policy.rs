@@ -34,7 +34,7 @@ pub struct RedundancyPolicy {
     pub min_age_ms: u64,
     /// The scheme of a hot asset.
     pub replicas: Scheme,
-    /// Without one, the views of all time count.
+    /// The period in which views count. With `None`, all views count.
     pub window: Option<ViewWindow>,
 }
 
@@ -83,7 +83,7 @@ pub enum SchemeReason {
         views: u64,
         days: u32,
     },
-    /// Its last migration was cancelled recently.
+    /// The asset's last migration was cancelled recently.
     Cancelled,
     /// The [policy of tiers](crate::tier::policy) has sent it there.
     Assigned,

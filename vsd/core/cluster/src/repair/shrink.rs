@@ -75,7 +75,7 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         Ok(rest_bytes)
     }
 
-    /// It reads both versions, since they have the same scheme and the same layout.
+    /// Returns a reader for both the current and the pending version, which share their scheme and layout.
     fn reader(&self) -> Result<ChunkReader<'a, S>, Unavailable> {
         let host = &self.repairer.host;
         let state = host.local_state();

@@ -81,7 +81,7 @@ impl ShrinkHistory {
 /// What has become of an asset in one turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Outcome {
-    /// Its original is derived, or stays stored for good.
+    /// The asset's original is now derived, or stays stored permanently.
     Done,
     Waits,
 }

@@ -168,7 +168,7 @@ impl TestCluster {
         self.inner().crash_at = Some((crash_at, applied));
     }
 
-    /// The same node leads again in a new term.
+    /// Re-elects node 1 in a new term, and cancels any planned crash.
     pub(crate) fn elect_again(&self) {
         self.inner().crash_at = None;
         let term = self.state().view().clock().expect("readable").term.term + 1;

@@ -67,8 +67,9 @@ struct AssetFindings {
     settled: bool,
     /// Every group can be read.
     readable: bool,
-    /// The same, and how many losses the worst group survives, without the groups of drafts.
+    /// Whether every group can be read, ignoring the groups of drafts.
     are_tracks_readable: bool,
+    /// How many losses the worst group survives, ignoring the groups of drafts.
     survivable_losses: Option<usize>,
     /// Some group cannot be restored from any node.
     is_lost: bool,
@@ -96,7 +97,7 @@ impl AssetFindings {
 /// The result of a survey: the health of all chunks, and the work to do.
 #[derive(Debug, Default)]
 pub(crate) struct Survey {
-    /// Of all assets, including those that this pass has not inspected.
+    /// The totals of all assets, including those that this pass has not inspected.
     pub(crate) totals: Totals,
     /// The most urgent tasks, in order.
     pub(crate) tasks: Vec<CopyTask>,
@@ -142,7 +143,7 @@ impl<'a> AssetPlacement<'a> {
         Ok(Some(Self { asset, epochs, misplaced }))
     }
 
-    /// Whether its version is complete, so that it can move to a newer layout.
+    /// Whether the asset is finished and has no pending version, so that it can move to a newer layout.
     fn is_placeable(&self) -> bool {
         self.asset.is_finished() && self.asset.pending.is_none()
     }

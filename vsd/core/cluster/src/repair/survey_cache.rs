@@ -38,8 +38,9 @@ use crate::cluster::{
 
 /// The longest time between two surveys of all assets.
 const FULL_SURVEY_PAUSE_MAX: Duration = Duration::from_secs(12 * 3_600);
-/// That time as a multiple of the duration of a survey, while a node has damaged chunks. It may find
-/// one as another is repaired, and then its count does not change.
+/// The pause between full surveys while a node has damaged chunks, as a multiple of a survey's
+/// duration. The node may find one damaged chunk just as another is repaired, which leaves its
+/// count unchanged.
 const DAMAGE_PAUSE_FACTOR: u32 = 20;
 
 /// What the leader knows of every live asset.
@@ -177,8 +178,7 @@ impl SurveyCache {
         Ok(())
     }
 
-    /// Of the assets that are not inspected yet, those with enough of the most urgent tasks of each
-    /// class to fill a pass.
+    /// Picks the uninspected assets with the most urgent tasks, enough to fill a pass with each class of task.
     fn most_urgent(&self, inspected: &BTreeSet<AssetId>, limit: TaskLimit) -> BTreeSet<AssetId> {
         let mut queue = Vec::new();
         for asset in self.with_tasks.difference(inspected) {

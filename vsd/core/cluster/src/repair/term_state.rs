@@ -41,7 +41,7 @@ pub(crate) struct TermState {
     move_rate: ThroughputWindow,
     /// Open jobs that count the tasks of this leader.
     jobs: Vec<JobRecord>,
-    /// The same jobs as last written to the log.
+    /// The state of `jobs` as last written to the log.
     jobs_reported: Vec<JobRecord>,
     reported_at: Option<Duration>,
     recent_failures: RetryTracker<(AssetId, Hash)>,

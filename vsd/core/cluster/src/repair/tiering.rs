@@ -281,7 +281,8 @@ async fn open<S: NodeHost>(host: &S, tier: TierId) -> Result<TierClient<'_, S>, 
     TierClient::open(host, tier, host.timing().tier_retry_timeout).await
 }
 
-/// Without the mark, the move would fetch all earlier objects again at each of its attempts.
+/// Reads an object from a tier, and marks its asset if the object is lost. Without the mark, every
+/// retry of the move would fetch all earlier objects again.
 async fn read_or_mark<S: NodeHost>(
     source: &TierClient<'_, S>,
     object: &Object,

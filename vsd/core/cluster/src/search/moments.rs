@@ -15,7 +15,7 @@ const EXCERPT_CHARS_MAX: usize = 200;
 /// How well a passage matches. The best sorts last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
-    /// It has this many bytes of the terms that the video's names do not have.
+    /// A partial match, scored by the bytes of the terms that occur in the passage but not in the video's names.
     Partly(usize),
     AllTerms,
     Phrase,

@@ -13,7 +13,8 @@ pub const NEAR_WORDS: usize = 8;
 const QUOTES: [char; 8] = ['"', '“', '”', '„', '«', '»', '「', '」'];
 /// An engine merges the lists of all words that have a prefix, so short prefixes are expensive.
 const PREFIX_CHARS_MIN: usize = 3;
-/// The same in subtitles for a word that is not being typed any more. The most common are shorter.
+/// The minimum length at which a fully typed word also matches as a prefix in subtitles. The most
+/// common words are shorter.
 const EARLIER_PREFIX_CHARS_MIN: usize = 5;
 
 /// One word, or several that have to follow one another.
@@ -21,7 +22,7 @@ const EARLIER_PREFIX_CHARS_MIN: usize = 5;
 pub struct Term {
     /// Letters and digits, with single spaces between words.
     pub words: String,
-    /// Its last word also matches longer ones.
+    /// Whether the term's last word also matches as a prefix.
     pub is_prefix: bool,
 }
 
@@ -59,7 +60,7 @@ pub enum Field {
 impl Field {
     pub const ALL: [Self; 3] = [Self::Details, Self::Chapters, Self::Everything];
 
-    /// Its name in an index.
+    /// Returns the field's name in the search index.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -74,7 +75,7 @@ impl Field {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Clause {
     pub field: Field,
-    /// Not empty.
+    /// The terms to match. Never empty.
     pub terms: Vec<Term>,
     /// The terms are whole words, and within [`NEAR_WORDS`] of one another.
     pub must_be_near: bool,
@@ -85,7 +86,7 @@ pub struct Clause {
 pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
-    /// It was recorded in this month.
+    /// The video was recorded in this month.
     Recorded(Month),
     Index(Clause),
     /// The words follow one another. Only if that finds nothing may the last be half typed.
@@ -95,7 +96,7 @@ pub enum Step {
     },
     /// The words are inside other words, which is how `vsctl find` matches.
     Substrings,
-    /// Its names have the words, but for typos.
+    /// The video's names contain the words, allowing for typos.
     Typos,
 }
 
@@ -133,7 +134,7 @@ impl Query {
         Self { terms, has_quotes: parts.len() > 2 }
     }
 
-    /// This is the ranking: the matches of each step come before those of the next.
+    /// Returns the search steps in ranking order: the matches of each step come before those of the next.
     #[must_use]
     pub fn steps(&self) -> Vec<Step> {
         if self.terms.is_empty() {

@@ -214,7 +214,7 @@ struct Playback {
     version: Version,
     /// Tracks and their segments, once the asset is finished.
     plays: Option<Vec<PlayedTrack>>,
-    /// The same of its drafts, which may grow or go.
+    /// The asset's draft tracks and their segments, which may grow or disappear.
     drafts: Vec<PlayedTrack>,
 }
 

@@ -173,7 +173,8 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         failure
     }
 
-    /// The same for a write. A store that is nearly full would still take a small probe.
+    /// Reports a refused write to `vsctl status`, and keeps further moves from starting. Records
+    /// the object's size, because a nearly full store would still accept a small probe.
     pub(crate) async fn report_refusal(&self, object: &Object, error: StoreError) -> Failure {
         let failure = error.into();
         let refused_bytes =

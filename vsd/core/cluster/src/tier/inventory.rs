@@ -30,7 +30,7 @@ pub struct Inventory {
     pub unneeded_bytes: u64,
     /// For each asset that may be damaged, the object that says so.
     suspects: Vec<ObjectKey>,
-    /// The same for the assets that are marked as damaged.
+    /// For each asset that is already marked as damaged, the object that shows the damage.
     pub(super) known_losses: Vec<ObjectKey>,
 }
 
@@ -98,7 +98,7 @@ impl Inventory {
     }
 }
 
-/// Those of these objects that no version has, or can ever get.
+/// Returns the objects in `keys` that no version references, or ever can.
 pub(super) fn unneeded_among(
     view: &View<'_>,
     tier: &TierRecord,

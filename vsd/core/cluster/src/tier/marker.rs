@@ -14,7 +14,7 @@ const PROBE: &[u8] = b"V-Stack checks this store, and deletes this object at onc
 pub struct Marker {
     format: u32,
     pub library: ClusterId,
-    /// As in the keys of objects.
+    /// The library's claim, formatted as in object keys.
     claim: String,
 }
 
@@ -39,7 +39,7 @@ impl Marker {
 /// `names`.
 ///
 /// # Errors
-/// That of the first step that fails.
+/// Returns the error of the first step that fails.
 pub async fn probe(store: &dyn Store, name: &str, bytes_min: usize) -> Result<(), StoreError> {
     // The listing comes first, since some stores would create a mistyped bucket for a write.
     let key = format!("v-stack-probe-{name}");

@@ -58,11 +58,11 @@ impl Disks {
 #[derive(Clone, Copy, Debug)]
 pub struct Candidate {
     pub asset: AssetId,
-    /// Its last view, or else its upload.
+    /// When the asset was last viewed, or uploaded if it has no views.
     pub used_ms: u64,
     /// When the policy sent it to a tier, if it has.
     pub sent_ms: Option<u64>,
-    /// What it takes on the nodes, or would take.
+    /// The bytes that the asset takes on nodes, or would take there.
     pub disk_bytes: u64,
 }
 

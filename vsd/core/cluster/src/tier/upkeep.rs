@@ -32,9 +32,9 @@ const DELETES_PER_CHECK: usize = 256;
 #[derive(Debug, Default)]
 struct Collection {
     looked_at: Option<Duration>,
-    /// When it was listed last, and the fingerprint of its assets before that.
+    /// When the tier was last listed, and the fingerprint of its assets before that.
     listed: Option<(Duration, Hash)>,
-    /// They were unneeded at the last look.
+    /// The objects that were unneeded at the last check.
     candidates: Vec<ObjectKey>,
     /// When the objects were last read that are known to be lost.
     rechecked_at: Option<Duration>,
@@ -97,7 +97,8 @@ async fn look_at(host: &impl NodeHost, tier: &TierRecord) -> Result<(), TierErro
     }
 }
 
-/// It also goes on while a tier takes no writes, since a full store needs the deletes.
+/// Runs garbage collection of all tiers forever. Includes tiers that refuse writes, since a full
+/// store needs the deletes.
 async fn keep_collecting(host: &impl NodeHost) {
     let mut collections: BTreeMap<_, Collection> = BTreeMap::new();
     loop {

@@ -19,7 +19,7 @@ const LISTED_KEYS_MAX: u64 = 1_000_000;
 /// How one asset lies on the disks of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AssetCopies {
-    /// Its distinct chunks.
+    /// The number of distinct chunks of the asset.
     pub chunks: u64,
     /// The copies beyond the first of each chunk.
     pub extra_copies: u64,
@@ -27,7 +27,7 @@ pub struct AssetCopies {
     pub sole_dirs: BTreeSet<usize>,
     /// Whether a chunk has fewer reliable copies than are configured.
     pub is_degraded: bool,
-    /// Whether it needs several disks, although it should stay on one.
+    /// Whether the asset depends on several disks, although it should stay on one.
     pub is_scattered: bool,
     /// Whether a chunk has a damaged copy beside an intact one.
     pub(super) can_heal: bool,
@@ -75,7 +75,7 @@ impl AssetCopies {
 struct Stored {
     tallies: Vec<(usize, ChunkTally)>,
     damaged: Vec<(usize, ChunkKey)>,
-    /// Unless this is 0, some of its copies may be gone at the next start.
+    /// The number of failed deletes and removed files. Unless it is 0, some copies may be gone at the next start.
     suspect_causes: usize,
 }
 

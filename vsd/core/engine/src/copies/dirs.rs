@@ -41,9 +41,9 @@ pub struct DirView {
     /// How many more bytes of chunks it takes.
     pub room_bytes: u64,
     pub is_read_only: bool,
-    /// Its chunks cannot be read.
+    /// Whether the directory's chunks are unreadable.
     pub is_lost: bool,
-    /// It is being emptied, and takes no chunks.
+    /// Whether the directory is being emptied, and so accepts no chunks.
     pub is_draining: bool,
 }
 
@@ -63,7 +63,7 @@ impl DirView {
         }
     }
 
-    /// Whether its intact copies count. After a failed fsync, they may be gone at the next start.
+    /// Whether the directory's intact copies count. After a failed fsync, they may be gone at the next start.
     #[must_use]
     pub fn is_reliable(&self) -> bool {
         !self.is_lost && !self.is_read_only
@@ -132,7 +132,7 @@ pub trait ReconcilerHost: LocalDirs {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Holders {
     pub(super) intact: Vec<usize>,
-    /// Their copy is damaged, or may be gone at the next start.
+    /// The directories whose copy is damaged, or may be gone at the next start.
     pub(super) damaged: Vec<usize>,
     /// How many lost directories list it too.
     pub(super) lost: usize,

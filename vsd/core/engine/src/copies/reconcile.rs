@@ -40,7 +40,7 @@ enum Task {
     Rebuild,
     Drain,
     Trim,
-    /// It moves to this directory, whose room a mirror could not use otherwise.
+    /// The asset moves to this directory, whose free space a mirror could not use otherwise.
     Balance(usize),
     Gather,
 }

@@ -44,7 +44,8 @@ struct Target {
     dir: usize,
     disk: DiskId,
     is_slow: bool,
-    /// It has other chunks of a video that stays together, so the PUT waits even if it stalls.
+    /// Whether the directory has other chunks of a video that is kept together. If so, the PUT
+    /// waits for it even if it stalls.
     is_home: bool,
 }
 

@@ -29,7 +29,7 @@ pub struct CompactionReport {
     pub superblocks: u64,
     pub moved_bytes: u64,
     pub freed_bytes: u64,
-    /// Whether it was not stopped.
+    /// Whether the run finished without being stopped.
     #[serde(rename = "whole")]
     pub is_complete: bool,
 }

@@ -47,7 +47,7 @@ pub struct ScrubConfig {
     /// From the start of a pass to the start of the next one.
     pub interval_ms: u64,
     pub bytes_per_s: u64,
-    /// They do not apply to an interval of less than a day.
+    /// The hours of the day in which to scrub. Ignored if the interval is shorter than a day.
     pub hours: ScrubHours,
 }
 
@@ -95,7 +95,7 @@ pub struct ScrubReport {
     pub bytes: u64,
     /// Damaged chunks found.
     pub damaged: u64,
-    /// Whether it checked every chunk.
+    /// Whether the pass checked every chunk.
     #[serde(rename = "whole")]
     pub is_complete: bool,
 }
@@ -131,7 +131,7 @@ pub struct ScrubCheckpoint {
 }
 
 impl ScrubCheckpoint {
-    /// The same without the ages, which a restart computes from the wall clock.
+    /// Returns the checkpoint without its ages, which a restart computes from the wall clock.
     pub(crate) fn without_ages(self) -> Self {
         Self { since_began_ms: None, since_whole_ms: None, ..self }
     }

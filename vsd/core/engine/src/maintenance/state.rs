@@ -197,7 +197,7 @@ pub struct CompactionStatus {
     pub bytes_per_s_max: u64,
     pub eta: Option<Duration>,
     pub next_in: Option<Duration>,
-    /// Why it cannot continue.
+    /// Why compaction cannot continue.
     pub blocked_by: Option<String>,
     /// Superblocks that stay, and how many chunks of each must be repaired first.
     pub blocked_superblocks: Vec<(u32, usize)>,

@@ -32,7 +32,7 @@ use crate::storage::{
 
 /// Keys read from the index at a time.
 const KEY_BATCH: usize = 256;
-/// The same for new chunks, for which the whole index is gone through.
+/// Keys read at a time when looking for new chunks, which takes a scan of the whole index.
 const NEW_KEY_BATCH: usize = 4_096;
 /// The most damaged chunks that are remembered across a restart and reported.
 const DAMAGED_MAX: usize = 1_000;

@@ -86,7 +86,7 @@ impl<'a> PendingRecord<'a> {
         record_bytes(self.payload_bytes)
     }
 
-    /// Whether it deletes a chunk, which frees space.
+    /// Whether the record deletes a chunk, which frees space.
     pub(crate) fn is_delete(&self) -> bool {
         matches!(self.op, WriteOp::Delete(_))
     }

@@ -103,7 +103,7 @@ impl VerifiedChunk {
     /// Checks a chunk that was sent to this node: by its CRC-32C if one came with it.
     ///
     /// # Errors
-    /// Those of [`Self::verify`] and [`Self::verify_crc`].
+    /// Returns the errors of [`Self::verify`] and [`Self::verify_crc`].
     pub fn receive(bytes: Bytes, name: ChunkHash, crc: Option<Crc>) -> Result<Self, InvalidChunk> {
         match crc {
             Some(crc) => Self::verify_crc(bytes, name, crc),

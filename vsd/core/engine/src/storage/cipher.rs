@@ -23,7 +23,7 @@ impl KeyRing {
         Self { keys: keys.into(), writes_plain: false }
     }
 
-    /// The same keys, for a directory whose new data is written without encryption at rest.
+    /// Returns a key ring that only decrypts, for a directory whose new data is written without encryption at rest.
     #[must_use]
     pub fn for_reading_only(&self) -> Self {
         Self { writes_plain: true, ..self.clone() }

@@ -51,7 +51,7 @@ impl DirHealth {
 /// How suitable a directory is for a chunk, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WritePreference {
-    /// It has the chunk already. Its engine verifies it, and rewrites it if it is damaged.
+    /// The directory already has the chunk. Its engine verifies the copy, and rewrites it if it is damaged.
     HasChunk,
     Healthy,
     Full,

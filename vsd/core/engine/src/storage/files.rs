@@ -25,11 +25,11 @@ pub(crate) struct Superblock<F> {
 /// Statistics of a superblock, updated with every change of the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SuperblockStats {
-    /// It has a valid footer, and nothing is written to it any more.
+    /// Whether the superblock has a valid footer, and so takes no more writes.
     pub sealed: bool,
-    /// Nothing is written to it any more, but it has no footer.
+    /// Whether the superblock takes no more writes although it has no footer.
     pub is_abandoned: bool,
-    /// Its file was removed while it was open, and its records could not be written again.
+    /// Whether the superblock's file was removed while open, and its records could not be rewritten.
     pub(crate) is_unlinked: bool,
     /// Some of it was unreadable at the last open, and may be readable at the next.
     pub(crate) has_unread_records: bool,
@@ -110,7 +110,7 @@ impl<F> Clone for SuperblockEntry<F> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SuperblockInfo {
     pub number: u32,
-    /// It has a footer, and nothing is written to it any more.
+    /// Whether the superblock has a footer, and so takes no more writes.
     pub sealed: bool,
     /// Length of the file, with holes.
     pub file_bytes: u64,

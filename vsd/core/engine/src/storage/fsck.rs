@@ -53,15 +53,15 @@ pub enum SuperblockIssue {
     UnlistedRecords { superblock: u32, records: usize },
     /// The writer stopped without sealing it.
     Unsealed { superblock: u32, records: usize },
-    /// It has no header, because of a crash during its creation. It never held records.
+    /// The file has no header, because of a crash during its creation. It never held records.
     EmptyFile { superblock: u32 },
     /// One of the two copies of the file header is damaged.
     DamagedHeaderCopy { superblock: u32 },
     /// A newer release wrote it.
     Newer { superblock: u32, version: u32 },
-    /// Its header names another chunk directory.
+    /// The superblock's header names another chunk directory.
     WrongDirectory { superblock: u32, found: DirId, expected: DirId },
-    /// Its header has another number than its file name.
+    /// The number in the superblock's header differs from the one in its file name.
     WrongNumber { superblock: u32, found: u32 },
     /// The file is longer than a superblock can be.
     TooLong { superblock: u32, bytes: u64 },

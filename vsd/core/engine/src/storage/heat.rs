@@ -39,7 +39,8 @@ impl Heat {
         hot.into_iter().map(|(key, _)| *key).collect()
     }
 
-    /// Whether it may give its room on a fast disk to a hot one. Those in between stay where they are.
+    /// Whether a chunk may be evicted from a fast disk for a hot one. Chunks that are neither hot
+    /// nor cold stay where they are.
     #[must_use]
     pub fn is_cold(&self, key: &ChunkKey) -> bool {
         self.reads.get(key).is_none_or(|reads| *reads <= 1)

@@ -63,8 +63,8 @@ impl IndexEntry {
         self.location.payload_bytes() == 0
     }
 
-    /// Of two records of a chunk, the higher rank counts. For a moved record that is the new copy,
-    /// because the old one's blocks may be freed.
+    /// Returns the rank that decides between two records of a chunk: the higher wins. For a moved
+    /// record that is the new copy, because the old one's blocks may be freed.
     pub fn rank(&self) -> (u64, u32) {
         (self.sequence, self.location.number())
     }

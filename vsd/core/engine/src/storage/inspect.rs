@@ -85,7 +85,7 @@ pub enum PayloadStatus {
     BadCrc,
     /// The CRC-32C matches, but the SHA-256 differs.
     BadHash,
-    /// Its blocks were freed: everything after the header's block is zero.
+    /// The payload's blocks were freed: everything after the header's block is zero.
     Punched,
     Unreadable,
 }
@@ -103,7 +103,7 @@ pub struct RecordInfo {
 }
 
 impl RecordInfo {
-    /// Of all records of a chunk, the highest version counts. A moved record keeps its sequence.
+    /// Returns the key that orders a chunk's records: the highest wins. A moved record keeps its sequence number.
     #[must_use]
     pub fn version(&self) -> (u64, u32, u64) {
         (self.sequence, self.superblock, self.offset)

@@ -38,7 +38,7 @@ impl WriteOp {
         }
     }
 
-    /// Whether it writes a tombstone.
+    /// Whether the operation writes a tombstone.
     #[must_use]
     pub fn is_tombstone(&self) -> bool {
         match self {
@@ -143,7 +143,7 @@ pub enum ReadOnlyReason {
     /// The kernel may have dropped unwritten data. Must be remembered across restarts.
     FailedFsync(String),
     ReadOnlyFilesystem,
-    /// Its chunks are unreadable, so new ones would be lost too. Ends when it is readable again.
+    /// The directory's chunks are unreadable, so new ones would be lost too. Cleared when it is readable again.
     Lost(&'static str),
     /// The writer stopped because of a panic or a shutdown.
     Stopped,

@@ -134,7 +134,7 @@ struct UnsealedFile<F> {
     durable_to: u64,
     /// Where the footer goes.
     end: u64,
-    /// Why it is not sealed.
+    /// Why the file is not sealed.
     obstacle: Option<&'static str>,
 }
 

@@ -41,13 +41,14 @@ pub struct Movie {
 struct MovieTrack {
     source: Track,
     timescale: u32,
-    /// Its first and its latest frame in decoding order, without their data.
+    /// The timestamps of the track's first frame in decoding order.
     first: Option<FrameTimes>,
+    /// The timestamps of the track's latest frame in decoding order.
     latest: Option<FrameTimes>,
     /// When the frame that is shown last ends.
     shown_until: u64,
     sizes: Vec<u32>,
-    /// Of all frames but the latest, which lasts until the next one comes.
+    /// The durations of all frames but the latest, whose duration is known only when the next arrives.
     durations: RunLengths,
     offsets: RunLengths,
     /// The numbers of the frames at which decoding can begin, from 1.
@@ -194,7 +195,7 @@ impl MovieTrack {
         }
     }
 
-    /// When it begins and ends in the clip.
+    /// Returns when the track begins and ends in the clip.
     fn span_us(&self, kept: KeptRange) -> std::ops::Range<u64> {
         let in_clip =
             |ticks| to_us(ticks, self.timescale).min(kept.end_us).saturating_sub(kept.start_us);

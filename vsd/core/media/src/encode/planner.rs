@@ -49,7 +49,7 @@ pub enum Planned {
 #[derive(Clone, Copy, Debug)]
 struct ProbeRetry {
     at: Duration,
-    /// It doubles each time.
+    /// The backoff, which doubles with each retry.
     delay: Duration,
 }
 

@@ -34,7 +34,7 @@ const GAP_US_MIN: u64 = 10_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Scope {
     All,
-    /// Those that an earlier release is known to have made wrongly, or not at all.
+    /// The tracks that an earlier release is known to have made wrongly, or not at all.
     Faulty,
 }
 

@@ -59,7 +59,7 @@ pub struct Transcription {
     pub utterances: Vec<Utterance>,
 }
 
-/// Its times count from the first sample.
+/// A span of recognized speech. Times are relative to the first sample.
 #[derive(Debug)]
 pub struct Utterance {
     pub start_ms: u64,

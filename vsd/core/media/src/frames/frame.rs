@@ -17,7 +17,7 @@ pub enum FrameKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Frame {
     pub kind: FrameKind,
-    /// When it is decoded.
+    /// The frame's decoding timestamp.
     pub time_us: u64,
     /// How much later it is shown.
     pub delay_us: i32,

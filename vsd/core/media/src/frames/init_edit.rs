@@ -29,7 +29,7 @@ pub(crate) fn with_codec_config(init: &[u8], kind: &[u8; 4], config: &[u8]) -> O
 /// Gives the new content of a box for its old one.
 type Change<'a> = &'a dyn Fn(&[u8]) -> Option<Vec<u8>>;
 
-/// These boxes, with the one at the end of a path changed. `None` if there is no such box.
+/// Returns the boxes in `content` with `change` applied to the one at `path`, or `None` if there is no such box.
 fn replace(content: &[u8], path: &[&[u8; 4]], change: Change<'_>) -> Option<Vec<u8>> {
     let Some((wanted, below)) = path.split_first() else { return change(content) };
     let at = boxes(content).position(|(kind, _)| kind == **wanted)?;

@@ -57,7 +57,8 @@ pub fn joined_init(inits: &[&[u8]], duration_us: u64) -> Option<Bytes> {
     Some(movie(&traks, (VIDEO_TRACK..).take(inits.len()), Some(duration_us)))
 }
 
-/// Without `duration_us`, Firefox knows only the length of those fragments that it has loaded.
+/// Builds an init segment around `traks`. Without `duration_us`, Firefox knows only the duration of
+/// the fragments that it has loaded.
 fn movie(traks: &[u8], ids: impl Iterator<Item = u32>, duration_us: Option<u64>) -> Bytes {
     const TIMESCALE: u32 = 1_000;
 
@@ -76,7 +77,7 @@ fn movie(traks: &[u8], ids: impl Iterator<Item = u32>, duration_us: Option<u64>)
 struct Track {
     id: u32,
     timescale: u32,
-    /// What its edit list takes from all times. With 0 it has no such list.
+    /// The offset that the track's edit list subtracts from all timestamps. With 0 there is no edit list.
     delay: u32,
     volume: u32,
     size: [u32; 2],
@@ -216,7 +217,7 @@ pub fn timed_video_fragment(timescale: u32, start: u64, samples: &[TimedSample<'
     marked_video_fragment(timescale, start, samples, &[])
 }
 
-/// The same with a further box at the end of its `moof`.
+/// Builds a video fragment like [`timed_video_fragment`], with the box `mark` appended to its `moof`.
 pub(crate) fn marked_video_fragment(
     timescale: u32,
     start: u64,
@@ -226,7 +227,7 @@ pub(crate) fn marked_video_fragment(
     write_fragment(VIDEO_TRACK, to_us(start, timescale), start, samples, mark)
 }
 
-/// It is empty without frames.
+/// Builds an MP4 fragment of one track. Returns no bytes if there are no frames.
 fn fragment(
     track: u32,
     timescale: u32,

@@ -12,7 +12,7 @@ pub enum Unit {
     Part,
     /// What is stored and committed at a time.
     Slice,
-    /// It begins with a keyframe, so a player can start there.
+    /// A segment begins with a keyframe, so a player can start there.
     Segment,
 }
 

@@ -83,7 +83,8 @@ impl<'a> JoinedFile<'a> {
         Some(Self { tracks, init })
     }
 
-    /// Its `sha256` identifies the file, and is not the hash of its bytes.
+    /// Describes the joined file as an original track. The track's `sha256` identifies the file,
+    /// but is not the hash of its bytes.
     #[must_use]
     pub fn as_original(&self) -> Track {
         let header_bytes = self.init.len() + self.tracks.len() * index_bytes(self.fragment_count());
@@ -119,7 +120,8 @@ impl<'a> JoinedFile<'a> {
         Excerpt { header: slice(&header, &overlap(wanted, 0, header.len() as u64)), fragments }
     }
 
-    /// It is 1 unless the recording is longer than a day.
+    /// Returns how many segments share a fragment so that the index fits: 1 unless the recording is
+    /// longer than a day.
     fn segments_per_fragment(&self) -> usize {
         (self.tracks[0].segments as usize).div_ceil(INDEX_ENTRIES_MAX).max(1)
     }

@@ -86,7 +86,7 @@ pub fn multivariant(window: &Window, media_url: &str) -> Option<String> {
 pub enum PlaylistForm {
     /// With parts, for low latency.
     Whole,
-    /// The same without the older segments, which its player has.
+    /// A delta update: the low-latency playlist without the older segments, which the player already has.
     Delta,
     /// Ordinary HLS. Apple's player ends at a part that is too long or too short, which a publisher
     /// makes whenever it drops frames.
@@ -135,8 +135,8 @@ impl fmt::Display for MediaPlaylist<'_> {
     }
 }
 
-/// It must not change, so the first segment sets it, with room for longer ones. It rises only for a
-/// segment that is longer still.
+/// Returns the playlist's target duration. HLS forbids changing it, so the first segment sets it,
+/// with headroom for longer ones. It rises only if a segment exceeds that.
 fn target_duration_s(window: &Window) -> u64 {
     let rounded_s = |us: u64| (us + 500_000) / 1_000_000;
     let mut durations_us = window.segments.values().map(LiveSegment::duration_us);

@@ -18,7 +18,7 @@ pub struct RecordedSegment {
     pub(super) sequence: u64,
     pub(super) ballot: Ballot,
     pub(super) time_us: Range<u64>,
-    /// Its bytes in each track, counted from the end of the init segment.
+    /// The segment's byte range in each track, counted from the end of the init segment.
     pub ranges: Vec<(&'static str, Range<u64>)>,
 }
 

@@ -130,7 +130,7 @@ impl Recorder {
         slices.map(write).buffered(WRITES_AT_ONCE).boxed().try_collect().await
     }
 
-    /// Its chunks are written at once, and its commit waits for that of the slice before.
+    /// Appends a slice to the recording. Writes its chunks at once, but commits only after the previous slice.
     async fn append(
         &self,
         node: &impl NodeHost,

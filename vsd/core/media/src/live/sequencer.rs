@@ -18,7 +18,7 @@ use crate::frames::{Frame, FrameKind, unsupported};
 pub(super) const PART_US_MAX: u64 = 212_000;
 /// A segment ends at the first keyframe after this, so that one every 2 s may be early.
 pub(super) const SEGMENT_US_MIN: u64 = 1_500_000;
-/// Without such a keyframe, a slice ends with the first part after this (LIVE-1).
+/// Unless a keyframe ends the segment first, a slice ends with the first part after this duration (LIVE-1).
 const SLICE_US: u64 = 2_200_000;
 
 const SEGMENT_US_MAX: u64 = 60_000_000;
@@ -45,7 +45,7 @@ pub struct TrackTimes {
 #[derive(Debug)]
 pub struct Sequencer {
     audio: Option<AudioGrid>,
-    /// Without it, silence does not wait for late frames.
+    /// Whether audio is expected. If not, silence is inserted without waiting for late frames.
     pub expects_audio: bool,
     /// What is added to the publisher's times. `None` before the first keyframe.
     shift_us: Option<i128>,

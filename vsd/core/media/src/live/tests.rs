@@ -33,7 +33,7 @@ fn steady(seconds: u64, fps: u64, keyframe_s: u64) -> impl Iterator<Item = Frame
     })
 }
 
-/// It stops at the first frame that is refused, as a node does.
+/// Packages frames into live parts. Stops at the first refused frame, as a node does.
 fn parts_of(frames: impl Iterator<Item = Frame>, start_us: u64) -> Vec<LivePart> {
     let mut sequencer = Sequencer::new(
         Some(AudioFormat::Opus),

@@ -54,7 +54,7 @@ impl LiveSegment {
         }
     }
 
-    /// Its node has died before it was recorded.
+    /// Whether the segment is lost, because its node died before recording it.
     pub(super) fn is_lost(&self) -> bool {
         self.parts.is_empty() && self.recorded.is_none()
     }
@@ -86,7 +86,8 @@ pub enum SegmentSource {
 
 #[derive(Debug, Default)]
 pub struct Window {
-    /// Whether it reaches back to the start. A converted quality is not recorded, and does not.
+    /// Whether the window reaches back to the stream's start. False for a transcoded quality, which
+    /// is not recorded.
     pub(super) has_recording: bool,
     pub has_ended: bool,
     pub(super) takes: BTreeMap<Ballot, Take>,
@@ -203,7 +204,8 @@ impl Window {
         }
     }
 
-    /// Whether it has this part or a later one. A part beyond the end of a segment is the first of the next.
+    /// Whether the window has this part or a later one. A part beyond the end of a segment is the
+    /// first of the next.
     pub fn has_reached(&self, place: Place) -> bool {
         let Some((&sequence, last)) = self.segments.last_key_value() else { return false };
         let is_whole_segment = last.is_complete && place == Place::end_of(sequence);

@@ -39,7 +39,7 @@ pub enum Audience {
     Browsers,
     /// The tracks of the file, for players that decode anything.
     Source,
-    /// Both, for players that choose by the codec.
+    /// The tracks for browsers and those of the file, for players that choose by codec.
     All,
 }
 
@@ -129,7 +129,7 @@ impl Stream {
         format!("tracks/{}/{}", self.track.name, self.version)
     }
 
-    /// Its mean bit rate. That of an unfinished rendition is an estimate.
+    /// Returns the stream's mean bit rate, which is an estimate for an unfinished rendition.
     #[must_use]
     pub fn mean_bps(&self) -> u64 {
         mean_bps(&self.pieces)
@@ -401,8 +401,9 @@ pub fn track_version(track: &Track) -> String {
     )
 }
 
-/// The same for a rendition that is made piece by piece, whose content is not known in advance. Pieces
-/// can be lost with the log or with the library, so a recovery and a restore change it too.
+/// Returns the version in the URLs of a rendition that is made piece by piece, whose content is not
+/// known in advance. Pieces can be lost with the log or with the library, so a recovery or a
+/// restore also changes the version.
 pub fn rendition_version(
     view: &View<'_>,
     asset: &AssetRecord,

@@ -31,7 +31,7 @@ const PPM: &str = "-frames:v 1 -c:v ppm -f image2pipe";
 /// One run of ffmpeg. Its arguments are separated by spaces.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recipe {
-    /// What it reads after the init segment.
+    /// The byte ranges that ffmpeg reads after the init segment.
     pub ranges: Vec<Range<u64>>,
     pub input_args: &'static str,
     pub output_args: String,

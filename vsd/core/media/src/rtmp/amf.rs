@@ -20,7 +20,7 @@ pub(super) enum Value<'a> {
     Number(f64),
     Text(&'a str),
     Object(Vec<(&'a str, Value<'a>)>),
-    /// It also stands for the kinds that a server has no use for.
+    /// AMF null, or a value of any type that the server does not use.
     Null,
 }
 

@@ -10,7 +10,7 @@ const GUESSED_CHANNELS_MAX: u32 = 8;
 pub(crate) enum AudioMix {
     /// ffmpeg knows where each channel is, and maps them to this many.
     Standard { channels: u32 },
-    /// It does not, so this many are mixed by their position.
+    /// ffmpeg does not know the channel layout, so this many channels are mixed by their position.
     ByPosition { channels: u32 },
     /// The stream is the left channel, and another one is the right.
     Pair { right_stream: usize, is_right_longer: bool },
@@ -36,7 +36,7 @@ impl AudioMix {
         Self::Standard { channels }
     }
 
-    /// The same for a rendition, which is at most stereo.
+    /// Chooses the mix for a rendition, which is at most stereo, from the source's channel count.
     pub(crate) fn for_rendition(channels: u32) -> Self {
         if channels <= GUESSED_CHANNELS_MAX {
             Self::Standard { channels: channels.min(2) }

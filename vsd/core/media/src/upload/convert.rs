@@ -40,8 +40,8 @@ pub(crate) enum Interruption {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Until {
     End,
-    /// It stops before a pass that transcodes video. That may take hours, in which the file should
-    /// not be in one spool only.
+    /// Stop before a pass that transcodes video. That pass may take hours, during which the file
+    /// should not be in only one spool.
     VideoIsTranscoded,
 }
 

@@ -55,7 +55,7 @@ pub(crate) struct Cutter<'a> {
     pub(crate) plan: &'a TrackPlan,
     /// Known before the first segment. Subtitles and posters have none.
     pub(crate) init: Bytes,
-    /// Of video that is trimmed. The splitter gets what it makes of ffmpeg's output.
+    /// For trimmed video, the joiner that rewrites ffmpeg's output before the splitter gets it.
     joiner: Option<Joiner<'a>>,
     splitter: Splitter,
     segmenter: Segmenter,

@@ -22,7 +22,7 @@ const TOO_FAR: &str = "its first keyframe is too far from the cut";
 /// Why a stream has no trim.
 #[derive(Debug)]
 pub(super) enum TrimError {
-    /// It has to be transcoded.
+    /// The stream cannot be trimmed by copying, and must be transcoded.
     Unfit(String),
     Process(ProcessError),
     /// ffmpeg cannot be started, or processing stops.

@@ -115,13 +115,13 @@ pub trait Program: Send {
 /// Why a process has not done its work. The texts are for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProcessError {
-    /// It rejected its input.
+    /// The process rejected its input.
     Failed(String),
-    /// It ran longer than any file needs.
+    /// The process ran longer than any file should need.
     TimedOut(String),
-    /// It was killed, or produced nothing for long. That may be chance unless it repeats.
+    /// The process was killed, or stalled. The failure may be transient unless it repeats.
     Killed(String),
-    /// It cannot be run here.
+    /// The program cannot be run on this node.
     NotRunnable(Failure),
 }
 

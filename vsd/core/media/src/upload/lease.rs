@@ -139,7 +139,7 @@ pub fn scan_uploads(view: &View<'_>, node: NodeId) -> Result<UploadScan, TableEr
 
 /// A node without room for an upload leaves it to others for at least this long.
 const DECLINED_FOR_MIN: Duration = Duration::from_secs(600);
-/// The same as a multiple of the takeover time.
+/// How long a node without room for an upload leaves it to others, as a multiple of the takeover time.
 const DECLINED_FOR_TAKEOVERS: u32 = 2;
 
 /// Uploads that this node declined for lack of room, and when.

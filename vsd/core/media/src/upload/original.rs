@@ -50,7 +50,7 @@ const READ_AHEAD: usize = 2;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ProofMethod {
     Sha256,
-    /// Only if this process has hashed the file as it arrived.
+    /// Compare with the spooled file. Valid only if this process has hashed the file as it arrived.
     Spool,
 }
 
@@ -89,7 +89,7 @@ pub(crate) struct ExpectedFile<'a> {
 /// The tracks that recipes copy from.
 struct Sources {
     lists: Vec<Arc<GrowingList>>,
-    /// Until it is set, the conversion reports the progress, and may still change the sources.
+    /// Whether the sources are final. Until then the conversion reports the progress, and may still change them.
     are_final: AtomicBool,
 }
 

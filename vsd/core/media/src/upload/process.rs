@@ -70,7 +70,7 @@ pub const NO_SPACE_PREFIX: &str = "no room for its tracks";
 /// Why this node stops processing an upload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UploadOutcome {
-    /// It is finished, or belongs to another node.
+    /// The upload is finished, or belongs to another node.
     Finished,
     /// There is no room for it here. Other nodes may have room.
     Declined,
@@ -85,7 +85,7 @@ struct History {
     is_guest: bool,
     probe_kills: u32,
     failures: u32,
-    /// It is there for the first attempt that gets as far as the probe.
+    /// The tracks that were stored in advance, kept for the first attempt that reaches the probe.
     head_start: Option<HeadStart>,
     conversion: Option<Conversion>,
     /// Why the original is stored, once deriving it was tried.

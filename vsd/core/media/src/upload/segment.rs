@@ -117,9 +117,9 @@ impl SegmentBuffers {
 struct OpenSegment {
     start_us: u64,
     end_us: u64,
-    /// Its duration without still frames.
+    /// The segment's duration without still frames.
     moving_us: u64,
-    /// Its first fragment, until that is [copied to a buffer](Segmenter::copy_first_fragment).
+    /// The segment's first fragment, until it is [copied to a buffer](Segmenter::copy_first_fragment).
     first: Bytes,
     bytes: BytesMut,
     fragments: Vec<FragmentRef>,

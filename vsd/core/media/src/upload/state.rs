@@ -25,9 +25,9 @@ pub enum UploadState {
     /// The original is stored, but no tracks could be made of it.
     Unplayable,
     Rejected,
-    /// It was cancelled, or has expired.
+    /// The upload was cancelled, or has expired.
     Aborted,
-    /// Its node was removed before anything was stored.
+    /// The upload's node was removed before anything was stored.
     Lost,
 }
 

@@ -75,10 +75,10 @@ pub struct TrackPlan {
     pub hdr: Option<Hdr>,
     /// What becomes of the channels of audio that is transcoded.
     pub(crate) mix: AudioMix,
-    /// Of a pair: the name that its right channel would have as a track of its own.
+    /// For a stereo pair, the name that the right channel would have as a separate track.
     pub(crate) absorbs: Option<String>,
     pub(crate) coding: SourceCoding,
-    /// Of video that is trimmed. It is found right before its pass.
+    /// How the video is trimmed, if at all. Determined right before the track's pass.
     pub(crate) trim: Option<Arc<Trim>>,
 }
 
@@ -228,7 +228,7 @@ impl TrackPlan {
         }
     }
 
-    /// Whether it is video that is trimmed, and its [`Trim`] is not known yet.
+    /// Whether the track is trimmed video whose [`Trim`] is not known yet.
     pub(crate) fn needs_trim(&self) -> bool {
         self.track.kind == TrackKind::Video
             && self.mode == ConversionMode::CopyTrimmed

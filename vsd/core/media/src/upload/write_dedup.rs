@@ -11,7 +11,7 @@ use vs_core::{hash::Hash, sync::lock};
 /// The part's number in the track, and the hash of a group's data.
 type DedupKey = (u32, Hash);
 
-/// Whether it is written. Locked during the write.
+/// Whether a group has been written. Locked during the write.
 type WrittenFlag = Arc<futures::lock::Mutex<bool>>;
 
 /// What has been written for a track's open parts.
@@ -23,7 +23,7 @@ impl WriteDedup {
     /// If a concurrent write of the group fails, this one runs instead.
     ///
     /// # Errors
-    /// Those of `write`.
+    /// Returns the errors of `write`.
     pub(super) async fn write_once<T: Default, E>(
         &self,
         part: u32,

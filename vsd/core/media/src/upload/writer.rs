@@ -65,7 +65,7 @@ impl<M> ChunkedSegment<M> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ReplicaCheck {
     Sha256,
-    /// Only for an upload, whose chunks replace nothing.
+    /// Check only the CRC. For uploads only, whose chunks replace nothing.
     Crc,
 }
 

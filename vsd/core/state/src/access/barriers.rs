@@ -4,7 +4,8 @@ use vs_core::library::folder::FolderPath;
 
 use crate::meta::table::FolderRule;
 
-/// They are sorted by folder, so that a look-up costs little more for a thousand rules than for ten.
+/// The folder rules that deny one caller access. Sorted by folder, so that a lookup stays cheap
+/// with a thousand rules.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Barriers(Vec<FolderRule>);
 
@@ -15,7 +16,7 @@ impl Barriers {
         Self(rules)
     }
 
-    /// Those of this folder and of the folders around it, whoever has set them.
+    /// Returns the rules of `folder` and its ancestors, whoever has set them.
     pub(super) fn around<'a>(
         &'a self,
         folder: &'a FolderPath,

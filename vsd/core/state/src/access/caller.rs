@@ -101,7 +101,7 @@ impl Caller {
         if let Self::Token(holder) = self { Some(holder) } else { None }
     }
 
-    /// Whether it has come with a link, and so has no account of its own.
+    /// Whether the caller uses a link, and so has no account of its own.
     #[must_use]
     pub fn is_guest(&self) -> bool {
         self.holder().is_some_and(|holder| holder.token.grant.is_link())

@@ -48,7 +48,7 @@ enum Reach {
 #[derive(Clone, Debug)]
 enum Shareable {
     OwnedBy(AccountId),
-    /// Those that an editor or an operator sees.
+    /// The videos that an editor or an operator sees.
     Seen(Box<Visibility>),
 }
 
@@ -67,8 +67,9 @@ impl Visibility {
         Self::for_video(view, caller, None)
     }
 
-    /// The same if it is only asked about one video. A player asks for every piece, and its link may be
-    /// for a playlist of thousands.
+    /// Computes a caller's visibility, valid just for the video `only` if that is given. This saves
+    /// work, because a player makes a request for every piece, and its link may be for a playlist
+    /// of thousands.
     ///
     /// # Errors
     /// When the tables cannot be read.
@@ -213,7 +214,8 @@ impl Visibility {
         self.sees_everything() || self.sees_placed(Placed::new(video, &video.folder()))
     }
 
-    /// The same for a video of the catalog, or for one that is about to be moved.
+    /// Whether the caller sees a video with this folder and access, such as a catalog entry or a
+    /// video about to be moved.
     #[must_use]
     pub fn sees_placed(&self, video: Placed<'_>) -> bool {
         match &self.reach {

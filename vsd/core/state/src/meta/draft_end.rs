@@ -45,7 +45,8 @@ impl DraftEnd {
     }
 }
 
-/// Only the last stripe of a part may be short, and a change of scheme can leave such a one.
+/// Whether chunks can be appended to a part. Only a part's last stripe may be short, and a change
+/// of scheme can leave a short one.
 fn can_grow(part: &Part) -> bool {
     let chunks = part.chunks().count();
     chunks < PART_CHUNKS_MAX && (part.parity.is_empty() || chunks.is_multiple_of(STRIPE_DATA))

@@ -48,7 +48,7 @@ pub struct ElectionTimer {
     adjusted_ms: u64,
     /// When this process was last seen to run.
     running_ms: u64,
-    /// When its last stall ended.
+    /// When this process's last stall ended.
     stalled_until_ms: Option<u64>,
     last_contact_ms: u64,
     due_ms: u64,

@@ -23,12 +23,12 @@ pub struct ClusterMember {
     pub is_eligible: bool,
     pub is_up: bool,
     pub down_ms: u64,
-    /// Its log is close to the leader's.
+    /// Whether the node's log is close to the leader's.
     pub is_caught_up: bool,
 }
 
 impl ClusterMember {
-    /// Whether it is a learner that could become a voter now.
+    /// Whether the node is a learner that could become a voter now.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.is_eligible && self.is_learner && !self.is_voter && self.is_up && self.is_caught_up

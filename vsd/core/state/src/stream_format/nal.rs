@@ -57,7 +57,7 @@ pub fn join_with_lengths<'a>(units: impl IntoIterator<Item = &'a [u8]>) -> Bytes
     frame.into()
 }
 
-/// The same frame with start codes in place of lengths.
+/// Converts a frame from length-prefixed NAL units to start codes (Annex B).
 pub fn with_start_codes(frame: &[u8]) -> Bytes {
     let mut converted = Vec::with_capacity(frame.len());
     for unit in split_at_lengths(frame) {

@@ -2,7 +2,7 @@
 
 use super::bits::Bits;
 
-/// These have 8 bits and 4:2:0, and do not say so.
+/// The H.264 profiles that imply 8 bits and 4:2:0, so that their SPS omits those fields.
 const H264_PLAIN_PROFILES: [u32; 3] = [66, 77, 88];
 const CHROMA_420: u32 = 1;
 const CHROMA_422: u32 = 2;

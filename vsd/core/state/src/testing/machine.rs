@@ -55,7 +55,7 @@ pub struct TestMeta {
 }
 
 impl TestMeta {
-    /// One that is bootstrapped.
+    /// Creates a state machine that is bootstrapped with node 1.
     pub fn new() -> Self {
         let mut meta = Self::default();
         let node = Response::Node { node: NodeId(1), dirs: vec![vs_core::id::DirId(1)] };
@@ -149,8 +149,8 @@ pub fn layout(epoch: Epoch, ids: &[NodeId], slots: usize) -> Layout {
     Layout::new(epoch, ids.iter().map(node).collect(), vec![all; slots]).expect("valid")
 }
 
-/// The same by the desired state of nodes: those that are not `In` have no slots, unless none is
-/// `In`.
+/// Builds a layout that respects the nodes' desired states: only nodes that are `In` get slots,
+/// unless none is `In`.
 pub fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> Layout {
     let state =
         |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
@@ -165,7 +165,7 @@ pub fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> Layout {
     Layout::new(epoch, nodes.clone(), vec![list; SLOTS]).expect("valid")
 }
 
-/// The same, with another node first in each slot.
+/// Builds a layout of these nodes whose order rotates by one from slot to slot.
 pub fn rotated_layout(epoch: Epoch, ids: &[NodeId]) -> Layout {
     let whole = layout(epoch, ids, 1);
     let slot = |slot: usize| {

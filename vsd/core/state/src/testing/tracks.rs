@@ -32,7 +32,7 @@ pub fn with_video() -> TestMeta {
     meta
 }
 
-/// The same, while n1 writes version 2 for a job of two renditions.
+/// Returns the cluster of [`with_video`] while n1 writes version 2 for a job of two renditions.
 pub fn encoding() -> TestMeta {
     let mut meta = with_video();
     accept(&mut meta, [request(ASSET, &["360p", "720p"], true), take(1)]);

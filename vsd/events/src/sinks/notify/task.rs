@@ -24,7 +24,7 @@ const SKIPPED_LISTS_MAX: u32 = 20;
 
 struct Notifier {
     meta: Meta,
-    /// Its progress is the one that was committed last.
+    /// The sink's record, with the progress that was last committed.
     sink: SinkRecord,
     progress: SinkProgress,
     detector: ChangeDetector,

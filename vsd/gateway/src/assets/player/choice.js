@@ -16,7 +16,7 @@ export class Choice {
   #chosen = -1;
 
   /**
-   * It is shown unless there is nothing to choose. At first, the first option is the chosen one.
+   * Creates a group of menu options with the first one selected. The group is shown only if it has at least two.
    *
    * @param {MenuId} menuId
    * @param {string} name

@@ -25,7 +25,7 @@ const buttonRow = () => need('.buttons', HTMLElement);
 /** A browser that plays with its own controls has no player. */
 export const focusPicture = () => document.getElementById('player')?.focus({ preventScroll: true });
 
-/** They fade out again by themselves, unless a menu is open or there is no picture. */
+/** Shows the player's controls. They fade out again, unless a menu is open or there is only audio. */
 function showControls() {
   const hasToStay = shownMenu() !== null || player().classList.contains('audio');
   const seconds = buttonRow().matches(':focus-within') ? FOCUSED_FADE_SECONDS : FADE_SECONDS;

@@ -20,7 +20,7 @@ const controller = need('#player', HTMLElement);
 const video = need('video', HTMLVideoElement);
 const upNext = need('#up-next', HTMLElement);
 const skipBar = need('#skip', HTMLElement);
-/** Its signal ends all that belongs to the current video. */
+/** Aborts everything that belongs to the current video. */
 let current = new AbortController();
 
 /**

@@ -59,7 +59,7 @@ export function showTrouble(text) {
 }
 
 /**
- * This is said only once the browser has refused the video, since many decode more than most do.
+ * Says that this browser cannot play the video. Call it only after a refusal, since many browsers support extra codecs.
  *
  * @param {VideoInfo} info
  */

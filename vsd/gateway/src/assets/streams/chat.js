@@ -21,7 +21,7 @@ import { VIEWER } from './status.js';
  * @property {StreamStatus | null} stream
  */
 
-/** So many messages are shown on each side of the position. */
+/** The maximum number of messages shown on each side of the playback position. */
 const SHOWN_MAX = 150;
 /** The key in the storage of the browser for the name that a guest has written under last. */
 const GUEST_NAME = 'guest-name';

@@ -11,7 +11,7 @@ import { negotiate } from './webrtc.js';
 const POLL_MS = 1000;
 const CONFLICT = 409;
 const CONNECT_MS = 8000;
-/** Otherwise Chromium begins at 300 kbit/s, and the recording with a blurred picture. */
+/** An SDP parameter for the initial bit rate. Chromium's default of 300 kbit/s blurs the start of the recording. */
 const QUICK_START = 'x-google-start-bitrate=1500;';
 
 const NEEDS_HTTPS =

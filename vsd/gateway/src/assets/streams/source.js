@@ -29,7 +29,7 @@ function wanted(kind) {
 /** @param {MediaStreamConstraints} constraints */
 const capture = (constraints) => navigator.mediaDevices.getUserMedia(constraints);
 
-/** Without a microphone it gives the picture alone. */
+/** Captures camera and microphone, and falls back to the camera alone. */
 function captureCamera() {
   const video = wanted('video');
   return capture({ video, audio: wanted('audio') }).catch(() => capture({ video }));
@@ -56,9 +56,9 @@ export class Source {
   /** @type {(error: unknown) => void} */
   onError = () => {};
 
-  /** It outlasts every change of device, so that nobody is heard who has not asked for it. */
+  /** Whether the microphone is muted. Survives a change of device, so that a user is never unmuted by accident. */
   #isMuted = false;
-  /** It rises with each start and stop, which overrule a capture that the browser is still asking about. */
+  /** Counts starts and stops, each of which supersedes a capture that still waits for the user's permission. */
   #requests = 0;
   #stopLevel = () => {};
 

@@ -32,7 +32,7 @@ const transport = offer('Delay', 'via', { auto: 'Shortest', hls: 'Longer, can re
 
 /** @type {StreamStatus | undefined} */
 let stream;
-/** Its signal ends WebRTC. */
+/** Aborts the current WebRTC playback. */
 let current = new AbortController();
 let stopHls = () => {};
 /** Where the video stood before a seek began. */

@@ -41,7 +41,7 @@ export const fromField = (files) =>
   [...(files ?? [])].map((file) => ({ file, path: file.webkitRelativePath || file.name }));
 
 /**
- * It stops reading once it has more than `FILES_MAX` files.
+ * Collects the dropped files, including those in folders. Stops once it has more than `FILES_MAX`.
  *
  * @param {DataTransfer} dropped
  */

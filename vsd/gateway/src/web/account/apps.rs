@@ -22,7 +22,7 @@ use crate::{
 
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct EndedApp {
-    /// That of its token.
+    /// The id of the app's token.
     id: String,
 }
 

@@ -68,7 +68,7 @@ pub(crate) struct PersonForm {
     action: PersonAction,
     name: String,
     role: Option<String>,
-    /// Such as `500 GiB`, or empty for none.
+    /// The account's quota, such as `500 GiB`, or empty for none.
     quota: Option<String>,
     display_name: Option<String>,
     reach: Option<Reach>,
@@ -86,7 +86,7 @@ struct Household {
 }
 
 impl PersonForm {
-    /// Only what differs is sent, so that the rest works before an upgrade is finished.
+    /// Builds the request that updates an account. Omits unchanged settings, so that the rest works before an upgrade is finished.
     fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
         let had = before.and_then(|person| person.only.as_ref());
         let lines = self.only.lines().map(str::trim).filter(|line| !line.is_empty());

@@ -88,9 +88,9 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
 
 /// The videos of one film.
 struct Cuts<'a> {
-    /// That of the page first.
+    /// All videos of the film, beginning with the one that the page is about.
     all: Vec<&'a v1::Video>,
-    /// Those of the edition that the page is about, in turn. Most films have one.
+    /// The parts of the edition that the page is about, in order. Most films have one.
     parts: Vec<&'a v1::Video>,
 }
 

@@ -22,11 +22,11 @@ pub(super) struct Hero<'a> {
     pub(super) name: &'a str,
     /// The id of the video that has the pictures. It may be empty.
     pub(super) cover: &'a str,
-    /// Such as the year and the length.
+    /// Short facts about the title, such as its year and duration.
     pub(super) facts: Vec<String>,
     pub(super) plot: &'a str,
     pub(super) about: &'a v1::About,
-    /// Where its genres lead.
+    /// The wall that the genre links lead to.
     pub(super) wall: Wall,
     pub(super) buttons: Markup,
 }

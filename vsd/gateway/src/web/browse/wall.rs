@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// It fills whole rows of two to six posters, and of eight.
+/// Posters per page. The number fills whole rows of two to six posters, and of eight.
 const PAGE_POSTERS: u32 = 120;
 /// With more years than this, the menu offers decades.
 const LISTED_YEARS_MAX: usize = 12;
@@ -47,7 +47,7 @@ pub(super) struct Wall {
 /// How a wall is sorted and filtered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct WallView {
-    /// Its position in [`ORDERS`].
+    /// The index of the sort order in [`ORDERS`].
     order: usize,
     genre: Option<String>,
     years: Option<Years>,
@@ -183,7 +183,7 @@ impl Wall {
         with_query(self.path, &Vec::from_iter(pairs))
     }
 
-    /// They are links, so that they work without script and with the arrows of a remote.
+    /// Renders the sort and filter menus as links, so that they work without JavaScript and with a remote's arrow keys.
     fn menus(self, view: &WallView, choices: &v1::TitleChoices) -> Markup {
         let orders = ORDERS.iter().enumerate();
         let orders = orders

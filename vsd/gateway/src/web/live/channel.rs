@@ -55,7 +55,7 @@ enum Action {
 #[derive(Deserialize, Serialize, JsonSchema)]
 pub(crate) struct ChannelForm {
     action: Action,
-    /// Without it, `new_key` and `remove` ask first.
+    /// Whether the user has confirmed the action. If not, `new_key` and `remove` ask first.
     #[serde(default)]
     confirmed: bool,
     /// The title of the stream to schedule.
@@ -143,7 +143,7 @@ pub(crate) async fn control(
 }
 
 impl Action {
-    /// Its title and its consequence, if it cannot be undone.
+    /// Returns the title and warning of the confirmation prompt, if the action cannot be undone.
     fn question(self) -> Option<(&'static str, &'static str)> {
         match self {
             Self::NewKey => Some((

@@ -32,7 +32,7 @@ const SUGGESTED_FOLDERS_MAX: usize = 200;
 #[serde(default)]
 pub(crate) struct FolderForm {
     folder: String,
-    /// Its whole new path.
+    /// The folder's full new path.
     to: String,
     audience: Option<Audience>,
     viewer: Vec<String>,

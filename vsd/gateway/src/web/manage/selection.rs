@@ -176,8 +176,8 @@ async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
     Ok(Redirect::to(&selection.back).into_response())
 }
 
-/// Those of the selected videos that the caller may change, which is at least one. That is found out
-/// first, so that a wrong one does not leave the work half done.
+/// Returns the selected videos that the caller may change, or fails if there are none. All are
+/// checked up front, so that an invalid one does not leave the work half done.
 async fn changeable(
     gateway: &Gateway,
     call: &Call,

@@ -83,12 +83,12 @@ pub(crate) struct EndedLink {
 /// What is shared.
 struct Target {
     title: String,
-    /// Its page for those who need no link.
+    /// The target's page for users who need no link.
     page: String,
     /// The page with only its player, for the same people. A folder has none.
     player: Option<String>,
     grant: Grant,
-    /// What its link will not show, or will show although it is private.
+    /// Notes on what the link will not show, or will show although it is private.
     notes: Vec<String>,
 }
 

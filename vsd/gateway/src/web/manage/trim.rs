@@ -51,7 +51,7 @@ pub(crate) struct TrimForm {
     to: String,
     /// The clip takes the place of the video's content.
     replace: bool,
-    /// Of a new video.
+    /// The clip's title, if it becomes a new video.
     title: String,
     /// The revision of the video that the marks were set in.
     revision: u64,

@@ -27,9 +27,9 @@ pub(crate) enum Purpose {
     Browsing,
     /// Every video is a still, and plays.
     Playing,
-    /// The same among the clips of the timeline.
+    /// Cards are stills that play their video among the clips of the timeline.
     Timeline,
-    /// The same on the page of a film or a series, whose name the cards do not repeat.
+    /// Cards are stills that play their video, on the page of a film or a series, whose name they do not repeat.
     PartOfTitle,
     /// Every video is a still, and is followed by the next one of this playlist.
     Playlist(PlaylistId),
@@ -334,7 +334,7 @@ impl<'a> Cards<'a> {
     }
 }
 
-/// Its length, what is left of it, or why it cannot be played.
+/// Returns a card's status text: the video's duration, the time left, or a state such as "Live" or "Damaged".
 fn state_of(video: &v1::Video) -> String {
     match video.status() {
         _ if video.stream() == v1::StreamState::Live => "Live".to_owned(),

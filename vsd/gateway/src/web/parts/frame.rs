@@ -13,7 +13,7 @@ use super::{assets::asset_url, urls::may_be_embedded};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
                       media-src 'self' blob: data:; form-action 'self'; base-uri 'none'";
-/// Only a page with a header has this tag.
+/// The opening tag of the main content, which only a page with a header has.
 const MAIN_TAG: &str = r#"<main id="main">"#;
 const NOT_IN_FRAMES: &str = "; frame-ancestors 'none'";
 /// The hashes of the style elements that the player's controls create, one on each line.
@@ -60,7 +60,7 @@ pub(crate) struct Frame<'a> {
     pub(crate) player: Option<&'a str>,
     /// Whether a browser without script loads the page again and again.
     pub(crate) is_live: bool,
-    /// Whether it shows the library's problems itself, and needs no banner.
+    /// Whether the page shows the library's problems itself, and needs no banner.
     pub(crate) lists_problems: bool,
 }
 

@@ -50,7 +50,7 @@ pub(crate) fn extra_title(extra: &v1::Video) -> &str {
     own.filter(|own| !own.is_empty()).unwrap_or(&extra.title)
 }
 
-/// Those of the texts that are not empty, on one line.
+/// Joins the non-empty texts with middle dots.
 pub(crate) fn dotted<T: AsRef<str>>(texts: impl IntoIterator<Item = T>) -> String {
     let texts: Vec<_> = texts.into_iter().filter(|text| !text.as_ref().is_empty()).collect();
     Vec::from_iter(texts.iter().map(AsRef::as_ref)).join(" · ")

@@ -96,7 +96,7 @@ pub(crate) fn play(call: &Call, id: &str, list: ClipList) -> String {
     watch_page_in(call, id, list) + "#autoplay"
 }
 
-/// The same page, where the video waits to be started.
+/// Returns the URL of a video's watch page within `list`, without autoplay.
 pub(crate) fn watch_page_in(call: &Call, id: &str, list: ClipList) -> String {
     let query = serde_urlencoded::to_string(list).unwrap_or_default();
     let separator = if query.is_empty() { "" } else { "?" };

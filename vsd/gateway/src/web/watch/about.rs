@@ -24,7 +24,7 @@ use crate::web::parts::{
 pub(super) enum AutoplayMode {
     /// It waits to be chosen.
     Offered,
-    /// It follows after a few seconds, in which it can be cancelled.
+    /// The next video plays after a countdown of a few seconds, which the viewer can cancel.
     Announced,
     Immediate,
 }

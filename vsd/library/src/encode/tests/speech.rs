@@ -7,7 +7,7 @@ use vsd_core_media::encode::transcript::Transcriber;
 use super::script::Script;
 use crate::encode::whisper::Whisper;
 
-/// It hears the length of its input, and the language that it is asked for.
+/// A fake speech recognizer whose transcript gives the length of its input and the requested language.
 const ECHO: &str = r#"printf '{"result": {"language": "de"}, "transcription": [
     {"offsets": {"from": 500, "to": 900}, "text": "%s bytes in %s"}]}' "$(wc -c)" "$4""#;
 

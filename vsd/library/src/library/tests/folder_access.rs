@@ -35,7 +35,7 @@ impl Family {
         Self { library, ana, ben, cleo, link }
     }
 
-    /// The same after Ana has renamed the folder to `Home`.
+    /// Creates the fixture, in which Ana has then renamed the folder `Family` to `Home`.
     async fn renamed() -> Self {
         let family = Self::new().await;
         let renamed = family.library.rename_folder(&family.ana, rename_of("Family", "Home")).await;

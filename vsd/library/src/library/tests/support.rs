@@ -125,7 +125,7 @@ impl TempLibrary {
         self.add_video_with(|upload| place(upload, owner, path)).await
     }
 
-    /// The same for a video that only its owner sees.
+    /// Adds the video `FOLDER/TITLE`, visible only to its owner.
     pub(super) async fn add_private_at(&self, owner: &Call, path: &str) -> VideoId {
         self.add_video_with(|upload| {
             place(upload, owner, path);

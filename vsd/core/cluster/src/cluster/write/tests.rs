@@ -36,8 +36,9 @@ fn stripe(data: usize) -> ChunkGroup {
 struct Node {
     latency: Duration,
     answer: Option<PutOutcome>,
-    /// Its state in the cluster view, and a change of that.
+    /// The node's initial state in the cluster view.
     state: NodeState,
+    /// When the node's state changes, and to what.
     later: (Duration, NodeState),
 }
 

@@ -24,7 +24,7 @@ enum Act {
         node: u64,
         desired: DesiredState,
     },
-    /// Of the newest jobs.
+    /// Applies `action` to the `nth` newest job.
     Control {
         nth: usize,
         action: JobAction,
@@ -33,7 +33,7 @@ enum Act {
     Layout,
     /// All replicas are where the current layout places them.
     Placed,
-    /// Both, and the leader takes all steps.
+    /// Does `Layout` and `Placed`, and lets the leader take all its steps.
     Go,
     /// The leader decides, proposes so many steps and dies; the others may still arrive.
     Lead {

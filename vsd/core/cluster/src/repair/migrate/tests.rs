@@ -16,7 +16,7 @@ fn lead(cluster: &TestCluster, secs: u64) -> Vec<Command> {
     cluster.run_leader(|leader| async move { leader.run_migrations().await }, secs)
 }
 
-/// So many that the first refused one would be due again before the last one had its turn.
+/// The number of refused assets: enough that the first would be due again before the last had its turn.
 const REFUSED: u8 = 20;
 
 #[test]

@@ -14,7 +14,7 @@ struct Task {
     no: u64,
     class: TaskClass,
     weight: u64,
-    /// It fails until then.
+    /// The time until which the task fails.
     fails_until: Duration,
 }
 

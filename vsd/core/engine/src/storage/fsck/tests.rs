@@ -42,7 +42,7 @@ fn stored(names: &[u8]) -> SimDisk {
     disk
 }
 
-/// The same after a clean shutdown.
+/// Returns a disk that holds these chunks after a clean shutdown.
 fn sealed(names: &[u8]) -> SimDisk {
     let disk = stored(names);
     open(&disk).close();

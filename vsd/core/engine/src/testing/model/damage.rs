@@ -21,7 +21,7 @@ pub(super) struct DiskRecord {
 }
 
 impl DiskRecord {
-    /// Its bytes without padding.
+    /// Returns the record's byte range, without padding.
     fn range(&self) -> Range<usize> {
         self.offset..self.offset + RECORD_HEADER_BYTES + self.header.payload_bytes as usize
     }

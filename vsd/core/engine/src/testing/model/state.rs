@@ -28,16 +28,16 @@ const GARBAGE_PERCENT: u8 = 40;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ChunkExpectation {
-    /// It was acknowledged or read.
+    /// Whether the chunk was acknowledged or read.
     pub(super) promised: bool,
-    /// It may exist.
+    /// Whether the chunk may exist.
     pub(super) possible: bool,
     /// A change failed, but may be on disk.
     pub(super) put_in_doubt: bool,
     pub(super) delete_in_doubt: bool,
     /// Where a bit of its newest record was flipped.
     pub(super) damaged: Option<(u32, u64)>,
-    /// Its tombstone was damaged or unreadable, so the chunk may reappear.
+    /// Whether the chunk may reappear, because its tombstone was damaged or unreadable.
     pub(super) may_reappear: bool,
     /// Unknown until the next open, because a record of it is withheld or unreadable.
     pub(super) is_unchecked: bool,
@@ -602,7 +602,7 @@ impl Model {
         }
     }
 
-    /// Until nothing is worth compacting, or possible.
+    /// Compacts until no further compaction is worthwhile or possible.
     pub(super) fn compact_all(&mut self) {
         let carry = CompactionStep { bytes: 1 << 20, between: vec![], retires_early: false };
         for _ in 0..100 {

@@ -46,7 +46,8 @@ pub(super) fn run_args(plan: &Plan, pieces: &Range<u32>) -> String {
     )
 }
 
-/// It is the same for all runs, so players can have it before any piece.
+/// Returns the init segment of an audio rendition. It depends only on the plan, so players can
+/// fetch it before any piece exists.
 pub(super) fn init(plan: &Plan) -> Bytes {
     mp4::init(None, Some(&format_of(plan)))
 }
@@ -67,7 +68,7 @@ fn first_frame(plan: &Plan, piece: u32) -> u64 {
 pub(super) struct AudioCutter<'a> {
     plan: &'a Plan,
     format: AudioFormat,
-    /// Those that were not returned yet.
+    /// The pieces that have not been returned yet.
     pieces: Range<u32>,
     open: Vec<Frame>,
 }

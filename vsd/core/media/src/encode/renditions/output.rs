@@ -39,7 +39,7 @@ pub(super) struct EncodedPiece {
 pub(super) struct FrameReader {
     splitter: Splitter,
     header: Option<Header>,
-    /// It is known before the first picture.
+    /// The video format, which is known before the first picture.
     pub(super) format: Option<VideoFormat>,
 }
 

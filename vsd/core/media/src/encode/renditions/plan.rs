@@ -48,7 +48,7 @@ const HDR_COST: u64 = 3;
 pub struct Plan {
     pub rendition: Rendition,
     pub(super) source: Stream,
-    /// It is empty, and has no init segment.
+    /// The rendition's track, still without segments or an init segment.
     pub track: Track,
     pub(super) kbps: u64,
     /// Where each piece starts, and where the last one ends.

@@ -33,7 +33,7 @@ pub(super) enum Urgency {
 }
 
 impl Urgency {
-    /// Such a run gets a slot from one that is not, and no other kind begins beside it.
+    /// Whether a run of this urgency preempts runs that are not pressing, and keeps new ones from starting.
     pub(super) fn is_pressing(self) -> bool {
         self >= Self::Soon
     }
@@ -61,7 +61,7 @@ pub(super) struct OpenRun {
 pub(super) struct Queue<'a> {
     pub(super) plan: &'a Plan,
     pub(super) stored: &'a PieceSet,
-    /// Without those of nodes that are gone.
+    /// The rendition's leases, except those of nodes that are gone.
     pub(super) leases: &'a [PieceLease],
     pub(super) wanted: &'a [u32],
 }

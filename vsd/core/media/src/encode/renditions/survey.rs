@@ -118,7 +118,8 @@ fn is_encoded_whole(asset: &AssetRecord, job: JobId) -> bool {
         && !asset.renditions.values().any(RenditionRecord::is_complete)
 }
 
-/// Those of jobs, oldest first, and then those that are only watched.
+/// Lists unfinished renditions: first those that jobs request, oldest first, then those that are
+/// only being watched.
 fn open_renditions(view: &View<'_>) -> Result<Vec<(RenditionKey, Option<JobId>)>, TableError> {
     let mut open = Vec::new();
     if !view.upgrade()?.has_pieces() {

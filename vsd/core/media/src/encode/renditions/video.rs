@@ -33,7 +33,7 @@ pub(super) struct Pictures {
 #[derive(Debug)]
 pub(super) struct VideoCutter<'a> {
     plan: &'a Plan,
-    /// Those that were not returned yet.
+    /// The pieces that have not been returned yet.
     pieces: Range<u32>,
     open: Option<Pictures>,
     open_bytes: usize,

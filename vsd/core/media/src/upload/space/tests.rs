@@ -38,7 +38,7 @@ fn left(mib: u64) -> DiskUsage {
     }
 }
 
-/// The same as reported by the node.
+/// Returns the usage of disks whose node reports `mib` MiB as available.
 fn reported(mib: u64) -> DiskUsage {
     DiskUsage {
         used_bytes: 400 * MIB,

@@ -32,7 +32,7 @@ const PICTURE_SIZE: std::ops::Range<usize> = 24..28;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trim {
     pub(crate) cut: Cut,
-    /// It has no frames if the cut is at a keyframe.
+    /// The re-encoded frames at the start of the stream. Empty if the cut is at a keyframe.
     pub(crate) opening: Opening,
 }
 

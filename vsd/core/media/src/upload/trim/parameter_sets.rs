@@ -65,7 +65,7 @@ pub(super) struct DecoderConfig {
 /// The units of one type. H.264 has a list of SPS and then one of PPS.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct UnitList {
-    /// Of HEVC: the byte with the type.
+    /// The byte that holds the NAL unit type. Only HEVC has it.
     kind: u8,
     units: Vec<Vec<u8>>,
 }

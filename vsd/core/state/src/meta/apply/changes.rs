@@ -210,7 +210,7 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    /// Its streams have events of their own.
+    /// Reports that a channel was added, changed or removed. Ignores its streams, which have their own events.
     fn channel(&mut self, id: ChannelId) -> Result<(), TableError> {
         let without_streams =
             |channel| ChannelRecord { open_streams: Vec::new(), last_recording: None, ..channel };

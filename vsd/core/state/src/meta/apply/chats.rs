@@ -116,7 +116,8 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// It writes nothing for a video without messages, like the builds that have none (CON-2).
+    /// Deletes a video's chat and messages. Writes nothing if it has no chat, to match builds
+    /// without chats (CON-2).
     pub(super) fn forget_chat(&mut self, video: VideoId) -> Result<(), ApplyError> {
         if self.txn.load::<Chats>(&video)?.is_some() {
             for (number, _) in self.view().messages(video, 0, MESSAGES_MAX)? {

@@ -14,7 +14,8 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    /// Only repair clears the mark of damage, since chunks on nodes may be lost too.
+    /// Records the result of checking an asset's objects in a tier. Only repair clears the damage
+    /// flag, since chunks on nodes may be lost too.
     pub(super) fn objects_checked(
         &mut self,
         id: AssetId,

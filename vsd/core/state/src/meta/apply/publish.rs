@@ -256,7 +256,8 @@ impl ApplyContext<'_, '_> {
         self.check_added_tracks(asset, tracks)
     }
 
-    /// The same for tracks of any kind.
+    /// Validates tracks to be added to an asset: their number, names and manifests. Accepts every
+    /// kind but an original.
     pub(super) fn check_added_tracks(
         &self,
         asset: &AssetRecord,

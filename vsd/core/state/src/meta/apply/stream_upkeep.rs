@@ -19,11 +19,12 @@ const UNPLANNED_KEEP_MS: u64 = 3_600_000;
 pub(super) enum UpkeepTask {
     /// Its publisher has not come back, or it has reached the greatest length.
     End,
-    /// Its node has died before anything was recorded, so it is scheduled again.
+    /// Schedule the stream again: its node died before anything was recorded.
     Reschedule,
-    /// It is scheduled and has no chunks, so it must not keep a node from being drained.
+    /// Pin a scheduled stream to the current layout. It has no chunks, so it must not keep a node
+    /// from being drained.
     Repin,
-    /// Its channel has made it for a publisher of which nothing was recorded.
+    /// Remove a stream that its channel created for a publisher, since nothing was recorded.
     Remove,
 }
 

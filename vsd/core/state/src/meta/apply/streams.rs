@@ -29,7 +29,7 @@ use crate::meta::{
     },
 };
 
-/// It is stored, so rewording it needs a command version (CON-2).
+/// The failure message of an empty stream. It is stored, so rewording it needs a command version (CON-2).
 const NOTHING_SENT: &str = "the stream ended before anything was sent";
 
 impl ApplyContext<'_, '_> {
@@ -260,7 +260,7 @@ impl ApplyContext<'_, '_> {
         self.forget_stream(video)
     }
 
-    /// It writes nothing for a video without a stream, like the builds that have none (CON-2).
+    /// Deletes a video's stream record. Writes nothing if it has none, to match builds without streams (CON-2).
     pub(super) fn forget_stream(&mut self, video: VideoId) -> Result<(), ApplyError> {
         if let Some(stream) = self.view().stream(video)? {
             self.leave_programme(&stream)?;

@@ -179,7 +179,7 @@ impl AccountChanges {
 #[serde(rename_all = "snake_case")]
 pub enum NewLimit {
     Everything,
-    /// These folders, and the videos that name it.
+    /// Only these folders, and the videos that name the account as a viewer.
     Only(BTreeSet<FolderPath>),
 }
 

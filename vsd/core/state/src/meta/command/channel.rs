@@ -21,7 +21,7 @@ pub enum ChannelCommand {
         folder: Option<FolderPath>,
         /// With 0 the setting counts again.
         grace_ms: Option<u64>,
-        /// It also holds for the streams that are open.
+        /// The new chat mode, which also applies to the channel's open streams.
         chat: Option<ChatMode>,
         owner: Option<AccountId>,
     },

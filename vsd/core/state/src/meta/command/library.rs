@@ -92,8 +92,10 @@ pub struct ContentReplacement {
     pub source: VideoId,
     /// Drawn by the proposer: the id under which the former content goes to the trash.
     pub former: VideoId,
-    /// Its names there. They differ from those of the video, which would otherwise name two.
+    /// The title of the former content in the trash. It differs from the video's title, which would
+    /// otherwise be ambiguous.
     pub former_title: String,
+    /// The file name of the former content in the trash, which differs from the video's.
     pub former_file_name: String,
     pub file_name: String,
     pub facts: VideoFacts,

@@ -58,7 +58,7 @@ pub enum StreamCommand {
     },
     /// Ends a break.
     Resume,
-    /// So many are watching. It counts if they are more than ever before.
+    /// Records the current number of viewers, if it exceeds the stream's peak.
     NotePeak {
         viewers: u64,
     },
@@ -88,7 +88,7 @@ pub struct NewStream {
     pub description: String,
     pub tags: BTreeMap<String, String>,
     pub access: VideoAccess,
-    /// If it names a channel, the stream takes that channel's key and not its own.
+    /// The stream's schedule. If it names a channel, the stream uses that channel's key instead of its own.
     #[serde(default, skip_serializing_if = "Schedule::is_default")]
     pub schedule: Schedule,
 }
@@ -97,7 +97,7 @@ pub struct NewStream {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct StoredSlice {
     pub ballot: Ballot,
-    /// It comes with the first slice of a ballot.
+    /// The take that this slice begins. Set only in the first slice of a ballot.
     pub take: Option<Take>,
     /// The empty tracks, which come with the first slice of a stream.
     pub new_tracks: Vec<Track>,
@@ -111,7 +111,7 @@ pub struct TrackSlice {
     pub segment: Segment,
     pub misplaced: Vec<MisplacedReplica>,
     pub first_fragment: FragmentRef,
-    /// Of the whole track up to the end of this.
+    /// The running hash of the track up to the end of this slice.
     pub hash: RunningHash,
 }
 

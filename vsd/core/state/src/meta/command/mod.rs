@@ -102,7 +102,7 @@ pub enum Command {
         key: Uuid,
         spec: NodeSpec,
     },
-    /// The same for a node that is removed as soon as it is gone.
+    /// Registers an ephemeral node, which is removed as soon as it is gone. Idempotent for one key.
     NodeJoinEphemeral {
         key: Uuid,
         spec: NodeSpec,
@@ -215,7 +215,7 @@ pub enum Command {
         #[serde(with = "serde_bytes")]
         part: Vec<u8>,
     },
-    /// These added tracks of the asset that the upload replaces are lost for good.
+    /// Declares added tracks of the asset that the upload replaces as permanently lost.
     UploadGiveUpTracks {
         upload: UploadId,
         ballot: Ballot,
@@ -390,7 +390,7 @@ pub enum Command {
         rendition: RenditionKey,
         command: Box<PieceCommand>,
     },
-    /// These encoders have passed their trial on a worker.
+    /// Records the encoders that have passed their trial on a worker.
     WorkerSet {
         node: NodeId,
         encoders: Vec<EncoderId>,
@@ -628,7 +628,7 @@ impl Command {
         }
     }
 
-    /// Whether it brings facts, artwork or the offset of a recording that came with version 19.
+    /// Whether the command carries facts, artwork or a recording's UTC offset that need command version 19.
     fn needs_kinds(&self) -> bool {
         let is_artwork = |track: &Track| Artwork::of_track(&track.name).is_some();
         let has_new = |source: Option<&SourceInfo>, tracks: &[Track]| {
@@ -646,7 +646,7 @@ impl Command {
         }
     }
 
-    /// Whether it asks for generated subtitles, or brings some.
+    /// Whether the command requests or carries generated subtitles.
     fn has_transcript(&self) -> bool {
         let is_generated = |track: &Track| track.has_flag(TrackFlag::Generated);
         match self {

@@ -38,7 +38,7 @@ pub enum PieceCommand {
         from: EncoderId,
         to: EncoderId,
     },
-    /// It cannot be made, and its jobs fail. The stored pieces stay for a retry.
+    /// Fails the jobs of a rendition that cannot be made. The stored pieces stay for a retry.
     Fail {
         why: String,
     },
@@ -87,8 +87,9 @@ pub struct StoredPiece {
     pub piece: u32,
     pub init: Bytes,
     pub chunks: PieceChunks,
-    /// Of the draft's track before and with this piece. Another piece may have come first.
+    /// The hash of the draft's track before this piece, which detects that another piece was committed first.
     pub hash_before: Hash,
+    /// The running hash of the draft's track including this piece.
     pub hash: RunningHash,
     /// The worker's speed, if this piece has shown it.
     pub pixels_per_s: Option<u64>,
@@ -109,6 +110,6 @@ pub struct DraftPlace {
     pub scheme: Scheme,
     pub epoch: Epoch,
     pub track: String,
-    /// It is 0 without erasure coding.
+    /// The number of the piece's first stripe, or 0 without erasure coding.
     pub first_stripe: u64,
 }

@@ -19,7 +19,7 @@ pub enum PlaylistCommand {
         videos: Vec<VideoId>,
         before: Option<VideoId>,
     },
-    /// The same for videos that it has.
+    /// Moves videos that are already in the playlist before another one, or to the end.
     Move {
         videos: Vec<VideoId>,
         before: Option<VideoId>,

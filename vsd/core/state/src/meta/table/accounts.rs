@@ -194,7 +194,7 @@ impl AccountRecord {
         std::iter::once(self.id.into()).chain(groups).find(|own| viewers.contains(own))
     }
 
-    /// Whether its limit, if it has one, includes this folder.
+    /// Whether the account has no limit, or one that includes this folder.
     #[must_use]
     pub fn reaches(&self, folder: &FolderPath) -> bool {
         self.only.as_ref().is_none_or(|only| only.iter().any(|own| own.contains(folder)))
@@ -226,8 +226,8 @@ pub struct VideoAccess {
 }
 
 impl VideoAccess {
-    /// Whether it has the default value. That is not stored, so such records look as they did
-    /// before command version 8.
+    /// Whether the access settings are the default. The default is not stored, so such records look
+    /// as they did before command version 8.
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
@@ -267,7 +267,7 @@ impl View<'_> {
         Ok(accounts)
     }
 
-    /// The same, if there is exactly one.
+    /// Returns the account that [`Self::accounts_called`] finds, if there is exactly one.
     pub fn account_called(&self, typed: &str) -> Read<Option<AccountRecord>> {
         let mut accounts = self.accounts_called(typed)?;
         Ok(accounts.pop().filter(|_| accounts.is_empty()))

@@ -144,7 +144,7 @@ pub struct SourceStream {
     pub channels: u32,
     #[serde(default)]
     pub sample_rate: u32,
-    /// Why it became no track, or how it was changed.
+    /// Why the stream did not become a track, or how it was changed.
     #[serde(default)]
     pub note: Option<String>,
 }
@@ -168,7 +168,8 @@ pub struct AssetRecord {
     /// The epoch it is placed by.
     #[serde(rename = "since")]
     pub placement_epoch: Epoch,
-    /// Of the tracks that are on nodes. A track that is added to an asset in a tier begins there.
+    /// The redundancy scheme of the tracks on nodes. A track that is added to an asset in a tier is
+    /// first stored on nodes.
     pub scheme: Scheme,
     /// The redundancy that the user chose. A replicated asset with `erasure` is converted once
     /// there are enough nodes.
@@ -200,7 +201,7 @@ pub struct AssetRecord {
     #[serde(default)]
     #[serde(rename = "owed_bytes")]
     pub missing_bytes: u64,
-    /// It keeps its scheme until then, because an operator cancelled its migration.
+    /// The time until which the asset keeps its scheme, because an operator cancelled its migration.
     #[serde(default)]
     #[serde(rename = "left_alone_until")]
     pub no_migration_until: ClusterTime,
@@ -211,7 +212,7 @@ pub struct AssetRecord {
     /// Deriving its original was tried and is of no use, so it is not tried again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_not_derivable: bool,
-    /// It was uploaded while `transcripts.auto` was on, and has had no job for a transcript yet.
+    /// Whether the asset was uploaded while `transcripts.auto` was on, and has had no transcript job yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wants_transcript: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -237,8 +238,7 @@ pub struct AssetRecord {
 }
 
 impl AssetRecord {
-    /// How long it plays: as long as its longest video or audio track, or as its source says while
-    /// there are none.
+    /// Returns the duration of the longest video or audio track, or of the source while there is no such track.
     #[must_use]
     pub fn duration_ms(&self) -> u64 {
         let played = self.tracks.iter().filter(|track| track.kind.is_audio_or_video());
@@ -246,7 +246,7 @@ impl AssetRecord {
         longest.or(self.source.as_ref().map(|source| source.duration_us)).unwrap_or(0) / 1000
     }
 
-    /// When it was recorded, by the tags of its container.
+    /// Returns the time of recording, according to the container's tags.
     #[must_use]
     pub fn recorded_ms(&self) -> Option<u64> {
         self.source.as_ref()?.recorded_ms
@@ -351,7 +351,7 @@ impl AssetRecord {
         self.source.as_ref().and_then(|source| source.missing_us).unwrap_or(0) / 1_000
     }
 
-    /// Its tracks without a derived original, which takes no space.
+    /// Returns all tracks except a derived original, which takes no space.
     pub fn stored_tracks(&self) -> impl Iterator<Item = &Track> {
         self.tracks.iter().filter(|track| !track.is_derived())
     }
@@ -376,7 +376,7 @@ impl AssetRecord {
         self.tracks.iter().find_map(Track::tier)
     }
 
-    /// Whether it has objects in this tier, or some are being written.
+    /// Whether the asset is live and has objects in this tier, or some are being written.
     #[must_use]
     pub fn uses_tier(&self, tier: TierId) -> bool {
         let tiers = [self.tier(), self.pending.and_then(|pending| pending.tier)];
@@ -436,7 +436,7 @@ impl AssetRecord {
             && revision < Some(PROBE_REVISION)
     }
 
-    /// Its original, if that is rebuilt from the other tracks.
+    /// Returns the original track, if it is rebuilt from the other tracks rather than stored.
     #[must_use]
     pub fn derived_original(&self) -> Option<&Track> {
         self.tracks.iter().find(|track| track.is_derived())
@@ -463,19 +463,19 @@ impl AssetRecord {
         self.stored_tracks().filter(is_for_original).map(|track| track.bytes).sum()
     }
 
-    /// Whether it is the recording of a stream that has not ended. Those have no file.
+    /// Whether the asset is the recording of a stream that has not ended, and so has no file.
     pub fn is_open_stream(&self) -> bool {
         self.status == IngestStatus::Processing && self.sha256.is_none()
     }
 
-    /// Whether its current version is complete.
+    /// Whether the asset's current version is complete.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         self.state == AssetState::Live
             && matches!(self.status, IngestStatus::Ready | IngestStatus::Failed { .. })
     }
 
-    /// Whether it has tracks or is getting them, and is not known to be damaged.
+    /// Whether the asset has tracks or is getting them, and is not known to be damaged.
     pub(crate) fn is_served(&self) -> bool {
         let has_tracks = matches!(self.status, IngestStatus::Processing | IngestStatus::Ready);
         self.state == AssetState::Live && !self.damaged && has_tracks

@@ -35,18 +35,18 @@ const LATE_MS_MAX: u64 = 60 * 60_000;
 pub struct ChannelRecord {
     pub id: ChannelId,
     pub name: String,
-    /// Each of its streams begins with the channel's description, folder, access and chat.
+    /// The channel's description. New streams inherit it, along with the folder, access and chat mode.
     pub description: String,
     pub folder: FolderPath,
     pub access: VideoAccess,
     pub chat: ChatMode,
     /// The SHA-256 of its key.
     pub key: Hash,
-    /// How long its streams wait for their publisher, if not as the setting says.
+    /// How long the channel's streams wait for their publisher. Overrides `live.grace`.
     pub grace_ms: Option<u64>,
     /// Wall time, for display.
     pub created_ms: u64,
-    /// Its streams that have not ended. They are listed here, since every request of a guest needs them.
+    /// The channel's streams that have not ended. They are listed here because every guest request needs them.
     pub open_streams: Vec<VideoId>,
     /// The video of the stream that has ended last.
     pub last_recording: Option<VideoId>,

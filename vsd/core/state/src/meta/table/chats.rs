@@ -14,14 +14,14 @@ use crate::meta::{
 pub const MESSAGES_MAX: usize = 20_000;
 pub const MUTED_MAX: usize = 500;
 pub const AUTHOR_CHARS_MAX: usize = 64;
-/// It follows the name that a guest has chosen.
+/// The suffix appended to the name that a guest has chosen.
 pub const GUEST_SUFFIX: &str = " (guest)";
 
 /// Who reads and writes, of those who see the video.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ChatMode {
-    /// Also guests who have a link. A stream begins with this.
+    /// All viewers, including guests with a link. This is the default for a new stream.
     Everyone,
     #[default]
     Accounts,
@@ -51,7 +51,7 @@ impl ChatRecord {
 pub struct MessageRecord {
     pub author: String,
     pub text: String,
-    /// Its time in the video.
+    /// The message's position in the video.
     pub position_ms: u64,
     /// Wall time, for display.
     pub posted_ms: u64,

@@ -49,7 +49,7 @@ impl KeyPart for ClientId {
 pub struct ClientRecord {
     /// Number of the last command applied; 0 before the first, [`Self::CLOSED`] once it is closed.
     pub seq: u64,
-    /// Its answer.
+    /// The response to the last command applied.
     pub response: Option<Response>,
     /// Cluster time of the last command.
     #[serde(rename = "touched")]

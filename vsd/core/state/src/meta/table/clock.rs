@@ -117,7 +117,8 @@ impl Clock {
         self.advanced(term, elapsed_ms, TICK_MS_MAX)
     }
 
-    /// The same from command version 18 on, for a tick that was proposed at `wall_ms`.
+    /// Returns the clock after a tick that was proposed at `wall_ms`. Replaces [`Self::after_tick`]
+    /// from command version 18 on.
     #[must_use]
     pub fn after_long_tick(self, term: LeaderTerm, elapsed_ms: u64, wall_ms: u64) -> Self {
         let after = self.advanced(term, elapsed_ms, LONG_TICK_MS_MAX);

@@ -9,7 +9,8 @@
 macro_rules! stored_as_text {
     ($name:ident) => {
         impl $name {
-            /// This is not generic, so the reader of JSON is compiled once and not for each decoder.
+            /// Parses a stored code, with `Text` as the fallback. Not generic, so that the JSON
+            /// parser is compiled once rather than for each decoder.
             #[inline(never)]
             fn from_stored(text: &str) -> Self {
                 let mut json = serde_json::Deserializer::from_str(text);

@@ -23,7 +23,7 @@ pub struct DirSpec {
     /// The failed fsync because of which it is read-only.
     #[serde(default)]
     pub fault: Option<String>,
-    /// It was checked without the page cache since its last fault, and may take writes again.
+    /// Whether the directory was checked without the page cache since its last fault, and may take writes again.
     #[serde(default)]
     #[serde(rename = "mended")]
     pub fault_cleared: bool,
@@ -38,8 +38,8 @@ pub enum DirState {
     ReadOnly {
         reason: String,
     },
-    /// Its node did not report it: its disk is not mounted, belongs to another node, or cannot be
-    /// opened.
+    /// The node did not report the directory: its disk is not mounted, belongs to another node, or
+    /// cannot be opened.
     Missing,
 }
 

@@ -136,7 +136,7 @@ pub enum EventKind {
         asset: AssetId,
         scheme: Scheme,
     },
-    /// Its original was stored until now, and is rebuilt from its tracks from now on.
+    /// An asset's original is no longer stored, and is rebuilt from its tracks from now on.
     OriginalDerived {
         asset: AssetId,
     },
@@ -219,7 +219,7 @@ mod tests {
         }
     }
 
-    /// These have other names in the code.
+    /// Events that were renamed in the code keep their stored names.
     #[test]
     fn events_of_earlier_builds_decode() {
         for (stored, kind) in [

@@ -37,7 +37,7 @@ pub struct FolderRule {
 }
 
 impl FolderRule {
-    /// Whether it applies to a video with this folder and this owner.
+    /// Whether the rule applies to a video with this folder and this owner.
     #[must_use]
     pub fn covers(&self, folder: &FolderPath, owner: Option<AccountId>) -> bool {
         (self.owner.is_none() || self.owner == owner) && self.folder.contains(folder)
@@ -148,7 +148,7 @@ impl FolderRules {
         deepest.join(&below.join("/"))
     }
 
-    /// The same for the folder among these tags.
+    /// Applies [`Self::respell`] to the folder tag in `tags`, if there is one.
     pub fn respell_tag(&self, tags: &mut BTreeMap<String, String>) {
         let Some(value) = tags.get_mut(FOLDER_TAG) else { return };
         let typed = FolderPath::of_tag(value);

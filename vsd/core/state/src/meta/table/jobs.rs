@@ -61,7 +61,7 @@ impl JobKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
-    /// It waits until another job is done, or until the leader or a worker begins it.
+    /// The job waits for another job to finish, or for the leader or a worker to start it.
     Waiting,
     Running,
     Paused,
@@ -236,7 +236,7 @@ impl JobRecord {
         }
     }
 
-    /// Whether it drains or removes a node.
+    /// Whether the job drains or removes a node.
     #[must_use]
     pub fn is_node_job(&self) -> bool {
         matches!(self.kind, JobKind::Drain | JobKind::Remove)

@@ -106,7 +106,7 @@ pub struct VideoSnapshot {
     pub folder: FolderPath,
     #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
     pub facts: VideoFacts,
-    /// Its viewers are only those who could also see its folder.
+    /// The video's access, with the viewers narrowed to those who could also see its folder.
     #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
     pub access: VideoAccess,
 }

@@ -15,8 +15,7 @@ use crate::meta::{
 
 /// Most nodes registered at a time.
 pub const NODES_MAX: usize = 1_000;
-/// So many removed ephemeral nodes keep their records. An autoscaler would otherwise grow the table
-/// without end.
+/// How many removed ephemeral nodes keep their records. An autoscaler would otherwise grow the table without bound.
 pub const GONE_NODES_KEPT: usize = 100;
 
 /// Longest address, zone or version of a node, in characters.
@@ -78,7 +77,7 @@ pub struct NodeSpec {
     /// Failure domain.
     pub zone: String,
     pub roles: BTreeSet<Role>,
-    /// Its release and its command version, as in `0.1.0+commands.4`. They share a field because
+    /// The node's release and command version, as in `0.1.0+commands.4`. They share a field because
     /// older builds store it unchanged, and would drop a new one.
     pub version: String,
 }
@@ -145,10 +144,10 @@ pub struct NodeRecord {
     /// Removed while it may have held needed chunks.
     #[serde(default)]
     pub lost: bool,
-    /// Its ids before it rejoined: it has their chunks.
+    /// The ids that the node had before it rejoined. It still has their chunks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub previous_ids: Vec<NodeId>,
-    /// It keeps no data, and is removed as soon as it is gone.
+    /// Whether the node keeps no data, and is removed as soon as it is gone.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_ephemeral: bool,
 }
@@ -177,19 +176,19 @@ impl NodeRecord {
         }
     }
 
-    /// Its failure domain: the one that an operator has set, or else the one that it reports.
+    /// Returns the node's failure domain: the operator's override, or else the zone that the node reports.
     #[must_use]
     pub fn zone(&self) -> &str {
         self.zone_override.as_deref().unwrap_or(&self.spec.zone)
     }
 
-    /// Its share of the data, in thousandths.
+    /// Returns the node's placement weight, in thousandths.
     #[must_use]
     pub fn weight_milli(&self) -> u32 {
         self.weight_milli_override.unwrap_or(DEFAULT_WEIGHT_MILLI)
     }
 
-    /// Whether it has the role and was not removed.
+    /// Whether the node has this role and was not removed.
     #[must_use]
     pub fn has_role(&self, role: Role) -> bool {
         !self.removed && self.spec.roles.contains(&role)

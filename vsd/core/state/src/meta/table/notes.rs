@@ -23,7 +23,7 @@ pub struct OperatorNotes {
     pub hidden_nodes: BTreeSet<NodeId>,
     /// Wall time of the last complete backup.
     pub backup_ms: Option<u64>,
-    /// When it listed its videos, if it has said so. Those uploaded later are not in it.
+    /// When the last complete backup listed its videos, if reported. Videos uploaded later are not in it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup_listed_ms: Option<u64>,
     /// For each library whose accounts and links were restored here: when they were saved, by that
@@ -59,9 +59,9 @@ pub struct KnownBackup {
     pub all_read_ms: Option<u64>,
     /// Videos with a file that was found damaged, and is not repaired.
     pub damaged_videos: u64,
-    /// Its bucket keeps deleted objects for ever, as old versions.
+    /// Whether the backup's bucket keeps deleted objects forever, as old versions.
     pub keeps_versions: bool,
-    /// Its folder lies on a disk of the library.
+    /// Whether the backup's folder is on one of the library's own disks.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_on_own_disk: bool,
 }

@@ -31,7 +31,7 @@ pub const PLAYLIST_SOURCE_CHARS_MAX: usize = 500;
 pub enum PlaylistKind {
     Favourites,
     WatchLater,
-    /// One that somebody has made.
+    /// A playlist that a user has created.
     Named,
 }
 
@@ -45,7 +45,8 @@ pub struct PlaylistRecord {
     pub id: PlaylistId,
     pub kind: PlaylistKind,
     pub name: String,
-    /// It is a viewer, so that `admin` gets the playlists of a library that had no accounts.
+    /// The playlist's owner. This is a viewer id, so that `admin` inherits the playlists of a
+    /// library that had no accounts.
     pub owner: ViewerId,
     /// Who sees it besides its owner. `None` means every account. Each video is judged by itself.
     pub viewers: Option<Principals>,
@@ -53,7 +54,8 @@ pub struct PlaylistRecord {
     pub source: Option<String>,
     /// Wall time, like `changed_ms`.
     pub created_ms: u64,
-    /// It grows with every change, and tells a restore whether its backup is newer.
+    /// The wall time of the last change. It grows with every change, and tells a restore whether
+    /// its backup is newer.
     pub changed_ms: u64,
 }
 

@@ -524,7 +524,7 @@ impl Rejection {
         Self { code, reason, why: Vec::new(), hint: None }
     }
 
-    /// The same rejection as sentences, for a node that may not know the reason's code.
+    /// Converts the reason to plain text, for a node that may not know the reason's code.
     #[must_use]
     pub fn into_text(self) -> Self {
         let Failure { code, what, why, hint } = self.into();

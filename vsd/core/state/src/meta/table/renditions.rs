@@ -57,7 +57,7 @@ impl fmt::Display for EncoderKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EncoderId {
     pub kind: EncoderKind,
-    /// Of the parameter sets that it has written in its trial.
+    /// The fingerprint of the parameter sets that the encoder wrote in its trial.
     pub fingerprint: u64,
 }
 
@@ -93,11 +93,11 @@ impl PieceSet {
 /// What an asset knows of one rendition. The default is one of which nothing was made yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RenditionRecord {
-    /// It is part of the URLs, and rises whenever stored pieces are given up.
+    /// A counter in the rendition's URLs, incremented whenever stored pieces are discarded.
     pub generation: u32,
     /// Audio has none.
     pub encoder: Option<EncoderId>,
-    /// It has the parameter sets, and comes with the first piece.
+    /// The init segment, which holds the parameter sets. It is stored with the first piece.
     pub init: Bytes,
     /// How many pieces the whole has.
     pub pieces: u32,
@@ -106,7 +106,7 @@ pub struct RenditionRecord {
     pub draft_hash: RunningHash,
     /// Whether the track of this name consists of the pieces. The draft is gone then.
     pub is_finished: bool,
-    /// Why it cannot be made.
+    /// Why the rendition cannot be made.
     pub failure: Option<String>,
 }
 
@@ -161,7 +161,7 @@ pub struct LeaseId {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PieceLease {
     pub id: LeaseId,
-    /// Those that are not stored yet.
+    /// The leased pieces that are not stored yet.
     pub pieces: Range<u32>,
     /// `None` if it was taken for a viewer.
     pub job: Option<JobId>,
@@ -208,7 +208,7 @@ impl TableDef for Encodings {
 pub struct WorkerRecord {
     /// The one that it prefers is first.
     pub encoders: Vec<EncoderId>,
-    /// Of all its runs together; `None` until it is measured.
+    /// The combined throughput of all the worker's runs, or `None` until it is measured.
     pub pixels_per_s: Option<u64>,
 }
 

@@ -21,7 +21,7 @@ pub const DETAIL_CHARS_MAX: usize = 500;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SinkSpec {
     pub name: String,
-    /// Without anything secret.
+    /// The sink's URL, without secrets.
     pub url: String,
     pub types: TypeFilter,
     /// The signing secret of a webhook, or the password for a broker.
@@ -39,7 +39,7 @@ pub struct SinkSpec {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotifierSpec {
     pub kind: NotifierKind,
-    /// Whether its messages may name videos.
+    /// Whether notifications may name videos.
     pub with_titles: bool,
 }
 

@@ -48,7 +48,7 @@ impl PurgedSource {
         Hash::of(&[owner.as_bytes(), self.source.as_bytes()].concat())
     }
 
-    /// It counts for whoever would see this video.
+    /// Returns a placeholder video for visibility checks: the record applies to callers who would see that video.
     #[must_use]
     pub fn as_video(&self) -> Placed<'_> {
         Placed {

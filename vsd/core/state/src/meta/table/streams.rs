@@ -33,7 +33,7 @@ pub const OPEN_BREAK_MS: u64 = 3_600_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StreamState {
     Scheduled,
-    /// It has a publisher, or waits for it to come back.
+    /// The stream has a publisher, or waits for it to reconnect.
     Live,
     Ended,
 }
@@ -52,7 +52,7 @@ pub struct StreamRecord {
     pub next_sequence: u64,
     /// Whether the next slice continues the last segment.
     pub is_segment_open: bool,
-    /// Of each track so far.
+    /// The running hash of each track.
     pub hashes: Vec<RunningHash>,
     /// Why the last publisher was disconnected, if it was.
     pub trouble: Option<String>,
@@ -62,10 +62,12 @@ pub struct StreamRecord {
     // The others need command version 20.
     #[serde(default, skip_serializing_if = "Schedule::is_default")]
     pub schedule: Schedule,
-    /// It was made because somebody began to send to its channel. It is removed if nothing is recorded.
+    /// Whether the stream was created because a publisher connected to its channel. If so, it is
+    /// removed if nothing is recorded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unplanned: bool,
-    /// It ends with a new take, with a slice that comes after its time, or when its owner says so.
+    /// The break that the owner has announced. A new take, a slice that arrives after the break's
+    /// time, or the owner ends it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub called_break: Option<Break>,
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -77,7 +79,7 @@ pub struct StreamRecord {
 pub struct Schedule {
     /// Wall time. It is what viewers are told, and keeps no publisher out.
     pub starts_ms: Option<u64>,
-    /// How long it waits for its publisher. See [`View::grace_ms`].
+    /// How long the stream waits for its publisher. See [`View::grace_ms`].
     pub grace_ms: Option<u64>,
     pub channel: Option<ChannelId>,
 }
@@ -94,7 +96,7 @@ impl Schedule {
 pub struct Break {
     /// The stream begins to wait for its publisher only then.
     pub until: ClusterTime,
-    /// The same in wall time, if the owner has said how long it is.
+    /// The wall time at which the break ends, if the owner has given a duration.
     pub ends_ms: Option<u64>,
 }
 
@@ -113,7 +115,7 @@ impl StreamRecord {
         self.ended_ms.is_none()
     }
 
-    /// That of its publisher.
+    /// Returns the publisher's ballot, if the stream has a publisher.
     pub fn ballot(&self) -> Option<Ballot> {
         self.publisher.map(|publisher| publisher.ballot)
     }

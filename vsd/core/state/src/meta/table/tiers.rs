@@ -23,7 +23,7 @@ const DAY_MS: u64 = 24 * HOUR_MS;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BucketAccess {
     pub spec: BucketSpec,
-    /// Without them, each node uses its own `AWS_*` variables.
+    /// The bucket's sealed credentials. With `None`, each node uses its own `AWS_*` variables.
     pub credentials: Option<Sealed>,
     /// Present if the nodes encrypt what they write.
     pub key: Option<SealedKey>,
@@ -61,7 +61,7 @@ pub struct TierRecord {
     /// Why the scrub does not get on, until it does again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scrub_failure: Option<String>,
-    /// Its bucket keeps deleted objects for ever, as old versions.
+    /// Whether the tier's bucket keeps deleted objects forever, as old versions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_versions: bool,
     #[serde(default, skip_serializing_if = "TierSnapshots::is_default")]
@@ -71,7 +71,7 @@ pub struct TierRecord {
 /// The snapshots of the metadata that the leader keeps in a tier.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TierSnapshots {
-    /// Their key, if the tier has none for its objects.
+    /// The key that encrypts the snapshots, if the tier has none for its objects.
     pub key: Option<SealedKey>,
     pub last: Option<TierSnapshot>,
     /// The log index at which an operator has last asked for one.
@@ -83,7 +83,7 @@ pub struct TierSnapshots {
 /// A snapshot that was written and read back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TierSnapshot {
-    /// It has the log up to this index at least.
+    /// The snapshot covers the log at least up to this index.
     pub index: u64,
     /// The number of the last event by then. A higher one tells that the library has changed.
     pub last_event: u64,
@@ -122,7 +122,7 @@ pub struct ObjectHistory {
     /// An object that somebody could not read, and that no check has looked at since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_read: Option<ObjectId>,
-    /// Why its lost object counts as lost, unless that is missing or changed.
+    /// Why the asset's lost object counts as lost, if it is neither missing nor changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loss_cause: Option<LossCause>,
 }
@@ -235,7 +235,7 @@ pub struct BackupSchedule {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeFolder {
     pub node: NodeId,
-    /// It is absolute.
+    /// The folder's absolute path on the node.
     pub path: String,
 }
 
@@ -307,7 +307,7 @@ impl View<'_> {
         load::<NightlyBackup>(self.tables, &())
     }
 
-    /// Those of the tiers and of the nightly backup.
+    /// Returns the buckets of all tiers and of the nightly backup.
     pub fn buckets(&self) -> Read<Vec<BucketAccess>> {
         let schedule = self.backup_schedule()?.filter(|schedule| schedule.folder.is_none());
         let of_backup = schedule.map(|schedule| schedule.access);

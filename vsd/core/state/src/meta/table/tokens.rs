@@ -101,7 +101,7 @@ impl Grant {
 pub struct TokenRecord {
     pub hash: Hash,
     pub grant: Grant,
-    /// It ends with this account. None for a join token that a node has made.
+    /// The account whose removal also ends the token. `None` for a join token that a node has made.
     pub account: Option<AccountId>,
     pub label: String,
     pub created_ms: u64,
@@ -146,13 +146,13 @@ impl TokenRecord {
         }
     }
 
-    /// Whether it is a link that still plays its video.
+    /// Whether the token is a link that is neither revoked nor expired.
     #[must_use]
     pub fn is_open_link(&self, now_ms: u64) -> bool {
         self.grant.is_link() && self.ended_ms(now_ms).is_none()
     }
 
-    /// When it was revoked or has expired.
+    /// Returns when the token was revoked or expired, or `None` if it is still valid.
     #[must_use]
     pub fn ended_ms(&self, now_ms: u64) -> Option<u64> {
         self.revoked_ms.or(self.expires_ms.filter(|at| *at <= now_ms))

@@ -30,7 +30,7 @@ pub const REASON_CHARS_MAX: usize = 2_000;
 /// The options that shape tracks: the same bytes with other options are another asset.
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct TrackOptions {
-    /// Sorted and distinct.
+    /// The names of the requested renditions, sorted and distinct.
     pub renditions: Vec<String>,
     pub keep_original: bool,
 }
@@ -113,7 +113,7 @@ pub enum UploadEnd {
     },
     /// Nothing of it is stored.
     Failed {
-        /// As in [`vs_core::error::ErrorCode::name`].
+        /// The error code, as [`vs_core::error::ErrorCode::name`] gives it.
         code: String,
         reason: Reason,
     },
@@ -164,7 +164,7 @@ pub struct UploadRecord {
     pub facts: VideoFacts,
     #[serde(default, skip_serializing_if = "UploadRepair::is_default")]
     pub repair: UploadRepair,
-    /// Whether it has ended as a duplicate that is a new video. Not set before version 16.
+    /// Whether the upload ended as a duplicate that became a new video. Not set before version 16.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_added_duplicate: bool,
 }
@@ -204,7 +204,7 @@ impl UploadRecord {
         matches!(self.phase, UploadPhase::Ended(_))
     }
 
-    /// Whether its bytes are in the spool of its node and nowhere else.
+    /// Whether the upload's bytes exist only in its node's spool.
     #[must_use]
     pub fn is_only_spooled(&self) -> bool {
         matches!(self.phase, UploadPhase::Receiving | UploadPhase::Received { .. })

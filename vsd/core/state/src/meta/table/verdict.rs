@@ -43,7 +43,7 @@ pub type Verdict<'a> = Result<Admission<'a>, DenialReason<'a>>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission<'a> {
     Owner,
-    /// It is an operator or an admin.
+    /// The account is an operator or an admin.
     Operator,
     /// The viewers of the video have this entry.
     NamedByVideo(PrincipalId),

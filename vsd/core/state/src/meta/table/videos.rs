@@ -74,8 +74,8 @@ impl VideoRecord {
         folder_in(&self.tags)
     }
 
-    /// Its title and series as they are shown. The state machine must not use this, because the
-    /// rules differ between builds.
+    /// Returns the video's title and series for display. The state machine must not use this,
+    /// because the rules differ between builds.
     #[must_use]
     pub fn naming(&self) -> Naming {
         let Self { title, file_name, facts, .. } = self;
@@ -110,7 +110,7 @@ impl VideoRecord {
             .unwrap_or_else(|| marks_of_chapters(self.chapters(chapters_in_file), duration_ms))
     }
 
-    /// Its place in the list by age.
+    /// Returns the video's position in the listing by age.
     #[must_use]
     pub fn position(&self) -> ListPosition {
         ListPosition {

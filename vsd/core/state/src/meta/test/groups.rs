@@ -257,7 +257,7 @@ fn two_groups_have_their_common_members_in_common() {
     assert_eq!(common(account(ANA).into(), group(2).into()), [].into());
 }
 
-/// Each of `all` with a chance of a half.
+/// Returns a random subset of `all`, with each element at a probability of one half.
 fn some_of<T: Clone>(all: &[T], random: &mut SplitMix64) -> Vec<T> {
     all.iter().filter(|_| random.next_u64().is_multiple_of(2)).cloned().collect()
 }
