@@ -47,7 +47,7 @@ compile_list() {
 
 finished_units() { find "$units" -name '*.done' | wc -l; }
 
-# The defines are those of the crate's build script. man/guide/decisions.md gives the reason for -O1.
+# The defines are those of the crate's build script. man/guide/internals/build.md#rocksdb gives the reason for -O1.
 flags=(-std=c++20 -O1 -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
   -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT
   -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT)

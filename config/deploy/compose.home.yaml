@@ -1,4 +1,4 @@
-# One node for a household, and a folder that uploads itself: man/guide/install.md#one-machine
+# One node for a household, and a folder that uploads itself: man/guide/operate/docker.md#one-machine
 name: v-stack-home
 
 x-container: &container

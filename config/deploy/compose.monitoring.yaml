@@ -1,4 +1,4 @@
-# Adds Prometheus, Alertmanager and Grafana to either compose file: man/guide/install.md#with-monitoring
+# Adds Prometheus, Alertmanager and Grafana to either compose file: man/guide/operate/docker.md#with-monitoring
 x-container: &container
   restart: unless-stopped
   cap_drop: [ALL]

@@ -1,4 +1,4 @@
-# Three nodes on one machine: man/guide/install.md#three-nodes
+# Three nodes on one machine: man/guide/operate/docker.md#three-nodes
 name: v-stack
 
 x-environment: &environment

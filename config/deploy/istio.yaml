@@ -1,4 +1,4 @@
-# Istio in front of kubernetes-gateways.yaml, in place of an Ingress: man/guide/install.md#istio
+# Istio in front of kubernetes-gateways.yaml, in place of an Ingress: man/guide/operate/kubernetes.md#istio
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:

@@ -1,4 +1,4 @@
-# Gateways that come and go with the viewers: man/guide/install.md#gateways-and-workers-that-scale
+# Gateways that come and go with the viewers: man/guide/operate/kubernetes.md#autoscaling-gateways-and-workers
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Checks that the library stores and plays: man/guide/install.md#kubernetes
+# Checks that the library stores and plays: man/guide/operate/kubernetes.md
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,4 +1,4 @@
-# Workers that come and go with the encoding backlog: man/guide/install.md#gateways-and-workers-that-scale
+# Workers that come and go with the encoding backlog: man/guide/operate/kubernetes.md#autoscaling-gateways-and-workers
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Three nodes on three machines: man/guide/install.md#kubernetes
+# Three nodes on three machines: man/guide/operate/kubernetes.md
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,5 @@
-# man/guide/monitoring.md says where the token and the certificate come from. Without accounts, leave out the three keys for them.
+# man/guide/operate/monitoring.md says where the token and the certificate come from.
+# Without accounts, leave out the three keys for them.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

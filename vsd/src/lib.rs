@@ -1,7 +1,7 @@
 //! The V-Stack daemon: one process that runs any set of roles over one data directory and one port.
 //!
 //! This crate has the commands and the port. It starts the services of the crates below it, which
-//! `man/guide/architecture.md#imports` lists.
+//! `man/guide/internals/code-map.md#imports` lists.
 //!
 //! Invariants:
 //! - gRPC, the HTTP API and the pages are adapters over the same services. The caller is an

@@ -1,4 +1,4 @@
-//! Encryption at rest with AES-256-GCM (`formats.md#encryption`).
+//! Encryption at rest with AES-256-GCM (`internals/formats.md#encryption`).
 //!
 //! Every message has a key of its own, derived from the operator's key and from what names the
 //! message. A chunk is named by the salt of its superblock and by its SHA-256, so two different

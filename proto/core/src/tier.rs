@@ -1,4 +1,4 @@
-//! How the chunks of a track lie in the objects of a tier (`formats.md#tiers`).
+//! How the chunks of a track lie in the objects of a tier (`internals/formats.md#tiers`).
 //!
 //! Invariant: a key belongs to one pending version of one owner, and is never used again. So a
 //! delete that arrives late cannot hit an object that is needed.

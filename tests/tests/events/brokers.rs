@@ -103,7 +103,7 @@ fn an_event_waits_for_a_queue_over_tls_and_the_example_of_the_guide_works() {
     await_sink(tools, "tls", |sink| sink["lag"] == 0);
     assert_eq!(client(&format!("read-queue {port} all")).json_lines(), events(tools, "video"));
 
-    let page = repo::text("man/guide/events.md").expect("the page exists");
+    let page = repo::text("man/guide/reference/events.md").expect("the page exists");
     let example = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next());
     let token_file =
         Issued::by(tools, &["token", "create", "--scope", "upload,operate"]).save(tools);

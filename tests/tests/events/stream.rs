@@ -163,7 +163,7 @@ fn a_disk_that_fills_up_raises_one_alarm() {
 
 #[test]
 fn the_guide_lists_every_type() {
-    const PAGE: &str = "man/guide/events.md";
+    const PAGE: &str = "man/guide/reference/events.md";
     const HEAD: &str = "| type | when |\n|---|---|\n";
 
     let page = repo::text(PAGE).expect("the page exists");

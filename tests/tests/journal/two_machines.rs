@@ -159,7 +159,7 @@ fn a_voter_that_is_behind_its_peer_takes_the_peers_metadata() {
     forgotten.assert_downloads(cluster.tools(HOME), &[]);
 }
 
-/// JRN-3, and the steps of `failures.md#two-histories`.
+/// JRN-3, and the steps of `operate/disaster-recovery.md#two-histories`.
 #[test]
 fn a_peer_that_returns_after_a_rollback_keeps_its_history() {
     let mut cluster = two_machines();

@@ -1,4 +1,4 @@
-//! Whatever a feature stores is in the backup too: `formats.md` says of every table where a backup
+//! Whatever a feature stores is in the backup too: `internals/formats.md` says of every table where a backup
 //! has it, or why it need not.
 
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ fn defined_tables() -> BTreeMap<String, String> {
 
 #[test]
 fn every_table_is_backed_up_or_listed_as_derived() {
-    let formats = repo::text("man/guide/formats.md").expect("the page exists");
+    let formats = repo::text("man/guide/internals/formats.md").expect("the page exists");
     let backup_files = formats
         .split("\n## Backups")
         .nth(1)
@@ -43,7 +43,7 @@ fn every_table_is_backed_up_or_listed_as_derived() {
         assert!(
             is_saved || place.starts_with(DERIVED),
             "table {tag} of {file} is in no backup: save and restore it in `vsctl backup`, and \
-             name its file in the table of keys in formats.md; or write `{DERIVED}` there, and of \
+             name its file in the table of keys in internals/formats.md; or write `{DERIVED}` there, and of \
              what"
         );
     }

@@ -5,8 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use vs_tests::repo;
 
 const GUIDE: &str = "man/guide/";
+const INDEX: &str = "man/guide/README.md";
+/// The folders of the guide, with which comments and messages begin the name of a page.
+const SECTIONS: [&str; 5] = ["start/", "use/", "operate/", "reference/", "internals/"];
 /// Where each promise and each invariant has its text.
-const PROMISES: &str = "man/guide/guarantees.md";
+const PROMISES: &str = "man/guide/reference/guarantees.md";
 /// Families of ids that comments cite: `DUR-1`.
 const FAMILIES: &[&str] = &["DUR", "INT", "CON", "AVL", "DSK", "JRN", "SEC"];
 
@@ -58,6 +61,47 @@ fn links_lead_somewhere() {
     assert!(broken.is_empty(), "links to nothing: {broken:#?}");
 }
 
+#[test]
+fn the_index_lists_every_page() {
+    let index = repo::text(INDEX).expect("the guide has an index");
+    let listed: BTreeSet<String> =
+        links(&index).into_iter().map(|link| below(GUIDE, link)).collect();
+
+    let mut missing = repo::files();
+    missing.retain(|name| name.starts_with(GUIDE) && name.ends_with(".md"));
+    missing.retain(|name| name != INDEX && !listed.contains(name));
+    assert!(missing.is_empty(), "add these pages to {INDEX}: {missing:#?}");
+}
+
+/// Messages and configuration files name pages too, often without a heading.
+#[test]
+fn pages_named_outside_the_guide_exist() {
+    let pages = pages();
+    let mut missing = BTreeSet::new();
+    for name in repo::files().iter().filter(|name| !name.ends_with(".md")) {
+        let Some(text) = repo::text(name) else { continue };
+        for word in text.split(|c: char| c.is_whitespace() || "()[]`\",;".contains(c)) {
+            let Some((path, rest)) = word.split_once(".md") else { continue };
+            let page = if path.starts_with(GUIDE) {
+                format!("{path}.md")
+            } else if SECTIONS.iter().any(|section| path.starts_with(section)) {
+                format!("{GUIDE}{path}.md")
+            } else {
+                continue;
+            };
+
+            let is_there = match rest.trim_end_matches(['.', ':']).strip_prefix('#') {
+                Some(anchor) => pages.get(&page).is_some_and(|anchors| anchors.contains(anchor)),
+                None => pages.contains_key(&page),
+            };
+            if !is_there {
+                missing.insert(format!("{name}: {word}"));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
 /// `a/b` and `../c` are `a/c`.
 fn below(folder: &str, file: &str) -> String {
     let mut parts: Vec<_> = folder.split('/').filter(|part| !part.is_empty()).collect();
@@ -89,7 +133,8 @@ fn what_comments_cite_exists() {
                 let word = word.trim_end_matches(['.', ':']);
                 if let Some((page, anchor)) = word.split_once(".md#") {
                     let page = format!("{page}.md");
-                    let page = if page.contains('/') { page } else { format!("{GUIDE}{page}") };
+                    let page =
+                        if pages.contains_key(&page) { page } else { format!("{GUIDE}{page}") };
                     if !pages.get(&page).is_some_and(|anchors| anchors.contains(anchor)) {
                         missing.insert(format!("{name}: {word}"));
                     }

@@ -1,4 +1,4 @@
-//! What keeps the project in shape (`man/guide/architecture.md#imports`): which crate may use
+//! What keeps the project in shape (`man/guide/internals/code-map.md#imports`): which crate may use
 //! which, what cores may not do, and what no file may hold.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -87,7 +87,7 @@ Exits 8 when a node differs from the leader, 9 when some did not answer.";
 
 /// Either side may be the one with the newer videos, so the hint retires neither.
 const DIVERGED_HINT: &str = "remove no node yet; to keep the videos of both sides, follow \"Two \
-                             histories\" in the guide's failures.md";
+                             histories\" in the guide's operate/disaster-recovery.md";
 
 /// Older states are shown with their age. Nodes hear from the leader once a second.
 const STALE_AFTER_MS: u64 = 2_500;

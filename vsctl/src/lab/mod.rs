@@ -1,5 +1,5 @@
 //! `vsctl lab`: injects faults into a `vsd dev` cluster under load, and checks the guarantees of
-//! `man/guide/guarantees.md`.
+//! `man/guide/reference/guarantees.md`.
 //!
 //! `schedule`, `oracle` and `verdict` decide and do no I/O; the other modules act.
 //!

@@ -1,4 +1,4 @@
-//! Accounts, tokens and links as a service, and the cluster's move to TLS (`security.md`).
+//! Accounts, tokens and links as a service, and the cluster's move to TLS (`operate/accounts.md`).
 //!
 //! A request is let in in three steps:
 //! 1. [`credential`] finds its token, session cookie or link, and the caller that this stands for.

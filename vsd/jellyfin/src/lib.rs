@@ -1,4 +1,4 @@
-//! The port for Jellyfin's apps (`apps.md`): the part of Jellyfin's API that they use, as an adapter
+//! The port for Jellyfin's apps (`use/apps.md`): the part of Jellyfin's API that they use, as an adapter
 //! over the services of a node.
 //!
 //! The gate (`vsd/src/port/gate.rs`) asks [`admission`] what a request needs and what it shows, and

@@ -40,7 +40,10 @@ use vs_core::{
 pub const CLUSTER_NAME: &str = "cluster.v-stack.invalid";
 
 /// The one cryptography provider. It is always passed explicitly.
-#[allow(deprecated, reason = "ring has no post-quantum key exchange; `security.md` says so")]
+#[allow(
+    deprecated,
+    reason = "ring has no post-quantum key exchange; `operate/security.md` says so"
+)]
 pub static PROVIDER: LazyLock<Arc<CryptoProvider>> =
     LazyLock::new(|| Arc::new(rustls::crypto::ring::default_provider()));
 

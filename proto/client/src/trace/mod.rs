@@ -1,4 +1,4 @@
-//! Traces in the format of OpenTelemetry (`monitoring.md#traces`).
+//! Traces in the format of OpenTelemetry (`operate/monitoring.md#opentelemetry-traces`).
 //!
 //! Invariants:
 //! - Until [`Traces::start`] is called, a span is one atomic load and no header is sent.

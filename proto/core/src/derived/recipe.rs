@@ -1,4 +1,4 @@
-//! The recipe of a derived chunk, as it is stored (`formats.md#recipes`).
+//! The recipe of a derived chunk, as it is stored (`internals/formats.md#recipes`).
 //!
 //! ```text
 //! recipe = 0x01, varint(bytes of ops), ops, literals

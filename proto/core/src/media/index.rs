@@ -2,7 +2,7 @@
 //! playing can start there.
 //!
 //! It is stored in pages beside the manifest, and depends only on the bytes of the track
-//! (`formats.md#fragment-index`).
+//! (`internals/formats.md#fragment-index`).
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! `vsctl backup …`: the library in a folder or a bucket (`backup.md`).
+//! `vsctl backup …`: the library in a folder or a bucket (`operate/backup.md`).
 //!
 //! Invariants:
 //! - A video's record is written once its files are verified and durable, so an interrupted backup

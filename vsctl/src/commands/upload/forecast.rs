@@ -2,7 +2,7 @@
 //!
 //! Renditions depend on the codecs, so the user's ffprobe reads a sample of the files. The library
 //! itself decides by the tracks that it has made, so these rules are only the usual cases of those in
-//! `man/guide/renditions.md`.
+//! `man/guide/use/transcoding.md`.
 
 use std::{ffi::OsString, path::PathBuf, process::Stdio, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Single sign-on with OpenID Connect (`single-sign-on.md`).
+//! Single sign-on with OpenID Connect (`operate/single-sign-on.md`).
 
 mod client;
 pub mod flow;

@@ -1,4 +1,4 @@
-//! How a snapshot of the metadata lies in the objects of a tier (`formats.md#snapshots-in-tiers`).
+//! How a snapshot of the metadata lies in the objects of a tier (`internals/formats.md#snapshots-in-tiers`).
 //!
 //! Invariants:
 //! - Every object is encrypted, under a name that no other snapshot has.

@@ -1,4 +1,4 @@
-//! The thumbnails on this node's disk, with one file for each asset (`formats.md#thumbnails`).
+//! The thumbnails on this node's disk, with one file for each asset (`internals/formats.md#thumbnails`).
 //!
 //! Files are not synced. One that is torn, of another version, or under another key fails its
 //! check, and counts as missing.

@@ -108,7 +108,8 @@ impl Rollback {
                 "take what the disks have with `vsd recover --from-disks`".to_owned()
             }
             Witness::Peer { .. } if self.divergence == Divergence::Forked => {
-                "to keep the videos of both, follow \"Two histories\" in the guide's failures.md"
+                "to keep the videos of both, follow \"Two histories\" in the guide's \
+                 operate/disaster-recovery.md"
                     .to_owned()
             }
             Witness::Peer { addr, is_voter: true, .. } => {

@@ -1,4 +1,4 @@
-//! The certificates of a node (`security.md#certificates`).
+//! The certificates of a node (`operate/security.md#certificates`).
 
 pub(crate) mod authority;
 pub mod browser;

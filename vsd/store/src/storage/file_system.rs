@@ -1,4 +1,4 @@
-//! File systems that differ from what the storage engine expects (`hardware.md#file-systems`).
+//! File systems that differ from what the storage engine expects (`operate/hardware.md#file-systems`).
 
 use std::path::Path;
 

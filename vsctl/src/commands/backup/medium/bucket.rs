@@ -1,4 +1,4 @@
-//! The files of a backup in a bucket (`formats.md#backups`). Their names, their sizes and the JSON
+//! The files of a backup in a bucket (`internals/formats.md#backups`). Their names, their sizes and the JSON
 //! files are read once, at the start.
 
 use std::{

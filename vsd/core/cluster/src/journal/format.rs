@@ -1,4 +1,4 @@
-//! The frames of a journal file (`formats.md#metadata-journal`).
+//! The frames of a journal file (`internals/formats.md#metadata-journal`).
 //!
 //! | bytes | content |
 //! |---|---|

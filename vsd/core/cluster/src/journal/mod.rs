@@ -1,5 +1,5 @@
 //! The metadata journal: a copy of the committed metadata in the chunk directories, from which a
-//! library with one voter is recovered (`formats.md#metadata-journal`).
+//! library with one voter is recovered (`internals/formats.md#metadata-journal`).
 //!
 //! Each file is one *generation*. It begins with a *base*, which is every row of the state, and
 //! continues with the log entries after it. [`writer`] appends to the files of one directory,

@@ -1,4 +1,4 @@
-//! A node's keys for encryption at rest (`formats.md#encryption`).
+//! A node's keys for encryption at rest (`internals/formats.md#encryption`).
 
 use std::sync::Arc;
 

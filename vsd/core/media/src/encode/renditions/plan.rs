@@ -1,7 +1,7 @@
 //! The size, the bitrate and the pieces of a rendition. Every node finds the same from the index of
 //! the source.
 //!
-//! Drafts are stored by these pieces, so where they are cut is a format (`formats.md#drafts`).
+//! Drafts are stored by these pieces, so where they are cut is a format (`internals/formats.md#drafts`).
 
 use std::ops::Range;
 

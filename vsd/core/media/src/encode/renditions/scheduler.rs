@@ -18,7 +18,7 @@
 //!
 //! The alternative is a coordinator, such as the leader, that hands out the work. It was rejected
 //! because a piece needs a quorum anyway. With the wants in the log, workers can come and go, and a
-//! new leader has nothing to take over (`decisions.md#renditions`). The price is that two workers
+//! new leader has nothing to take over (`internals/renditions.md`). The price is that two workers
 //! may ask for the same pieces, and one of those proposals is then in vain.
 
 use std::{

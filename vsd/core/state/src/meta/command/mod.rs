@@ -508,7 +508,7 @@ impl Command {
         Self::Piece { rendition: rendition.clone(), command: Box::new(command) }
     }
 
-    /// The command version that a node needs to apply it (`formats.md#command-versions`).
+    /// The command version that a node needs to apply it (`internals/formats.md#command-versions`).
     #[must_use]
     #[allow(clippy::too_many_lines, reason = "a table with a row for each command")]
     pub fn version(&self) -> u32 {

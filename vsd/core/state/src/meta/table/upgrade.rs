@@ -1,4 +1,4 @@
-//! The command version of the cluster (`formats.md#command-versions`).
+//! The command version of the cluster (`internals/formats.md#command-versions`).
 
 use serde::{Deserialize, Serialize};
 use vs_core::{

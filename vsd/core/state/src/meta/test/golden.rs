@@ -1,8 +1,8 @@
 //! Commands as earlier releases stored them. If this test fails, their logs can no longer be
 //! applied: change the code, not the files.
 //!
-//! Each file in `golden/` is named for the command version that it holds, and `formats.md` lists
-//! them. It has entries, each preceded by its length as four little-endian bytes.
+//! Each file in `golden/` is named for the command version that it holds. It has entries, each
+//! preceded by its length as four little-endian bytes.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
