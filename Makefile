@@ -1,7 +1,7 @@
 # What a person types. Each target says what it needs, and installs it where it may.
 #
 #   make demo [FILE=film.mp4]   three nodes store a video, and it plays on while their leader is killed
-#   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
+#   make install [PREFIX=DIR]   the optimised programs, their man pages and completions, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make image [BASE=IMAGE]     the container image, with Docker or Podman
 #   make dist [ENGINE=docker]   the packages, an archive and checksums, into target/dist; with ENGINE also the image
@@ -125,6 +125,9 @@ install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/bash-completion/completions" completions/bash/*
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/zsh/site-functions" completions/zsh/*
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/fish/vendor_completions.d" completions/fish/*
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service \
 	  config/vsctl-{import,backup@}.{service,timer}
 

@@ -26,4 +26,5 @@ mod search;
 mod security;
 mod space;
 mod storage;
+mod terminal;
 mod tracks;

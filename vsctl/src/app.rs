@@ -11,7 +11,11 @@ use futures::future::BoxFuture;
 use tonic::{Response, Status};
 use tracing::{debug, info};
 use vs_client::{
-    cli::{self, ClientConfig, Origin, OutputFormat, ProgressWhen, Setting, flags::GLOBAL_HEADING},
+    cli::{
+        self, ClientConfig, Origin, OutputFormat, ProgressWhen, Setting,
+        flags::GLOBAL_HEADING,
+        wrap::{terminal_columns, wrap},
+    },
     connect::{
         Client, ClientSession, Connector, FailoverClient,
         channel::call,
@@ -88,6 +92,7 @@ impl App {
             color: connection.color.value.applies_to(&io::stdout()),
             quiet: global.quiet,
             now_ms: now_ms(),
+            width: terminal_columns(io::stdout()),
         };
 
         let cluster = connection.failover_client();
@@ -345,7 +350,10 @@ impl App {
         self.status_with(v1::Consistency::Stale.into()).await
     }
 
-    async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
+    pub(crate) async fn status_with(
+        &self,
+        consistency: i32,
+    ) -> Result<v1::StatusResponse, Failure> {
         let request = v1::StatusRequest { consistency };
         self.query(request, rpc!(admin.status)).await
     }
@@ -359,14 +367,15 @@ impl App {
     /// Prints a message to stderr, unless `--quiet` is set.
     pub(crate) fn print_message(&self, text: &str) {
         if !self.style.quiet {
-            let _ = writeln!(io::stderr().lock(), "{}", cli::complete_hint(text));
+            let text = wrap(&cli::complete_hint(text), terminal_columns(io::stderr()));
+            let _ = writeln!(io::stderr().lock(), "{text}");
         }
     }
 
     /// Prints the plan of a dry run. Formats for programs get rows instead.
     pub(crate) fn print_plan(&self, text: &str) {
         if self.style.is_for_people() {
-            let _ = writeln!(io::stdout().lock(), "{text}");
+            let _ = writeln!(io::stdout().lock(), "{}", wrap(text, self.style.width));
         }
     }
 
@@ -429,7 +438,8 @@ impl App {
             return Err(failure.hint("add `--yes` to do it without being asked"));
         }
 
-        let _ = write!(io::stderr(), "{question} [y/N] ");
+        let prompt = wrap(&format!("{question} [y/N]"), terminal_columns(io::stderr()));
+        let _ = write!(io::stderr(), "{prompt} ");
         let _ = io::stderr().flush();
         // The answer is read on its own thread, so that Ctrl-C still works. A failed read means no.
         let read = tokio::task::spawn_blocking(|| {

@@ -1,7 +1,11 @@
 //! The tree of commands, and how each is run.
 
 use clap::{Command, CommandFactory, Parser, Subcommand};
-use vs_client::cli::flags::{self, CommonArgs, Program};
+use clap_complete::ArgValueCandidates;
+use vs_client::cli::{
+    flags::{self, CommonArgs, Program},
+    man::Manual,
+};
 use vs_core::error::Exit;
 
 use crate::{
@@ -9,16 +13,17 @@ use crate::{
     bench,
     commands::{
         about,
-        access::{audit, group, login, share, token, user},
+        access::{audit, group, login, share, token, user, whoami},
         backup, chunk, clip, cluster, config, context, disk, doctor, download,
         events::{notify, sink, stream},
-        folder, import, job, layout, live, logs, ls, maintenance, node, playlist, rebalance,
-        redundancy, repair, search, series, settings, shortcuts, show, space, status, tier, top,
-        track,
+        folder, import, job, launch, layout, live, logs, ls, maintenance, node, playlist,
+        rebalance, redundancy, repair, search, series, settings, shortcuts, show, space, status,
+        tier, top, track,
         upload::{self, session},
         video,
     },
-    help::{HELP_COLUMNS, options_page},
+    completion,
+    help::{HELP_COLUMNS, commands_page, options_page},
     lab::command as lab,
     output,
 };
@@ -44,10 +49,17 @@ pub(crate) struct Cli {
 /// The whole command line, as man pages and completions describe it.
 #[must_use]
 pub fn command() -> Command {
-    let command = flags::with_env_vars(Cli::command(), Program::Vsctl);
+    let command = flags::with_env_vars(Cli::command(), Program::Vsctl)
+        .mut_arg("context", |arg| arg.add(ArgValueCandidates::new(completion::contexts)));
     GLOBAL_ENV_VARS.iter().fold(command, |command, (id, variable)| {
         command.mut_arg(id, |arg| flags::with_env_var(arg, variable))
     })
+}
+
+/// Returns what the man pages are made from.
+#[must_use]
+pub fn manual() -> Manual {
+    Manual { command: command(), prose: include_str!("manual.roff").to_owned() }
 }
 
 #[derive(Debug, Subcommand)]
@@ -89,6 +101,8 @@ pub(crate) enum Commands {
     #[command(aliases = ["trim", "cut"])]
     Clip(clip::ClipArgs),
     Download(download::DownloadArgs),
+    Play(launch::PlayArgs),
+    Open(launch::OpenArgs),
     Df(space::DfArgs),
     Status(status::StatusArgs),
     Top(top::TopArgs),
@@ -105,6 +119,7 @@ pub(crate) enum Commands {
     Backup(backup::BackupCommand),
     Login(login::LoginArgs),
     Logout(login::LogoutArgs),
+    Whoami(whoami::WhoamiArgs),
     Share(share::ShareArgs),
     #[command(subcommand)]
     User(user::UserCommand),
@@ -161,6 +176,14 @@ pub(crate) enum Commands {
     /// A topic of `vsctl help`: the options of all commands
     #[command(hide = true)]
     Options,
+    /// A topic of `vsctl help`: a line for each command
+    #[command(hide = true, name = "commands")]
+    Index,
+    /// Explain an error code, or list all
+    #[command(hide = true)]
+    Errors {
+        code: Option<String>,
+    },
 }
 
 impl Commands {
@@ -222,6 +245,8 @@ impl Commands {
                 | Self::Version(_)
                 | Self::Consistency
                 | Self::Options
+                | Self::Index
+                | Self::Errors { .. }
         );
         repairs_config || is_documentation
     }
@@ -245,6 +270,8 @@ impl Commands {
             Self::Live(command) => live::stream::run(command, app).await,
             Self::Chat(command) => live::chat::run(command, app).await,
             Self::Clip(args) => clip::run(args, app).await,
+            Self::Play(args) => launch::play(args, app),
+            Self::Open(args) => launch::open(args, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
             Self::Top(args) => top::run(args, app).await,
@@ -257,6 +284,7 @@ impl Commands {
             Self::Backup(command) => Box::pin(backup::run(command, app)).await,
             Self::Login(args) => login::login(args, app).await,
             Self::Logout(login::LogoutArgs {}) => login::logout(app).await,
+            Self::Whoami(whoami::WhoamiArgs {}) => whoami::run(app).await,
             Self::Share(args) => share::run(args, app).await,
             Self::User(command) => user::run(command, app).await,
             Self::Group(command) => group::run(command, app).await,
@@ -281,8 +309,10 @@ impl Commands {
             Self::Lab(command) => lab::run(command, app).await,
             Self::Config(command) => config::run(command, app),
             Self::Context(command) => context::run(command, app).await,
-            Self::Completions(args) => about::completions(&args, &command()),
-            Self::Man(args) => about::man(&args, &command(), app),
+            Self::Completions(args) => about::completions(&args),
+            Self::Errors { code } => about::explain_errors(code.as_deref(), app),
+            Self::Index => output::write(&commands_page(&command()).to_string()).map(|()| Exit::Ok),
+            Self::Man(args) => about::man(&args, &manual(), app),
             Self::Version(about::VersionArgs {}) => about::version(app),
             Self::Consistency => output::write(about::CONSISTENCY).map(|()| Exit::Ok),
             Self::Options => {

@@ -5,73 +5,45 @@ use clap::{Arg, ArgAction, Command, builder::StyledStr};
 /// Widest line of any help text, in characters.
 pub(crate) const HELP_COLUMNS: usize = 80;
 
-const GROUPS: &[(&str, &[&str])] = &[
-    (
-        "Library",
-        &[
-            "upload", "live", "ls", "search", "show", "download", "rename", "tag", "mv", "folder",
-            "rm", "trash", "restore",
-        ],
-    ),
-    ("Accounts", &["login", "user", "group", "share"]),
-    ("Cluster", &["status", "top", "doctor", "df", "backup", "node", "cluster", "job"]),
-];
-/// Commands that the overview only names, by line.
-const MORE: &[&[&str]] = &[
-    &["import", "playlist", "purge", "chat", "edit", "clip", "video", "series", "track", "session"],
-    &[
-        "logout",
-        "token",
-        "audit",
-        "events",
-        "repair",
-        "redundancy",
-        "scrub",
-        "rebalance",
-        "compact",
-    ],
-    &[
-        "chunk",
-        "layout",
-        "tier",
-        "lab",
-        "logs",
-        "settings",
-        "find",
-        "search-index",
-        "sink",
-        "context",
-    ],
-    &["disk", "notify", "config", "bench", "completions", "man", "version", "help"],
-];
-/// Words of other tools, and what does the same here.
-const SYNONYMS: &[(&[&str], &str)] = &[
-    (&["play", "watch", "open", "view"], "vsplay ID"),
-    (&["stream", "broadcast"], "vsctl live create TITLE"),
-    (&["add", "put", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
-    (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
-    (&["subscribe", "yt-dlp"], "vsctl import URL"),
-    (&["favourite", "favorite", "star", "like"], "vsctl playlist add favourites ID"),
-    (&["album", "queue"], "vsctl playlist create NAME"),
-    (&["mark", "skip"], "vsctl video mark ID"),
-    (&["embed"], "vsctl share ID --embed"),
-    (&["channel"], "vsctl live channel add NAME"),
-    (&["replace"], "vsctl video replace ID FILE"),
-    (&["title"], "vsctl rename ID TITLE"),
-    (&["info", "stat", "inspect"], "vsctl show ID"),
-    (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),
-    (&["du", "space", "usage", "free", "disk"], "vsctl df"),
-    (&["grep", "query", "locate"], "vsctl search WORDS"),
-    (&["untag", "label"], "vsctl tag --help"),
-    (&["del", "erase"], "vsctl rm ID"),
-    (&["health", "ping"], "vsctl status"),
-    (&["check", "verify", "fsck"], "vsctl scrub start"),
-    (&["init", "start", "serve", "join"], "vsd --help"),
+/// Commands that are listed under one heading.
+struct Group {
+    heading: &'static str,
+    /// The names that the overview has too.
+    common: &'static str,
+    others: &'static str,
+}
+
+const GROUPS: [Group; 5] = [
+    Group {
+        heading: "Library",
+        common: "upload import live ls search show play download rename tag mv folder playlist rm restore",
+        others: "trash purge find open edit clip video series track chat session",
+    },
+    Group {
+        heading: "Accounts",
+        common: "login user share",
+        others: "whoami logout group token audit",
+    },
+    Group {
+        heading: "Cluster",
+        common: "status top doctor df backup disk node cluster job",
+        others: "notify events logs sink settings search-index",
+    },
+    Group {
+        heading: "Storage",
+        common: "",
+        others: "redundancy tier scrub repair rebalance compact chunk layout",
+    },
+    Group {
+        heading: "Tools",
+        common: "completions",
+        others: "context config man version lab bench",
+    },
 ];
 /// The hidden command whose help is the page of global options.
 const OPTIONS: &str = "options";
 const SEE_OPTIONS: &str = "Global options: vsctl help options";
-const SEE_TOPICS: &str = "Global options: vsctl help options. Guarantees: vsctl help consistency";
+const SEE_TOPICS: &str = "More: vsctl help commands, vsctl help options, vsctl help consistency";
 
 const NOTES: &str = "\
 They can stand before or after the command. Each has an environment variable:
@@ -88,38 +60,44 @@ Exit codes: 0 ok, 1 failed, 2 usage, 3 configuration, 4 not allowed,
 pub(crate) fn with_short_help(vsctl: Command) -> Command {
     let overview = overview(&vsctl);
     let options = options_page(&vsctl);
+    let commands = commands_page(&vsctl);
     vsctl
         .override_help(overview)
         .mut_args(|arg| if arg.is_global_set() { arg.hide(true) } else { arg })
         .mut_subcommands(point_to_options)
         .mut_subcommand(OPTIONS, |command| command.override_help(options))
-}
-
-/// The command to suggest for a word that other tools use.
-pub(crate) fn command_for(word: &str) -> Option<&'static str> {
-    SYNONYMS.iter().find(|(words, _)| words.contains(&word)).map(|(_, command)| *command)
+        .mut_subcommand("commands", |command| command.override_help(commands))
 }
 
 fn overview(vsctl: &Command) -> StyledStr {
-    let heading = vsctl.get_styles().get_header();
+    let style = vsctl.get_styles().get_header();
     let mut text = format!(
-        "{}\n{heading}Usage:{heading:#} vsctl COMMAND [ARGUMENTS] [OPTIONS]\n\n",
+        "{}\n{style}Usage:{style:#} vsctl COMMAND [ARGUMENTS] [OPTIONS]\n\n",
         vsctl.get_about().unwrap_or_default()
     );
-
-    for (group, names) in GROUPS {
-        text.push_str(&format!("{heading}{group}:{heading:#}\n"));
-        for name in *names {
-            let about =
-                vsctl.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
-            text.push_str(&format!("  {name:<12} {}\n", about.unwrap_or_default()));
-        }
+    for group in GROUPS.iter().filter(|group| !group.common.is_empty()) {
+        text += &command_lines(vsctl, group.heading, group.common);
     }
-
-    let more: Vec<_> = MORE.iter().map(|line| line.join(" ")).collect();
-    text.push_str(&format!("{heading}More:{heading:#} {}\n", more.join("\n      ")));
-    text.push_str(&format!("{}\n{SEE_TOPICS}\n", vsctl.get_after_help().unwrap_or_default()));
+    text += &format!("{}\n{SEE_TOPICS}\n", vsctl.get_after_help().unwrap_or_default());
     text.into()
+}
+
+/// The page with a line for every command.
+pub(crate) fn commands_page(vsctl: &Command) -> StyledStr {
+    let groups = GROUPS.map(|group| {
+        command_lines(vsctl, group.heading, &format!("{} {}", group.common, group.others))
+    });
+    groups.join("\n").into()
+}
+
+fn command_lines(vsctl: &Command, heading: &str, names: &str) -> String {
+    let style = vsctl.get_styles().get_header();
+    let mut text = format!("{style}{heading}:{style:#}\n");
+    for name in names.split_whitespace() {
+        let about = vsctl.find_subcommand(name).and_then(Command::get_about);
+        text += &format!("  {name:<12} {}\n", about.unwrap_or_default());
+    }
+    text
 }
 
 /// The page of global options.
@@ -190,24 +168,19 @@ mod tests {
     }
 
     #[test]
-    fn overview_lists_every_command() {
-        let grouped: Vec<_> = GROUPS
-            .iter()
-            .flat_map(|(_, names)| *names)
-            .chain(MORE.iter().copied().flatten())
-            .collect();
+    fn the_page_of_commands_has_each_once() {
         let vsctl = command();
-        for sub in vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()) {
-            assert_eq!(
-                grouped.iter().filter(|name| ***name == sub.get_name()).count(),
-                1,
-                "{}",
-                sub.get_name()
-            );
-        }
-        assert_eq!(
-            grouped.len(),
-            vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()).count() + 1
+        let page = commands_page(&vsctl).to_string();
+        let mut listed = Vec::from_iter(
+            page.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()),
         );
+        let mut visible = Vec::from_iter(
+            vsctl.get_subcommands().filter(|sub| !sub.is_hide_set()).map(Command::get_name),
+        );
+        listed.sort_unstable();
+        visible.sort_unstable();
+
+        assert_eq!(listed, visible);
+        assert!(page.lines().all(|line| line.chars().count() <= HELP_COLUMNS), "{page}");
     }
 }

@@ -13,17 +13,21 @@ mod bench;
 pub mod cli;
 mod commands;
 mod completion;
+mod guess;
 mod help;
 mod lab;
 mod output;
 mod tables;
 mod vsplay;
 
-use std::{process::ExitCode, time::Duration};
+use std::{env, process::ExitCode, time::Duration};
 
 use clap::FromArgMatches;
 use vs_client::{
-    cli::{ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal},
+    cli::{
+        ClientConfig, ColorWhen, completion::respond_if_asked, exit_code, flags::Program,
+        report_usage_error, shutdown_signal, with_color,
+    },
     trace::CommandTrace,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
@@ -32,7 +36,8 @@ use crate::{
     app::App,
     cli::{Cli, Commands, command},
     commands::context::pin_on_first_use,
-    help::{command_for, with_short_help},
+    guess::CommandLine,
+    help::with_short_help,
 };
 
 /// Most of the time this program waits, so a few threads are enough.
@@ -43,11 +48,18 @@ const PIN_TIMEOUT: Duration = Duration::from_secs(2);
 /// Runs the command line of this process.
 #[must_use]
 pub fn main() -> ExitCode {
-    clap_complete::CompleteEnv::with_factory(command).complete();
+    if respond_if_asked(Program::Vsctl, command) {
+        return ExitCode::SUCCESS;
+    }
 
-    let matches = match parse_suggesting(with_short_help(command()), command_for) {
+    let mut vsctl = with_color(with_short_help(command()));
+    let matches = match guess::parse(&mut vsctl, env::args_os().collect()) {
         Ok(matches) => matches,
-        Err(status) => return status,
+        Err((error, line)) => {
+            return report_usage_error(&error, "vsctl", |failure| {
+                guess::advise_on_usage(&vsctl, &line, &error, failure)
+            });
+        }
     };
     let cli = match Cli::from_arg_matches(&matches) {
         Ok(cli) => cli,
@@ -96,7 +108,16 @@ pub fn main() -> ExitCode {
 
     match result {
         Ok(exit) => exit_code(exit),
-        Err(error) => report_error(&error, color),
+        Err(mut error) => {
+            if let Some(failure) = error.downcast_mut() {
+                guess::advise_on_missing_video(
+                    &vsctl,
+                    &CommandLine::new(&vsctl, env::args_os().collect()),
+                    failure,
+                );
+            }
+            report_error(&error, color)
+        }
     }
 }
 

@@ -1,24 +1,32 @@
 //! Starts `vsplay` on the library that this command uses, with the same log-in.
 
+use std::{ffi::OsString, path::PathBuf};
+
 use tokio::process::Command;
 
 use crate::app::App;
 
+/// Returns the player that is installed beside this program, or else the one on the `PATH`.
+pub(crate) fn path() -> PathBuf {
+    let beside = std::env::current_exe().ok().map(|own| own.with_file_name("vsplay"));
+    beside.filter(|path| path.is_file()).unwrap_or_else(|| "vsplay".into())
+}
+
 pub(crate) fn command(endpoints: &[String], app: &App) -> Command {
-    // Prefer the player that is installed beside this program to one on the `PATH`.
-    let beside = std::env::current_exe()
-        .ok()
-        .map(|own| own.with_file_name("vsplay"))
-        .filter(|path| path.is_file());
-    let mut command = Command::new(beside.unwrap_or_else(|| "vsplay".into()));
+    let mut command = Command::new(path());
     command.args(["--endpoint", &endpoints.join(",")]);
-    if let Some((file, _)) = &app.connection.given_token {
-        command.arg("--token-file").arg(file);
-    }
-    if let Some((name, _)) =
-        app.connection.login_context().filter(|(_, context)| context.authority.is_some())
-    {
-        command.args(["--context", name]);
-    }
+    command.args(token_flag(app)).args(context_flag(app));
     command
+}
+
+pub(crate) fn token_flag(app: &App) -> Option<OsString> {
+    let (file, _) = app.connection.given_token.as_ref()?;
+    let mut flag = OsString::from("--token-file=");
+    flag.push(file);
+    Some(flag)
+}
+
+pub(crate) fn context_flag(app: &App) -> Option<String> {
+    let (name, context) = app.connection.login_context()?;
+    context.authority.is_some().then(|| format!("--context={name}"))
 }

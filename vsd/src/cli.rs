@@ -3,7 +3,13 @@
 use std::{net::SocketAddr, path::PathBuf, process::ExitCode};
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use vs_client::cli::{ColorWhen, flags::version, parse, print_failure};
+use vs_client::cli::{
+    ColorWhen,
+    completion::{self, Shell},
+    flags::{Program, version},
+    man::Manual,
+    parse, print_failure,
+};
 use vs_core::error::{Exit, Failure};
 use vsd_base::{
     config::{Config, ConfigSources, environment},
@@ -102,6 +108,14 @@ enum Command {
                             vsd recover --force-new-cluster --data-dir /srv/v"
     )]
     Recover(recover::RecoverArgs),
+    /// Print a completion script for your shell.
+    #[command(
+        after_help = "Examples:\n  vsd completions zsh > ~/.zfunc/_vsd\n  vsd completions fish | source"
+    )]
+    Completions {
+        /// For which shell
+        shell: Shell,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -156,9 +170,19 @@ pub fn command() -> clap::Command {
     Cli::command()
 }
 
+/// Returns what the man pages are made from.
+#[must_use]
+pub fn manual() -> Manual {
+    Manual { command: command(), prose: include_str!("manual.roff").to_owned() }
+}
+
 /// Runs the command line.
 #[must_use]
 pub fn main() -> ExitCode {
+    if completion::respond_if_asked(Program::Vsd, command) {
+        return ExitCode::SUCCESS;
+    }
+
     let matches = match parse(command()) {
         Ok(matches) => matches,
         Err(exit) => return exit,
@@ -181,6 +205,7 @@ pub fn main() -> ExitCode {
         Command::AdminToken(flags) => admin_token::run(&flags).map(|()| Exit::Ok),
         Command::NewKey { file } => new_key::main(&file).map(|()| Exit::Ok),
         Command::LostKey(args) => lost_key::main(&args).map(|()| Exit::Ok),
+        Command::Completions { shell } => print(&shell.script("vsd")).map(|()| Exit::Ok),
         Command::Fsck(args) => fsck::main(&args),
         Command::Inspect(command) => inspect::main(&command).map(|()| Exit::Ok),
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),

@@ -6,7 +6,11 @@ use clap::{
     ArgAction, Command, CommandFactory, Parser,
     builder::{PossibleValuesParser, TypedValueParser},
 };
-use vs_client::cli::flags::{self, CommonArgs, Program};
+use clap_complete::ArgValueCompleter;
+use vs_client::cli::{
+    completion::{Shell, library},
+    flags::{self, CommonArgs, Program},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::TrackKind,
@@ -55,12 +59,15 @@ pub(crate) struct Args {
     /// Id, unique prefix of it, exact title, or @last; several play in turn. On a terminal, other
     /// words are searched for
     #[arg(value_name = "VIDEO-ID|@last|WORD", hide_short_help = true)]
+    #[arg(add = ArgValueCompleter::new(library::videos))]
     id: Vec<String>,
     /// Play the videos of an uploaded folder, by file name
     #[arg(long, value_name = "NAME", conflicts_with = "id")]
+    #[arg(add = ArgValueCompleter::new(library::folders))]
     folder: Option<String>,
     /// Play a playlist, such as favourites or watch-later
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
+    #[arg(add = ArgValueCompleter::new(library::playlists))]
     playlist: Option<String>,
     #[command(flatten)]
     pub(crate) common: CommonArgs,
@@ -102,6 +109,10 @@ pub(crate) struct Args {
     /// The default is builtin, and none with --headless.
     #[arg(long, value_name = "NAME", value_enum, hide_possible_values = true)]
     player: Option<PlayerKind>,
+    /// Print a completion script for your shell
+    #[arg(long, value_name = "SHELL", hide_short_help = true)]
+    #[arg(long_help = "Print a completion script for your shell")]
+    pub(crate) completions: Option<Shell>,
     /// Print help
     #[arg(short, long, action = ArgAction::HelpShort)]
     help: Option<bool>,

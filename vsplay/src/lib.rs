@@ -24,11 +24,15 @@ mod tracks;
 mod ui;
 mod web;
 
-use std::{process::ExitCode, time::Instant};
+use std::{io::Write, process::ExitCode, time::Instant};
 
 use clap::{ArgMatches, FromArgMatches};
 use vs_client::{
-    cli::{self, ColorWhen, flags::Program},
+    cli::{
+        self, ColorWhen,
+        flags::Program,
+        man::{Manual, escape},
+    },
     trace::CommandTrace,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
@@ -38,11 +42,25 @@ use crate::args::{Args, command};
 /// Threads of the async runtime.
 const WORKERS: usize = 2;
 
+/// Returns what the man page is made from.
+#[must_use]
+pub fn manual() -> Manual {
+    let keys = ui::keys::HELP
+        .iter()
+        .map(|(keys, action)| format!(".TP 12\n.B {}\n{}\n", escape(keys), escape(action)));
+    Manual {
+        command: command(),
+        prose: include_str!("manual.roff").replace("@KEYS@\n", &String::from_iter(keys)),
+    }
+}
+
 /// Runs the command line of this process.
 #[must_use]
 pub fn main() -> ExitCode {
     let began = Instant::now();
-    clap_complete::CompleteEnv::with_factory(command).complete();
+    if cli::completion::respond_if_asked(Program::Vsplay, command) {
+        return ExitCode::SUCCESS;
+    }
 
     // Without a terminal there is no library to show, so a bare `vsplay` prints its help.
     if std::env::args_os().len() == 1 && !session::has_terminal() {
@@ -72,6 +90,13 @@ fn run_command(
 ) -> Result<Exit, Failure> {
     let args = Args::from_arg_matches(matches)
         .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))?;
+    if let Some(shell) = args.completions {
+        let written = std::io::stdout().write_all(shell.script("vsplay").as_bytes());
+        return written.map(|()| Exit::Ok).map_err(|error| {
+            Failure::new(ErrorCode::LocalFile, "cannot write the script").because(error)
+        });
+    }
+
     *color = args.common.color.unwrap_or_default();
     let connection = args.common.resolve(matches, Program::Vsplay)?;
     *color = connection.color.value;

@@ -4,7 +4,10 @@
 //! ignores case. Sizes and durations may have units. The server narrows a list by status and words;
 //! all conditions are checked here.
 
-use std::cmp::{Ordering, Reverse};
+use std::{
+    cmp::{Ordering, Reverse},
+    time::Duration,
+};
 
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -43,6 +46,36 @@ const OPS: [(&str, CompareOp); 7] = [
     ("~", CompareOp::Contains),
 ];
 
+/// Other names of keys: the headings of `vsctl ls`, and the words of other tools.
+const KEY_ALIASES: [(&str, &str); 8] = [
+    ("length", "duration_ms"),
+    ("duration", "duration_ms"),
+    ("size", "logical_bytes"),
+    ("stored", "physical_bytes"),
+    ("created", "created_at"),
+    ("date", "created_at"),
+    ("recorded", "recorded_at"),
+    ("name", "title"),
+];
+/// How many characters of an id a table shows.
+const SHORT_ID_CHARS: usize = 8;
+
+/// Lists the names that videos can be filtered and sorted by.
+pub fn key_names() -> Vec<String> {
+    KEY_ALIASES.iter().map(|(alias, _)| (*alias).to_owned()).chain(keys::<VideoRow>()).collect()
+}
+
+/// Returns the key that a name stands for, in any case.
+fn resolve_key(name: &str) -> String {
+    let alias = KEY_ALIASES.iter().find(|(alias, _)| alias.eq_ignore_ascii_case(name));
+    alias.map_or_else(|| name.to_ascii_lowercase(), |(_, key)| (*key).to_owned())
+}
+
+/// Returns the tags of a video as their column shows them.
+fn tags_text(video: &v1::Video) -> String {
+    Vec::from_iter(video.tags.iter().map(|tag| tag_text(&tag.key, &tag.value))).join(" ")
+}
+
 #[derive(Clone, Debug, PartialEq)]
 enum Operand {
     Number(u64),
@@ -80,7 +113,17 @@ impl Filter {
 
     fn add(&mut self, part: &str) -> Result<(), Failure> {
         let (key, op, value) = split(part).ok_or_else(|| invalid(part, "it has no operator"))?;
-        if key == "tag" && op == CompareOp::Is {
+        let is_bare_number = value.parse::<u64>().is_ok_and(|number| number > 0);
+        if is_bare_number && ["length", "duration"].contains(&&*key.to_lowercase()) {
+            return Err(invalid(
+                part,
+                &format!("a length needs a unit, such as {value}s or {value}min"),
+            ));
+        }
+
+        let key = &*resolve_key(key);
+        let names_a_tag = key == "tag" || (key == "tags" && !value.is_empty());
+        if names_a_tag && op == CompareOp::Is {
             self.tags.push(match value.split_once('=') {
                 Some((name, value)) => (name.to_owned(), Some(value.to_owned())),
                 None => (value.to_owned(), None),
@@ -91,7 +134,7 @@ impl Filter {
         // A row without values still has their types.
         let blank = VideoRow::default();
         let cell = blank.get(key).ok_or_else(|| {
-            invalid(part, &format!("the keys are tag, {}", keys::<VideoRow>().join(", ")))
+            invalid(part, &format!("the keys are tag, {}", key_names().join(", ")))
         })?;
         let operand = parse_operand(key, cell, value).map_err(|why| invalid(part, &why))?;
 
@@ -177,17 +220,13 @@ impl Filter {
     /// Whether to list a video.
     pub fn matches(&self, video: &v1::Video) -> bool {
         let row = VideoRow::new(video);
-        let holds = |condition: &Condition| {
-            row.get(&condition.key).is_some_and(|cell| condition.holds(cell))
-                || condition.names_stored_title(video)
-        };
         let tagged = |(key, value): &(String, Option<String>)| {
             video.tags.iter().any(|tag| {
                 is_same_text(&tag.key, key)
                     && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
             })
         };
-        self.conditions.iter().all(holds)
+        self.conditions.iter().all(|condition| condition.matches(video, &row))
             && self.tags.iter().all(tagged)
             && self.has_words(video)
             && self.has_folder(video)
@@ -224,6 +263,26 @@ impl Filter {
 }
 
 impl Condition {
+    fn matches(&self, video: &v1::Video, row: &VideoRow) -> bool {
+        match (self.key.as_str(), self.op, &self.operand) {
+            ("tags", CompareOp::IsNot, Operand::Text(unwanted)) if !unwanted.is_empty() => {
+                !video.tags.iter().any(|tag| {
+                    is_same_text(&tag.key, unwanted)
+                        || is_same_text(&tag_text(&tag.key, &tag.value), unwanted)
+                })
+            }
+            ("tags", ..) => self.holds(Cell::Text(Some(&tags_text(video)))),
+            ("id", CompareOp::Is | CompareOp::IsNot, Operand::Text(id))
+                if id.len() == SHORT_ID_CHARS =>
+            {
+                self.holds(Cell::Text(video.id.as_str().get(..SHORT_ID_CHARS)))
+            }
+            (key, ..) => {
+                row.get(key).is_some_and(|cell| self.holds(cell)) || self.names_stored_title(video)
+            }
+        }
+    }
+
     /// The title that an episode was uploaded with still finds it.
     fn names_stored_title(&self, video: &v1::Video) -> bool {
         let is_search =
@@ -273,19 +332,35 @@ fn split(part: &str) -> Option<(&str, CompareOp, &str)> {
 fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, String> {
     match cell {
         Cell::Text(_) => Ok(Operand::Text(value.to_owned())),
-        Cell::Time(_) => parse_time(value).map(Operand::Time),
+        Cell::Time(_) => match value.strip_suffix("ago") {
+            Some(age) => {
+                let time = jiff::Timestamp::now().checked_sub(parse_length(age.trim())?);
+                time.map(|time| Operand::Time(Timestamp(time)))
+                    .map_err(|_| format!("`{value}` is too long ago"))
+            }
+            None => parse_time(value)
+                .map(Operand::Time)
+                .map_err(|why| why + "; for the last week, write `created>7d ago`"),
+        },
         Cell::Number(_) if key.ends_with("_bytes") => {
             parse_bytes(value).map(Operand::Number).map_err(|error| error.to_string())
         }
         Cell::Number(_) => match value.parse() {
             Ok(number) => Ok(Operand::Number(number)),
             Err(_) if key.ends_with("_ms") => {
-                let duration = parse_duration(value).map_err(|error| error.to_string())?;
+                let duration = parse_length(value)?;
                 Ok(Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)))
             }
             Err(_) => Err(format!("`{value}` is not a number")),
         },
     }
+}
+
+/// Reads a duration as settings have it (`10min`), or as tables print it (`9m56s`).
+fn parse_length(text: &str) -> Result<Duration, String> {
+    let printed =
+        text.parse::<jiff::SignedDuration>().ok().and_then(|length| length.try_into().ok());
+    parse_duration(text).or_else(|error| printed.ok_or_else(|| error.to_string()))
 }
 
 /// A time, or a day, which begins at midnight UTC.
@@ -327,10 +402,10 @@ impl Sort {
         }
 
         let keys = keys::<VideoRow>();
-        match keys.iter().find(|key| *key == name) {
+        match keys.iter().find(|key| **key == resolve_key(name)) {
             Some(key) => Ok(Self { key: key.clone(), descending: text.starts_with('-') }),
             None => Err(Failure::new(ErrorCode::Invalid, format!("no key `{name}` to sort by"))
-                .because(format!("the keys are trending, {}", keys.join(", ")))
+                .because(format!("the keys are trending, {}", key_names().join(", ")))
                 .hint("the most viewed first: `vsctl ls --sort -views`")),
         }
     }
@@ -346,6 +421,7 @@ impl Sort {
 
     fn rank(&self, video: &v1::Video) -> Option<Rank> {
         Some(match VideoRow::new(video).get(&self.key)? {
+            _ if self.key == "tags" => Rank::Text(fold(&tags_text(video))),
             Cell::Number(number) => Rank::Number(number?),
             Cell::Text(text) if ["title", "series", "folder"].contains(&self.key.as_str()) => {
                 Rank::Title(NaturalKey::of(text?))
@@ -426,6 +502,31 @@ mod tests {
             "tag=other",
             "tag=genre=long",
         ] {
+            assert!(!matches(filter, &video), "{filter}");
+        }
+    }
+
+    #[test]
+    fn columns_are_filtered_as_they_are_printed() {
+        let id = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35".to_owned();
+        let video = v1::Video {
+            id,
+            logical_bytes: 3 << 30,
+            ..video("Bunny", VideoStatus::Ready, 0, 1_000)
+        };
+        for filter in [
+            "SIZE>1.5 GiB",
+            "length>9m56s",
+            "created<3d ago",
+            "tags~short",
+            "tags=genre",
+            "id=8f3c2a1e",
+        ] {
+            assert!(matches(filter, &video), "{filter}");
+        }
+        for filter in
+            ["size>4GiB", "length>1h", "created>3m ago", "tags~long", "tags!=genre", "id!=8f3c2a1e"]
+        {
             assert!(!matches(filter, &video), "{filter}");
         }
     }

@@ -180,6 +180,39 @@ impl v1::NodeInfo {
     }
 }
 
+impl v1::ClusterState {
+    /// Returns the state of a node for a screen that also shows the members. Raft notices a failure seconds before the
+    /// heartbeats do, and without a leader too.
+    #[must_use]
+    pub fn shown_status(&self, node: &v1::NodeInfo) -> NodeState {
+        let is_down = self.members.iter().any(|member| {
+            member.id == node.id && member.voter && member.status() == MemberStatus::Down
+        });
+        if is_down && !node.is_removed() { NodeState::Down } else { node.status() }
+    }
+
+    /// Says how many voters answer and how many a quorum needs, as in `1 of 3 up, need 2`.
+    #[must_use]
+    pub fn quorum_summary(&self) -> String {
+        let voters = self.members.iter().filter(|member| member.voter);
+
+        // After a start, or when the leader is lost, it takes a moment to hear of the other voters.
+        if voters.clone().any(|voter| voter.status() == MemberStatus::Unknown) {
+            return format!("– of {} up, need {}", self.voters, self.quorum);
+        }
+        let up = voters.filter(|voter| voter.status().is_up()).count();
+        format!("{up} of {} up, need {}", self.voters, self.quorum)
+    }
+}
+
+impl MemberStatus {
+    /// Whether the member is known to answer.
+    #[must_use]
+    pub fn is_up(self) -> bool {
+        !matches!(self, Self::Down | Self::Unknown)
+    }
+}
+
 impl v1::Member {
     #[must_use]
     pub fn status(&self) -> MemberStatus {

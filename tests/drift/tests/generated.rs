@@ -4,15 +4,20 @@
 use std::{fs, path::PathBuf};
 
 use clap::Command;
-use vs_client::cli::docs;
+use vs_client::cli::{
+    docs,
+    error_codes::{meaning, remedy},
+    man::{Manual, escape},
+};
+use vs_core::error::ErrorCode;
 use vs_tests::{program, repo};
 
 /// Widest line of any help text, in characters.
 const HELP_COLUMNS: usize = 80;
 const EXAMPLES_MIN: usize = 2;
 
-fn commands() -> [Command; 3] {
-    [vsd::cli::command(), vsctl::cli::command(), vsplay::args::command()]
+fn manuals() -> [Manual; 3] {
+    [vsd::cli::manual(), vsctl::cli::manual(), vsplay::manual()]
 }
 
 fn is_fixing() -> bool {
@@ -34,14 +39,14 @@ fn man_pages_and_completions_are_what_the_code_says() {
             .flatten()
             .filter(|entry| entry.path().is_file());
         pages.for_each(|page| fs::remove_file(page.path()).expect("an old page"));
-        for command in commands() {
-            docs::generate(&command, &man, &completions).expect("written");
+        for manual in manuals() {
+            docs::generate(&manual, &man, &completions).expect("written");
         }
         fs::write(man.join("vsd.toml.5"), config_page()).expect("written");
     }
     let mut drift: Vec<String> = Vec::new();
-    for command in commands() {
-        drift.extend(docs::drift(&command, &man, &completions).expect("readable folders"));
+    for manual in manuals() {
+        drift.extend(docs::drift(&manual, &man, &completions).expect("readable folders"));
     }
     if fs::read_to_string(man.join("vsd.toml.5")).ok() != Some(config_page()) {
         drift.push("man/vsd.toml.5 is not what config/vsd.toml says".to_owned());
@@ -71,17 +76,17 @@ fn config_page() -> String {
             let key = key.trim();
             let default = default.trim();
             let variable = format!("VSD_{section}_{key}").to_uppercase();
-            page.push_str(&format!(".TP\n.B {}\n", roff(key)));
-            page.push_str(&remarks.iter().map(|remark| roff(remark) + "\n").collect::<String>());
+            page.push_str(&format!(".TP\n.B {}\n", escape(key)));
+            page.push_str(&remarks.iter().map(|remark| escape(remark) + "\n").collect::<String>());
             page.push_str(&format!(
                 "Default: {}. Environment: {}.\n",
-                roff(default),
-                roff(&variable)
+                escape(default),
+                escape(&variable)
             ));
             remarks.clear();
         } else {
             // Remarks that no key follows are about the whole.
-            page.push_str(&remarks.iter().map(|remark| roff(remark) + "\n").collect::<String>());
+            page.push_str(&remarks.iter().map(|remark| escape(remark) + "\n").collect::<String>());
             remarks.clear();
         }
     }
@@ -93,10 +98,45 @@ fn docs_release() -> &'static str {
     vs_client::cli::flags::RELEASE
 }
 
-/// Text as roff shows it unchanged.
-fn roff(text: &str) -> String {
-    let escaped = text.replace('\\', "\\e").replace('-', "\\-").replace('\'', "\\(aq");
-    if escaped.starts_with('.') { format!("\\&{escaped}") } else { escaped }
+#[test]
+fn the_pages_have_the_usual_sections() {
+    for manual in manuals() {
+        for (number, (path, page)) in manual.pages().expect("they are in memory").iter().enumerate()
+        {
+            let page = String::from_utf8_lossy(page);
+            let sections = ["DESCRIPTION", "EXAMPLES", "FILES", "ENVIRONMENT", "\"EXIT STATUS\""];
+            for section in if number == 0 { &sections[..] } else { &sections[..2] } {
+                assert!(
+                    page.contains(&format!("\n.SH {section}\n")),
+                    "{} has no {section}",
+                    path.display()
+                );
+            }
+            assert!(!page.contains("@\n"), "{} has a placeholder", path.display());
+        }
+    }
+}
+
+#[test]
+fn the_guide_explains_every_error_code() {
+    const PAGE: &str = "man/guide/reference/error-codes.md";
+    const TABLE_HEAD: &str = "| code | exit code | meaning | what to do |\n|---|---|---|---|\n";
+    let page = repo::text(PAGE).expect("the page is there");
+    let (introduction, _) = page.split_once(TABLE_HEAD).expect("it has the table");
+
+    let mut expected = format!("{introduction}{TABLE_HEAD}");
+    for &code in ErrorCode::ALL {
+        expected += &format!(
+            "| {code} | {} | {} | {} |\n",
+            code.exit_status() as u8,
+            meaning(code),
+            remedy(code)
+        );
+    }
+    if is_fixing() {
+        return fs::write(repo::root().join(PAGE), expected).expect("written");
+    }
+    assert_eq!(page, expected, "run `make fix`");
 }
 
 #[test]
@@ -118,8 +158,7 @@ fn every_key_of_the_configuration_has_a_paragraph_in_the_manual() {
 #[test]
 fn help_fits_the_screen_and_shows_examples() {
     let mut found = Vec::new();
-    for command in commands() {
-        let mut command = command;
+    for Manual { mut command, .. } in manuals() {
         command.build();
         check_help(&command, "", &mut found);
     }

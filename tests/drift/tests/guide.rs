@@ -474,6 +474,7 @@ test_pages! {
     single_sign_on: "man/guide/operate/single-sign-on.md",
     troubleshooting: "man/guide/operate/troubleshooting.md",
     upgrade: "man/guide/operate/upgrade.md",
+    error_codes: "man/guide/reference/error-codes.md",
     events: "man/guide/reference/events.md",
     guarantees: "man/guide/reference/guarantees.md",
     performance: "man/guide/reference/performance.md",

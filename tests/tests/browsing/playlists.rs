@@ -133,7 +133,7 @@ fn vsplay_skips_the_marks_of_a_download_and_offers_the_next_video_at_the_credits
     player.shows(&["1 of 2", "enter skips the intro"]);
     player.press(&["Enter"]);
     player.shows(&["skipped the sponsor"]);
-    player.press(&["Space", "f"]);
+    player.press(&["Space", "F"]);
     player.shows(&["enter plays the next video"]);
     player.press(&["Enter"]);
     player.shows(&["second", "2 of 2"]);

@@ -60,7 +60,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
         tools.vsctl(&["tags", "-q"]).ok().out(),
         "folder=Heat (1995)\nfolder=Up (2009)\ngenre=silent\nseen\n"
     );
-    tools.vsctl(&["play", "x"]).fails(2, "VS-E0201").says(&["vsplay ID"]);
+    tools.vsctl(&["watch", "x"]).fails(2, "VS-E0201").says(&["play ID"]);
 
     let assert_file = |path: &str, nth: usize| {
         assert_eq!(sha256(&tools.home().join(path)), sha256(&tools.home().join(files[nth])))

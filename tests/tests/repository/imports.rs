@@ -85,6 +85,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "bench",
             "lab",
             "commands",
+            "guess",
             "help",
             "completion",
             "tables",

@@ -51,11 +51,11 @@ static CHANGES: Schema = Schema {
     id: "name",
     keys: keys::<ChangeRow>,
     columns: &[
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").elastic(),
         Column::number("a", "A"),
         Column::number("b", "B"),
         Column::number("change_percent", "CHANGE %"),
-        Column::text("verdict", "VERDICT"),
+        Column::text("verdict", "VERDICT").essential(),
     ],
 };
 

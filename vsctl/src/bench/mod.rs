@@ -69,9 +69,9 @@ static LISTED: Schema = Schema {
     id: "name",
     keys: keys::<TargetRow>,
     columns: &[
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").elastic(),
         Column::text("target", "TARGET"),
-        Column::text("method", "MEASURED AS"),
+        Column::text("method", "MEASURED AS").elastic(),
     ],
 };
 
@@ -79,11 +79,11 @@ static RESULTS: Schema = Schema {
     id: "name",
     keys: keys::<ResultRow>,
     columns: &[
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").elastic(),
         Column::number("value", "MEASURED"),
         Column::text("target", "TARGET"),
-        Column::text("outcome", "OUTCOME"),
-        Column::text("note", "NOTE"),
+        Column::text("outcome", "OUTCOME").essential(),
+        Column::text("note", "NOTE").elastic(),
     ],
 };
 

@@ -2,11 +2,9 @@
 
 use std::path::PathBuf;
 
-use anyhow::Context;
-use clap::{Args, Command, ValueEnum};
-use clap_complete::{Shell, env::Shells};
+use clap::Args;
 use serde::Serialize;
-use vs_client::cli::{docs, flags};
+use vs_client::cli::{completion::Shell, docs, error_codes, flags, man::Manual};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
@@ -23,10 +21,10 @@ use crate::{
 const COMPLETIONS_AFTER_HELP: &str = "\
 Examples:
   vsctl completions bash > ~/.local/share/bash-completion/completions/vsctl
-  vsctl completions zsh --dynamic > ~/.zfunc/_vsctl
+  vsctl completions fish > ~/.config/fish/completions/vsctl.fish
 
-With --dynamic the script asks vsctl on every tab, which also completes ids,
-titles and contexts, within 300 ms and silently when no daemon answers.";
+Packages and `make install` bring these scripts. They complete titles, folders,
+playlists, nodes, settings and keys, and are silent when no daemon answers.";
 const MAN_AFTER_HELP: &str = "\
 Examples:
   vsctl man ~/.local/share/man/man1
@@ -68,17 +66,10 @@ who is missing.
 pub(crate) struct CompletionsArgs {
     /// For which shell
     #[arg(value_enum)]
-    shell: ShellName,
-    /// Complete ids, titles and contexts too
-    #[arg(long)]
-    dynamic: bool,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum ShellName {
-    Bash,
-    Zsh,
-    Fish,
+    shell: Shell,
+    /// Accepted for earlier releases, whose scripts were static without it
+    #[arg(long = "dynamic", hide = true)]
+    _dynamic: bool,
 }
 
 /// Write the manual pages into a folder
@@ -96,23 +87,30 @@ pub(crate) struct ManArgs {
 pub(crate) struct VersionArgs {}
 
 /// Prints the script that completes `vsctl`.
-pub(crate) fn completions(args: &CompletionsArgs, vsctl: &Command) -> anyhow::Result<Exit> {
-    let (shell, name) = match args.shell {
-        ShellName::Bash => (Shell::Bash, "bash"),
-        ShellName::Zsh => (Shell::Zsh, "zsh"),
-        ShellName::Fish => (Shell::Fish, "fish"),
-    };
-    if !args.dynamic {
-        output::write_bytes(&docs::completion(vsctl, shell))?;
-        return Ok(Exit::Ok);
-    }
+pub(crate) fn completions(args: &CompletionsArgs) -> anyhow::Result<Exit> {
+    output::write(&args.shell.script("vsctl")).map(|()| Exit::Ok)
+}
 
-    let shells = Shells::builtins();
-    let completer = shells.completer(name).context("a shell without dynamic completion")?;
-    let mut script = Vec::new();
-    completer.write_registration("COMPLETE", "vsctl", "vsctl", "vsctl", &mut script)?;
-    output::write_bytes(&script)?;
-    Ok(Exit::Ok)
+/// Explains one error code, such as `VS-E0701` or `0701`, or lists all.
+pub(crate) fn explain_errors(typed: Option<&str>, app: &App) -> anyhow::Result<Exit> {
+    let Some(typed) = typed else {
+        let lines =
+            ErrorCode::ALL.iter().map(|code| format!("{code}  {}\n", error_codes::meaning(*code)));
+        return output::write_sentences(&app.style, &String::from_iter(lines)).map(|()| Exit::Ok);
+    };
+
+    let number = typed.trim_matches(|char: char| !char.is_ascii_digit());
+    let code: ErrorCode = format!("VS-E{number}").parse().map_err(|()| {
+        Failure::new(ErrorCode::Invalid, format!("no error code `{typed}`"))
+            .hint("vsctl help errors")
+    })?;
+    let text = format!(
+        "{code}   {}\nremedy     {}\nexit code  {}\n",
+        error_codes::meaning(code),
+        error_codes::remedy(code),
+        code.exit_status() as u8
+    );
+    output::write_sentences(&app.style, &text).map(|()| Exit::Ok)
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -120,14 +118,17 @@ struct PageRow {
     path: String,
 }
 
-static PAGES: Schema =
-    Schema { id: "path", keys: keys::<PageRow>, columns: &[Column::text("path", "PATH")] };
+static PAGES: Schema = Schema {
+    id: "path",
+    keys: keys::<PageRow>,
+    columns: &[Column::text("path", "PATH").elastic()],
+};
 
 /// Writes the manual pages of `vsctl`.
-pub(crate) fn man(args: &ManArgs, vsctl: &Command, app: &App) -> anyhow::Result<Exit> {
+pub(crate) fn man(args: &ManArgs, manual: &Manual, app: &App) -> anyhow::Result<Exit> {
     PAGES.check(&app.style)?;
 
-    let pages = docs::man_pages(vsctl)?;
+    let pages = manual.pages()?;
     if !app.dry_run {
         docs::write_all(&args.dir, &pages).map_err(|error| {
             Failure::new(ErrorCode::LocalFile, format!("cannot write to {}", args.dir.display()))

@@ -22,7 +22,7 @@ use vs_json::{
 };
 use vs_wire::v1;
 
-use super::{access::secure, backup::snapshot, explain, upgrade};
+use super::{access::secure, backup::snapshot, explain, last_known::or_last_known, upgrade};
 use crate::{
     app::App,
     completion,
@@ -160,7 +160,9 @@ pub(crate) struct VerifyArgs {}
 /// Runs a subcommand of `vsctl cluster`.
 pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
-        ClusterCommand::Status(StatusArgs {}) => show(app).await,
+        ClusterCommand::Status(StatusArgs {}) => {
+            or_last_known(app, async |consistency| show(consistency, app).await).await
+        }
         ClusterCommand::Watch(WatchArgs {}) => watch(app).await,
         ClusterCommand::Explain(args) => explain::run(args, app).await,
         ClusterCommand::Members(MembersArgs {}) => members(app).await,
@@ -176,15 +178,14 @@ pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Ex
     }
 }
 
-async fn show(app: &App) -> anyhow::Result<Exit> {
+async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
     CLUSTER.check(&app.style)?;
-    let answer = app.status().await?;
+    let answer = app.status_with(consistency).await?;
     app.print_staleness(answer.age_ms);
     let state = answer.cluster.unwrap_or_default();
     output::item(&app.style, &CLUSTER, &ClusterRow::new(&state), |_, style| {
         render_text(&state, style)
-    })?;
-    Ok(Exit::Ok)
+    })
 }
 
 fn render_text(state: &v1::ClusterState, style: &Style) -> String {
@@ -194,14 +195,11 @@ fn render_text(state: &v1::ClusterState, style: &Style) -> String {
 }
 
 fn footer(state: &v1::ClusterState) -> String {
-    let mut words = vec![
-        format!("voters {}", state.voters),
-        format!("quorum {}", state.quorum),
-        fault_tolerance(state),
-    ];
-    if state.leader.is_none() {
-        words.insert(0, "no leader".to_owned());
-    }
+    let mut words = match state.leader {
+        Some(_) => vec![format!("voters {}", state.voters), format!("quorum {}", state.quorum)],
+        None => vec!["no leader".to_owned(), state.quorum_summary()],
+    };
+    words.push(fault_tolerance(state));
     if let Some(ago_ms) = state.last_election_ms {
         words.push(format!("last election {} ago", format_hms(Duration::from_millis(ago_ms))));
     }
@@ -235,7 +233,10 @@ async fn watch(app: &App) -> anyhow::Result<Exit> {
                 let clear = if redraw { CLEAR } else { "" };
                 let gap = if has_state && !redraw { "\n" } else { "" };
                 has_state = true;
-                output::write(&format!("{clear}{gap}{}", render_text(&state, &app.style)))
+                output::write_sentences(
+                    &app.style,
+                    &format!("{clear}{gap}{}", render_text(&state, &app.style)),
+                )
             }
             Ok(state) => {
                 let headers = app.style.headers && !has_state;
@@ -454,7 +455,7 @@ voters 3 · quorum 2 · can lose 1 voter · last election 02:14:09 ago
         (state.leader, state.last_election_ms, state.age_ms) = (None, None, Some(75_000));
         assert_eq!(
             footer(&state),
-            "no leader · voters 3 · quorum 2 · read-only until a leader is elected · as of 1m15s \
+            "no leader · 1 of 3 up, need 2 · read-only until a leader is elected · as of 1m15s \
              ago"
         );
         let keys =

@@ -123,7 +123,7 @@ impl SettingRow {
 static SETTINGS: Schema = Schema {
     id: "key",
     keys: keys::<SettingRow>,
-    columns: &[Column::text("key", "KEY"), Column::text("value", "VALUE")],
+    columns: &[Column::text("key", "KEY"), Column::text("value", "VALUE").essential().elastic()],
 };
 
 static SETTINGS_WITH_ORIGIN: Schema = Schema {
@@ -131,8 +131,8 @@ static SETTINGS_WITH_ORIGIN: Schema = Schema {
     keys: || keys_and::<SettingRow>("origin"),
     columns: &[
         Column::text("key", "KEY"),
-        Column::text("value", "VALUE"),
-        Column::text("origin", "ORIGIN"),
+        Column::text("value", "VALUE").essential().elastic(),
+        Column::text("origin", "ORIGIN").elastic(),
     ],
 };
 

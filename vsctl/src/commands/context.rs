@@ -131,10 +131,11 @@ static CONTEXTS: Schema = Schema {
     keys: keys::<ContextRow>,
     columns: &[
         Column::custom("current", "CURRENT", show_current),
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").essential().elastic(),
         Column::custom("endpoints", "ENDPOINTS", |context, _| {
             comma_separated(context, "endpoints")
-        }),
+        })
+        .elastic(),
         Column::text("cluster", "CLUSTER").wide(),
         Column::text("authority", "AUTHORITY").wide(),
     ],

@@ -71,8 +71,8 @@ static CHECKS: Schema = Schema {
         Column::text("status", "STATUS"),
         Column::text("node", "NODE"),
         Column::text("check", "CHECK"),
-        Column::text("detail", "DETAIL"),
-        Column::text("remedy", "REMEDY"),
+        Column::text("detail", "DETAIL").elastic(),
+        Column::text("remedy", "REMEDY").elastic(),
     ],
 };
 
@@ -97,7 +97,7 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
     rows.extend(join_all(each).await.into_iter().flatten());
 
     if app.style.is_plain() {
-        output::write(&render_text(&rows, app))?;
+        output::write_sentences(&app.style, &render_text(&rows, app))?;
     } else {
         output::list(&app.style, &CHECKS, &rows, None)?;
     }

@@ -68,6 +68,7 @@ pub(crate) enum FolderCommand {
     Ls {
         /// The folder to look into
         #[arg(default_value = "/")]
+        #[arg(add = ArgValueCompleter::new(completion::folders))]
         path: String,
         /// List subfolders recursively
         #[arg(short, long)]
@@ -77,8 +78,10 @@ pub(crate) enum FolderCommand {
     #[command(alias = "mv", after_help = RENAME_AFTER_HELP)]
     Rename {
         /// The folder's current path
+        #[arg(add = ArgValueCompleter::new(completion::folders))]
         from: String,
         /// The whole new path; an existing folder is merged with it
+        #[arg(add = ArgValueCompleter::new(completion::folders))]
         to: String,
     },
     Viewers(ViewersArgs),
@@ -90,6 +93,7 @@ pub(crate) enum FolderCommand {
 #[command(override_usage = "vsctl folder viewers <PATH> <NAMES|--nobody|--everyone>")]
 pub(crate) struct ViewersArgs {
     /// The folder; it need not have videos yet
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     path: String,
     /// Only these accounts, and groups as group:NAME
     #[arg(value_delimiter = ',', value_parser = list_item(), group = "audience")]
@@ -107,9 +111,10 @@ pub(crate) struct ViewersArgs {
 #[command(after_help = MV_AFTER_HELP)]
 pub(crate) struct MvArgs {
     /// Ids, unique prefixes, exact titles or @last
-    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos_and_folders))]
     ids: Vec<String>,
     /// An existing or a new folder; / is the top
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: String,
 }
 

@@ -91,7 +91,7 @@ static LINES: Schema = Schema {
         Column::time("at", "WHEN"),
         Column::text("node", "NODE"),
         Column::text("kind", "KIND"),
-        Column::text("message", "MESSAGE"),
+        Column::text("message", "MESSAGE").elastic(),
     ],
 };
 
@@ -125,6 +125,8 @@ struct Source {
     client: FailoverClient,
     /// The sequence number of the last line that was read. `None` before the first answer.
     after: Option<u64>,
+    /// The time of the last incident that was read. `None` for programs, whose lines all have a `seq`.
+    incidents_after_ms: Option<u64>,
     /// Whether the last request failed.
     is_silent: bool,
 }
@@ -135,6 +137,7 @@ impl Source {
             node: Some(node.id),
             client: FailoverClient::new(app.connector(), vec![node.addr.clone()]),
             after,
+            incidents_after_ms: None,
             is_silent: false,
         }
     }
@@ -146,9 +149,24 @@ impl Source {
         let request = v1::TailRequest { after: self.after, limit };
         let list =
             if node.is_some() { rpc!(operations.list_logs) } else { rpc!(operations.list_events) };
-        let lines = self.client.query(timeout, request, list).await?.value.items;
+        let v1::Lines { items: mut lines, mut incidents } =
+            self.client.query(timeout, request, list).await?.value;
         self.after = lines.last().map(|line| line.seq).or(self.after).or(Some(0));
+
+        if let Some(after_ms) = &mut self.incidents_after_ms {
+            incidents.retain(|incident| incident.at_ms > *after_ms);
+            *after_ms = incidents.last().map_or(*after_ms, |incident| incident.at_ms);
+            insert_incidents(&mut lines, incidents);
+        }
         Ok(lines.into_iter().map(|line| LineRow::new(line, node)).collect())
+    }
+}
+
+/// Puts incidents among the events by their time. The events keep the order of the log.
+pub(super) fn insert_incidents(events: &mut Vec<v1::Line>, incidents: Vec<v1::Line>) {
+    for incident in incidents {
+        let before = events.iter().rposition(|event| event.at_ms <= incident.at_ms);
+        events.insert(before.map_or(0, |at| at + 1), incident);
     }
 }
 
@@ -171,8 +189,13 @@ fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo], app: &App) 
 
 /// Runs a plain `vsctl events`.
 pub(super) async fn cluster_lines(args: &TailArgs, app: &App) -> anyhow::Result<Exit> {
-    let source =
-        Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
+    let source = Source {
+        node: None,
+        client: app.cluster().clone(),
+        after: None,
+        incidents_after_ms: (app.style.is_on_screen() && app.style.columns.is_empty()).then_some(0),
+        is_silent: false,
+    };
     tail(vec![source], stream::pending(), args, app.call_timeout(), app).await
 }
 
@@ -243,7 +266,10 @@ async fn tail(
             if is_first { rows.len().saturating_sub(args.first_lines() as usize) } else { 0 };
         let rows = &rows[skipped..];
         if app.style.is_for_people() && app.style.columns.is_empty() {
-            output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))?;
+            output::write_sentences(
+                &app.style,
+                &String::from_iter(rows.iter().map(|row| row.text(&app.style))),
+            )?;
         } else if is_first {
             output::list(&app.style, &LINES, rows, None)?;
         } else {

@@ -7,6 +7,7 @@ use std::{
 };
 
 use clap::Args;
+use clap_complete::ArgValueCompleter;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -24,6 +25,7 @@ use vs_wire::v1;
 use super::listing::browse;
 use crate::{
     app::App,
+    completion,
     output::{self, style::CLEAR},
     tables::{library::EPISODES, video::VIDEOS},
 };
@@ -33,9 +35,8 @@ Examples:
   vsctl ls --filter 'status=ready,views>1000' --sort -views
   vsctl ls -q --filter tag=genre=short | xargs -n1 vsctl download
 
-Keys: id title status duration_ms views scheme logical_bytes physical_bytes
-created_at last_viewed_at tracks width height missing_ms series season episode
-year private watched position_ms owner favourites, and tag=K or tag=K=V.
+Keys: every column, as in size>1GiB, length<5min or 'created>7d ago'; every key
+of the JSON, such as year, kind, series or watched; and tag=K or tag=K=V.
 Operators: = != > >= < <= and ~ for contains. For the trash: status=trashed.";
 
 pub(crate) const FIND_AFTER_HELP: &str = "\
@@ -55,9 +56,11 @@ pub(crate) struct LsArgs {
     pub(super) words: Vec<String>,
     /// List only videos for which all of these hold
     #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
+    #[arg(add = ArgValueCompleter::new(completion::filters))]
     pub(super) filter: String,
     /// Only videos in this folder or below it
     #[arg(long, value_name = "PATH", default_value = "", hide_default_value = true)]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     pub(super) folder: String,
     /// continue, next, recent, recorded, films or clips
     #[arg(long, value_name = "NAME")]
@@ -65,9 +68,10 @@ pub(crate) struct LsArgs {
     list: Option<VideoList>,
     /// Sort by this key; -KEY for the greatest first
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
+    #[arg(add = ArgValueCompleter::new(completion::sort_keys))]
     pub(super) sort: Option<String>,
     /// At most so many [default: 100; all in a pipe, but for JSON and YAML]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(short = 'n', long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue from the previous page's `next` token
     #[arg(long, value_name = "TOKEN")]
@@ -93,9 +97,14 @@ impl LsArgs {
         })
     }
 
-    /// The arguments that list everything in the trash.
-    pub(super) fn whole_trash() -> Self {
-        Self { filter: "status=trashed".to_owned(), limit: Some(u32::MAX), ..Self::default() }
+    /// The arguments that list the videos in the trash with all these words.
+    pub(super) fn in_trash(words: Vec<String>) -> Self {
+        Self {
+            words,
+            filter: "status=trashed".to_owned(),
+            limit: Some(u32::MAX),
+            ..Self::default()
+        }
     }
 }
 
@@ -123,6 +132,14 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     }
     app.print_next_page(next.as_deref());
 
+    // gh takes the keys after `--json`.
+    if let ([], [word]) = (&listed.items[..], &args.words[..])
+        && app.style.is_document()
+        && word.contains(',')
+    {
+        app.print_message("no video has that word; to choose keys, use `--columns id,title`");
+    }
+
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
         if let Some(account) = account {
@@ -132,7 +149,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
         } else if args.words.is_empty() {
             app.print_message("no videos yet; upload one: `vsctl upload FILE`");
         } else {
-            app.print_message("no video has all these words");
+            app.print_message("no video has all these words; other lists go like `vsctl node ls`");
         }
     }
     Ok(Exit::Ok)

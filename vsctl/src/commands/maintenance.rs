@@ -508,7 +508,8 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
 
     let damaged: u64 = items.iter().filter_map(|status| Some(status.last.as_ref()?.damaged)).sum();
     if app.style.is_for_people() {
-        output::write(
+        output::write_sentences(
+            &app.style,
             &items.iter().map(|status| scrub_summary(status, at.node, app)).collect::<String>(),
         )?;
     } else {

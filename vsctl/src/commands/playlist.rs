@@ -114,6 +114,16 @@ pub(crate) enum PlaylistCommand {
         #[command(flatten)]
         viewers: ViewersArgs,
     },
+    /// Give a playlist another name
+    #[command(
+        after_help = "Examples:\n  vsctl playlist rename Algebra Maths\n  vsctl playlist rename 3f2a Maths"
+    )]
+    Rename {
+        #[command(flatten)]
+        playlist: Named,
+        /// The playlist's new name
+        name: String,
+    },
     /// Delete a playlist and end its links; asks first
     #[command(
         after_help = "Examples:\n  vsctl playlist delete Algebra\n  vsctl playlist delete Algebra --dry-run"
@@ -149,10 +159,11 @@ pub(crate) struct PlaceArgs {
     position: Option<u64>,
     /// Put the videos before this one
     #[arg(long, value_name = "ID", conflicts_with = "position")]
+    #[arg(add = ArgValueCompleter::new(completion::videos))]
     before: Option<String>,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 pub(crate) struct ViewersArgs {
     /// Only these accounts see it, and groups as group:NAME
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item())]
@@ -191,6 +202,9 @@ pub(crate) async fn run(command: PlaylistCommand, app: &App) -> anyhow::Result<E
         PlaylistCommand::Rm(args) => rm(args, app).await?,
         PlaylistCommand::Set { playlist, name, viewers } => {
             set(&playlist.playlist, name, &viewers, app).await?
+        }
+        PlaylistCommand::Rename { playlist, name } => {
+            set(&playlist.playlist, Some(name), &ViewersArgs::default(), app).await?
         }
         PlaylistCommand::Delete { playlist } => delete(&playlist.playlist, app).await?,
     };

@@ -4,7 +4,7 @@ use vs_client::rpc;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, change_playlist_request::Change};
 
-use super::widening::asking_if_wider;
+use super::{names::find_video, widening::asking_if_wider};
 use crate::app::App;
 
 /// As many videos as one call names.
@@ -58,9 +58,8 @@ pub(super) async fn resolve_all(typed: &[String], app: &App) -> Result<Vec<Strin
 /// Fails unless each of these names is a video's.
 pub(super) async fn find_videos(typed: &[String], app: &App) -> Result<Vec<v1::Video>, Failure> {
     let mut videos = Vec::new();
-    for video in resolve_all(typed, app).await? {
-        let request = v1::GetVideoRequest { video, ..Default::default() };
-        videos.extend(app.query(request, rpc!(meta.get_video)).await?.video);
+    for name in typed {
+        videos.push(find_video(name, app).await?);
     }
     Ok(videos)
 }

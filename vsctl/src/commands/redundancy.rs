@@ -15,7 +15,7 @@ use vs_core::{
 use vs_json::video::RedundancyRow;
 use vs_wire::v1;
 
-use super::upload::options::Redundancy;
+use super::{names::confirm_unless_all_found, upload::options::Redundancy};
 use crate::{
     app::{App, exit_for_batch},
     completion,
@@ -183,6 +183,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result<Exit> {
     REDUNDANCIES.check(&app.style)?;
+    confirm_unless_all_found(videos, app).await?;
     for_each_video(videos, app, true, async |video| {
         let request = v1::SetRedundancyRequest {
             video,

@@ -4,8 +4,8 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{Args, ValueHint};
+use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
@@ -50,7 +50,7 @@ pub(crate) struct ReplaceArgs {
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
     id: String,
     /// The new file
-    #[arg(add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(value_hint = ValueHint::FilePath)]
     file: PathBuf,
 }
 

@@ -10,7 +10,7 @@ use vs_core::{
 };
 use vs_wire::{JobStatus, v1};
 
-use super::job;
+use super::{job, names::confirm_unless_all_found};
 use crate::{
     app::{App, exit_for_batch},
     completion,
@@ -54,7 +54,7 @@ static REPROCESSED: Schema = Schema {
     keys: keys::<ReprocessRow>,
     columns: &[
         Column::text("id", "ID"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::text("job", "JOB"),
     ],
 };
@@ -62,6 +62,7 @@ static REPROCESSED: Schema = Schema {
 /// Runs `vsctl video reprocess`. It goes on after a video that fails.
 pub(crate) async fn run(args: ReprocessArgs, app: &App) -> anyhow::Result<Exit> {
     REPROCESSED.check(&app.style)?;
+    confirm_unless_all_found(&args.ids, app).await?;
 
     let mut done = Vec::new();
     let mut failures = Vec::new();

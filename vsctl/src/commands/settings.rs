@@ -1,6 +1,7 @@
 //! `vsctl settings …`: settings of the whole cluster.
 
 use clap::{Args, Subcommand};
+use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -11,7 +12,7 @@ use vs_wire::v1;
 use super::tier::policy;
 use crate::{
     app::{App, millis},
-    output,
+    completion, output,
     tables::setting::{
         BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, choices, quantity,
     },
@@ -60,6 +61,7 @@ pub(crate) struct LsArgs {}
 #[command(after_help = GET_AFTER_HELP)]
 pub(crate) struct GetArgs {
     /// As `settings ls` names it
+    #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
 }
 
@@ -68,6 +70,7 @@ pub(crate) struct GetArgs {
 #[command(after_help = SET_AFTER_HELP)]
 pub(crate) struct SetArgs {
     /// As `settings ls` names it
+    #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
     /// The new value with its unit, as in 30d or 50MiB/s; a count; or on or off
     value: String,
@@ -78,6 +81,7 @@ pub(crate) struct SetArgs {
 #[command(after_help = RESET_AFTER_HELP)]
 pub(crate) struct ResetArgs {
     /// As `settings ls` names it
+    #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
 }
 

@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 
 use clap::Subcommand;
 use clap_complete::ArgValueCompleter;
-use vs_core::error::Exit;
+use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_json::video::tag_text;
 
 use super::{
     ls::{self, LsArgs},
+    names::{NameMatch, match_name},
+    playlist_videos::find_videos,
     video::{self, EditArgs, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
 };
 use crate::{
@@ -83,16 +85,94 @@ pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
             VideoCommand::Edit(EditArgs { id, title: Some(title), ..EditArgs::default() })
         }
         Shortcut::Edit(args) => VideoCommand::Edit(args),
-        Shortcut::Tag { id: None, .. } => return list_tags(app).await,
-        Shortcut::Tag { id: Some(id), changes: TagChanges { tag, untag } } => {
-            VideoCommand::Edit(EditArgs { id, tag, untag, ..EditArgs::default() })
+        Shortcut::Tag { id: None, .. } => return list_tags(&[], app).await,
+        Shortcut::Tag { id: Some(id), changes } => {
+            match Verb::of(&id, changes.tag.first(), app).await? {
+                Some(Verb::List) if changes.untag.is_empty() => {
+                    return list_tags(&changes.tag, app).await;
+                }
+                verb => VideoCommand::Edit(tag_edit(verb, id, changes)?),
+            }
         }
-        Shortcut::Trash { ids } if ids.is_empty() => VideoCommand::Ls(LsArgs::whole_trash()),
-        Shortcut::Trash { ids } => VideoCommand::Rm(RmArgs { ids }),
+        Shortcut::Trash { ids } => trash_command(ids, app).await?,
         Shortcut::Restore(args) => VideoCommand::Restore(args),
         Shortcut::Purge(args) => VideoCommand::Purge(args),
     };
     video::run(command, app).await
+}
+
+/// A verb where `trash` and `tag` expect a video.
+#[derive(Clone, Copy, Debug)]
+enum Verb {
+    List,
+    Add,
+    Remove,
+    Restore,
+}
+
+impl Verb {
+    /// Returns `None` for any other word, and for a verb that is the name of a video.
+    async fn of(word: &str, next: Option<&String>, app: &App) -> Result<Option<Self>, Failure> {
+        let verb = match word {
+            "ls" | "list" | "show" | "get" | "status" | "info" => Self::List,
+            "add" | "set" | "put" => Self::Add,
+            "rm" | "remove" | "delete" | "del" | "empty" | "clear" | "purge" => Self::Remove,
+            "restore" | "undo" | "recover" => Self::Restore,
+            _ => return Ok(None),
+        };
+
+        // `add` is also hexadecimal, and so begins an id in most large libraries.
+        let is_verb = match (match_name(word, app).await?, next) {
+            (NameMatch::None, _) => true,
+            (NameMatch::IdPrefix, Some(next)) => match_name(next, app).await? != NameMatch::None,
+            _ => false,
+        };
+        Ok(is_verb.then_some(verb))
+    }
+}
+
+async fn trash_command(words: Vec<String>, app: &App) -> Result<VideoCommand, Failure> {
+    let Some((first, rest)) = words.split_first() else {
+        return Ok(VideoCommand::Ls(LsArgs::in_trash(words)));
+    };
+
+    let ids = rest.to_vec();
+    match Verb::of(first, rest.first(), app).await? {
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words })),
+        Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
+        Some(Verb::Remove) => {
+            Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` removes nothing"))
+                .because("videos leave the trash when their time is up, or when you purge them")
+                .hint("`vsctl trash` lists them, and `vsctl purge ID…` removes them for good"))
+        }
+        Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video is named")
+            .hint(format!("vsctl trash {first} ID…"))),
+        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids })),
+        Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids })),
+    }
+}
+
+/// Reads `tag ID K=V`, `tag add ID K=V` and `tag rm ID K`.
+fn tag_edit(
+    verb: Option<Verb>,
+    first: String,
+    TagChanges { tag, untag }: TagChanges,
+) -> Result<EditArgs, Failure> {
+    let (id, tag, untag) = match (verb, tag.split_first().filter(|(_, tags)| !tags.is_empty())) {
+        (None, _) => (first, tag, untag),
+        (Some(Verb::Add), Some((id, tags))) => (id.clone(), tags.to_vec(), untag),
+        (Some(Verb::Remove), Some((id, keys))) if !keys.concat().contains('=') => {
+            (id.clone(), Vec::new(), [keys, &untag].concat())
+        }
+        _ => {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("`tag {first}` does not take these words"),
+            )
+            .hint("`vsctl tag add ID KEY=VALUE`, or `vsctl tag rm ID KEY`"));
+        }
+    };
+    Ok(EditArgs { id, tag, untag, ..EditArgs::default() })
 }
 
 row! {
@@ -105,13 +185,18 @@ row! {
 static TAGS: Schema = Schema {
     id: "tag",
     keys: keys::<TagRow>,
-    columns: &[Column::text("tag", "TAG"), Column::number("videos", "VIDEOS")],
+    columns: &[Column::text("tag", "TAG").elastic(), Column::number("videos", "VIDEOS")],
 };
 
-async fn list_tags(app: &App) -> anyhow::Result<Exit> {
+/// Lists the tags of the named videos, or else of all.
+async fn list_tags(names: &[String], app: &App) -> anyhow::Result<Exit> {
     TAGS.check(&app.style)?;
     let mut counts = BTreeMap::new();
-    let videos = ls::all_videos(&Default::default(), app).await?;
+    let videos = if names.is_empty() {
+        ls::all_videos(&Default::default(), app).await?
+    } else {
+        find_videos(names, app).await?
+    };
     for tag in videos.iter().flat_map(|video| &video.tags) {
         *counts.entry(tag_text(&tag.key, &tag.value)).or_default() += 1;
     }

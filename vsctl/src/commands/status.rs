@@ -5,7 +5,13 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::{Map, Value};
 use vs_client::cli::complete_hint;
-use vs_core::{error::Exit, id::NodeId, state::NodeState, text::sanitize, unit::human_duration};
+use vs_core::{
+    error::Exit,
+    id::NodeId,
+    state::NodeState,
+    text::{counted, sanitize},
+    unit::human_duration,
+};
 use vs_json::{
     cluster::{ClusterRow, NodeRow, fault_tolerance},
     values::Timestamp,
@@ -14,6 +20,7 @@ use vs_json::{
 use vs_wire::v1;
 
 use super::{
+    last_known::or_last_known,
     node::find::rows_with_latency,
     space::{SpaceRow, space_lines},
 };
@@ -25,7 +32,10 @@ use crate::{
         schema::{Schema, keys, row},
         style::Style,
     },
-    tables::{node::NODES, video::short_id},
+    tables::{
+        node::{NODES, age_of_figures},
+        video::short_id,
+    },
 };
 
 const AFTER_HELP: &str = "\
@@ -74,15 +84,23 @@ static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, colu
 /// Runs `vsctl status`.
 pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     STATUS.check(&app.style)?;
-    let mut answer = app.status().await?;
+    or_last_known(app, async |consistency| show(consistency, app).await).await
+}
+
+async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
+    let mut answer = app.status_with(consistency).await?;
     answer.nodes.retain(|node| !node.hidden);
     app.print_staleness(answer.age_ms);
+    if let Some(cluster) = answer.cluster.as_ref().filter(|_| app.style.is_on_screen()) {
+        for node in &mut answer.nodes {
+            node.set_status(cluster.shown_status(node));
+        }
+    }
 
     let row =
         StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
     let cluster = answer.cluster.unwrap_or_default();
-    output::item(&app.style, &STATUS, &row, |row, style| render_text(row, &cluster, style))?;
-    Ok(Exit::Ok)
+    output::item(&app.style, &STATUS, &row, |row, style| render_text(row, &cluster, style))
 }
 
 fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String {
@@ -96,7 +114,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
         text(row, "version"),
         text(row, "endpoint")
     )];
-    lines.push(show_quorum(cluster));
+    lines.push(show_quorum(cluster, style));
 
     let nodes = row["nodes"].as_array().cloned().unwrap_or_default();
     lines.push(format!("nodes     {}", count_nodes(&nodes)));
@@ -109,9 +127,19 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
         if counted.is_empty() { "none".to_owned() } else { counted.join(" · ") }
     ));
     lines.extend(space_lines(&row["space"], style));
+    if cluster.leader.is_none() && style.is_on_screen() {
+        lines.push(
+            "risk      unknown: without a leader, nothing counts or repairs missing copies"
+                .to_owned(),
+        );
+    }
     lines.push(format!("uploads   {} in flight", number(row, "open_sessions")));
 
     let mut text = lines.join("\n") + "\n\n" + &output::table(style, &NODES, &nodes);
+    if style.is_on_screen() {
+        text.extend(age_of_figures(&cluster.nodes, cluster.age_ms).map(|ages| ages + "\n"));
+    }
+
     let notes = row["notes"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let notes: String =
         notes.map(|note| format!("! {}\n", sanitize(&complete_hint(note)))).collect();
@@ -122,9 +150,12 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
 }
 
 /// One line on the leader, the voters and the elections.
-pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
-    let voters = cluster.voters;
-    let quorum = cluster.quorum;
+pub(super) fn show_quorum(cluster: &v1::ClusterState, style: &Style) -> String {
+    let voters = if style.is_on_screen() {
+        cluster.quorum_summary()
+    } else {
+        format!("voters {} · quorum {}", cluster.voters, cluster.quorum)
+    };
     let term = cluster.term;
     let leader = match cluster.leader {
         Some(leader) => format!("{} leads term {term}", NodeId(leader)),
@@ -132,11 +163,8 @@ pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
     };
     let ago = |ms| format!(", the last {} ago", human_duration(Duration::from_millis(ms)));
     let last = cluster.last_election_ms.map_or_else(String::new, ago);
-    let elections = format!("{} elections seen{last}", cluster.elections);
-    format!(
-        "quorum    {leader} · voters {voters} · quorum {quorum} · {} · {elections}",
-        fault_tolerance(cluster)
-    )
+    let elections = format!("{} seen{last}", counted(cluster.elections, "election"));
+    format!("quorum    {leader} · {voters} · {} · {elections}", fault_tolerance(cluster))
 }
 
 /// `2 up · 1 down (n3)`: lists the nodes that are not up.
@@ -225,7 +253,7 @@ uploads   0 in flight
 NODE  ADDR  ROLES  ZONE  STATE       DISK  CHUNKS  LATENCY  VERSION
 n1    –            –     up     0 B / 0 B       0        –  –
 n2    –            –     up     0 B / 0 B       0        –  –
-n3    –            –     down   0 B / 0 B       0        –  –
+n3    –            –     down           –       –        –  –
 
 ! replicas: 3 wanted, 1 node
 ";

@@ -114,12 +114,14 @@ static TRACKS: Schema = Schema {
         Column::custom("bitrate_bps", "BITRATE", |track, _| {
             human::bitrate(number(track, "bitrate_bps"))
         })
+        .minor()
         .right(),
         Column::bytes("bytes", "SIZE"),
-        Column::custom("derived_from", "DERIVED FROM", |track, _| show_sources(track)),
+        Column::custom("derived_from", "DERIVED FROM", |track, _| show_sources(track)).minor(),
         Column::custom("title", "DETAILS", |track, _| {
             non_empty(&track_details(track)).unwrap_or(human::NOTHING.to_owned())
-        }),
+        })
+        .elastic(),
     ],
 };
 

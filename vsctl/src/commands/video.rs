@@ -17,7 +17,9 @@ use vs_wire::v1;
 
 use super::{
     access::{login, owner, seen_by, viewers},
-    ls, marks, replace, reprocess, show,
+    ls, marks,
+    names::confirm_unless_all_found,
+    replace, reprocess, show,
     space::reclaim_time,
     stats,
     widening::asking_if_wider,
@@ -172,7 +174,7 @@ pub(crate) struct RmArgs {
 pub(crate) struct RestoreArgs {
     /// Ids, unique prefixes or exact titles
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::trash))]
-    ids: Vec<String>,
+    pub(super) ids: Vec<String>,
 }
 
 /// Remove videos for good; asks first
@@ -386,6 +388,7 @@ pub(super) async fn for_each_video(
     act: impl AsyncFn(String) -> Result<v1::Video, Failure>,
 ) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
+    confirm_unless_all_found(typed, app).await?;
 
     // Names are resolved before anything changes, since after a removal `@last` would be another
     // video.

@@ -2,8 +2,7 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use clap::{Args, ValueEnum};
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{Args, ValueEnum, ValueHint};
 use futures::future::join_all;
 use uuid::Uuid;
 use vs_core::{
@@ -81,7 +80,7 @@ pub(crate) struct ChaosArgs {
     faults: Vec<FaultKind>,
     /// The MP4 file to upload copies of [default: one made with ffmpeg]
     #[arg(long, alias = "film", value_name = "FILE")]
-    #[arg(add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(value_hint = ValueHint::FilePath)]
     video: Option<PathBuf>,
     /// Longest acceptable stall of reads and writes
     #[arg(long, value_name = "TIME", default_value = PAUSE_MAX, value_parser = duration)]

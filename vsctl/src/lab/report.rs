@@ -41,7 +41,7 @@ pub(crate) static PLANNED_FAULTS: Schema = Schema {
     columns: &[
         Column::text("fault", "FAULT"),
         Column::custom("nodes", "NODES", show_planned_nodes),
-        Column::text("what", "DETAILS"),
+        Column::text("what", "DETAILS").elastic(),
         Column::custom("lasts_ms", "LASTS", |fault, _| span(fault, "lasts_ms")).right(),
     ],
 };
@@ -96,7 +96,7 @@ static FAULTS: Schema = Schema {
         Column::custom("at_ms", "AT", |fault, _| span(fault, "at_ms")).right(),
         Column::text("fault", "FAULT"),
         Column::custom("nodes", "NODES", show_nodes),
-        Column::text("what", "DETAILS"),
+        Column::text("what", "DETAILS").minor().elastic(),
         Column::custom("lasted_ms", "FOR", |fault, _| span(fault, "lasted_ms")).right(),
         Column::custom("mended_ms", "HEALED", show_recovery).right(),
         Column::custom("write_pause_ms", "NO WRITE", |fault, _| pause(fault, "write_pause_ms"))

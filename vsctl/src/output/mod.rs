@@ -5,6 +5,7 @@
 //! - Control characters in titles, names and messages never reach the terminal.
 //! - A closed pipe is an [`io::Error`] of that kind, which ends the program silently.
 
+mod fit;
 pub(crate) mod formats;
 pub(crate) mod human;
 pub(crate) mod progress;
@@ -17,7 +18,7 @@ use std::io::{self, Write};
 
 use serde::Serialize;
 use serde_json::{Value, json};
-use vs_client::cli::OutputFormat;
+use vs_client::cli::{OutputFormat, wrap::wrap};
 
 use formats::escape_json;
 use schema::Schema;
@@ -70,7 +71,7 @@ pub(crate) fn item<T: Serialize>(
 
     let text = match style.format {
         OutputFormat::Table | OutputFormat::Wide if style.columns.is_empty() => {
-            render(&rows[0], style)
+            return write_sentences(style, &render(&rows[0], style));
         }
         OutputFormat::Json => pretty_json(&formats::select_keys(style, schema, &rows)[0])?,
         OutputFormat::Yaml => formats::yaml(&formats::select_keys(style, schema, &rows)[0]),
@@ -115,6 +116,11 @@ fn lines(style: &Style, schema: &Schema, rows: &[Value], headers: bool) -> anyho
 
 fn pretty_json(value: &Value) -> anyhow::Result<String> {
     Ok(escape_json(&serde_json::to_string_pretty(value)?) + "\n")
+}
+
+/// Writes text for people, wrapped at the width of the terminal unless `-o wide` is given.
+pub(crate) fn write_sentences(style: &Style, text: &str) -> anyhow::Result<()> {
+    write(&wrap(text, style.width.filter(|_| style.format != OutputFormat::Wide)))
 }
 
 /// Writes text to standard output and flushes it.

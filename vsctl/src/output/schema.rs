@@ -5,7 +5,7 @@ use serde_json::Value;
 use vs_core::error::{ErrorCode, Failure};
 pub(crate) use vs_json::values::{keys, row};
 
-use super::{human, style::Style};
+use super::{fit::Importance, human, style::Style};
 
 /// What a list holds.
 #[derive(Debug)]
@@ -66,6 +66,9 @@ pub(crate) struct Column {
     /// Shown only with `-o wide`, or when asked for by name.
     pub(crate) is_wide: bool,
     pub(crate) is_right: bool,
+    pub(super) importance: Importance,
+    /// Whether cells are free text, which may be shortened.
+    pub(super) is_elastic: bool,
     cell: Cell,
 }
 
@@ -81,7 +84,16 @@ enum Cell {
 
 impl Column {
     const fn new(key: &'static str, heading: &'static str, cell: Cell, is_right: bool) -> Self {
-        Self { key, heading, alias: None, is_wide: false, is_right, cell }
+        Self {
+            key,
+            heading,
+            alias: None,
+            is_wide: false,
+            is_right,
+            importance: Importance::Normal,
+            is_elastic: false,
+            cell,
+        }
     }
 
     /// A value as it is, aligned left.
@@ -126,6 +138,21 @@ impl Column {
     /// Adds another heading that `--columns` accepts.
     pub(crate) const fn alias(self, heading: &'static str) -> Self {
         Self { alias: Some(heading), ..self }
+    }
+
+    /// Keeps the column in any terminal, as the first one always is.
+    pub(crate) const fn essential(self) -> Self {
+        Self { importance: Importance::Essential, ..self }
+    }
+
+    /// Makes the column one of the first that a narrow terminal drops.
+    pub(crate) const fn minor(self) -> Self {
+        Self { importance: Importance::Minor, ..self }
+    }
+
+    /// Lets a narrow terminal shorten the cells.
+    pub(crate) const fn elastic(self) -> Self {
+        Self { is_elastic: true, ..self }
     }
 
     /// Aligns the column right.

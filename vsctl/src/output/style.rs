@@ -16,12 +16,19 @@ pub(crate) struct Style {
     pub(crate) color: bool,
     pub(crate) quiet: bool,
     pub(crate) now_ms: u64,
+    /// The width of the terminal, or `None` in a pipe.
+    pub(crate) width: Option<usize>,
 }
 
 impl Style {
     /// Whether the result is a table or other text for people, and not data for programs.
     pub(crate) fn is_for_people(&self) -> bool {
         matches!(self.format, OutputFormat::Table | OutputFormat::Wide)
+    }
+
+    /// Whether a person reads the result on a terminal. Scripts parse the same tables from a pipe.
+    pub(crate) fn is_on_screen(&self) -> bool {
+        self.is_for_people() && self.width.is_some()
     }
 
     /// Whether messages alone tell the result: neither data nor columns were asked for.
@@ -46,5 +53,6 @@ pub(crate) fn test_style(format: OutputFormat) -> Style {
         color: false,
         quiet: false,
         now_ms: 1_700_000_190_000,
+        width: None,
     }
 }

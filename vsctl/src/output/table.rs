@@ -1,18 +1,18 @@
 //! Tables, aligned by the width of characters on a terminal.
 
 use serde_json::Value;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 use vs_client::cli::OutputFormat;
 
 use super::{
+    fit::{GAP, Importance, Slot, fit},
     human::display_value,
     schema::{Column, Schema},
     style::Style,
 };
 
-/// Widest cell of a table that is not wide, in terminal columns.
+/// The widest cell in a pipe, except in the last column and with `-o wide`.
 const CELL_COLUMNS_MAX: usize = 48;
-const GAP: &str = "  ";
 
 /// The table as text; only the header when there are no rows.
 pub(crate) fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bool) -> String {
@@ -21,39 +21,51 @@ pub(crate) fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bo
     if headers {
         lines.push(columns.iter().map(VisibleColumn::heading).collect());
     }
+    lines.extend(
+        rows.iter().map(|row| columns.iter().map(|column| column.show(row, style)).collect()),
+    );
 
-    let width_max = if style.format == OutputFormat::Wide { usize::MAX } else { CELL_COLUMNS_MAX };
-    lines.extend(rows.iter().map(|row| {
-        columns.iter().map(|column| fit(&column.show(row, style), width_max)).collect()
-    }));
-
-    let widths: Vec<_> = (0..columns.len())
-        .map(|at| lines.iter().map(|line| line[at].width()).max().unwrap_or(0))
-        .collect();
+    let slots = slots(style, &columns, &lines);
     let mut text = String::new();
-    for (no, cells) in lines.iter().enumerate() {
-        let is_header = headers && no == 0;
-        text.push_str(&line(style, &columns, &widths, cells, is_header));
+    for (number, cells) in lines.iter().enumerate() {
+        let mut line = String::new();
+        for slot in &slots {
+            let cell = shorten(&cells[slot.index], slot.width);
+            let pad = " ".repeat(slot.width.saturating_sub(cell.width()));
+            let painted = paint(style, &cell, headers && number == 0);
+            line += &if columns[slot.index].is_right() { pad + &painted } else { painted + &pad };
+            line += GAP;
+        }
+        text.extend([line.trim_end(), "\n"]);
     }
     text
 }
 
-fn line(
-    style: &Style,
-    columns: &[VisibleColumn],
-    widths: &[usize],
-    cells: &[String],
-    is_header: bool,
-) -> String {
-    let mut line = String::new();
-    for (at, (cell, column)) in cells.iter().zip(columns).enumerate() {
-        let pad = " ".repeat(widths[at].saturating_sub(cell.width()));
-        let painted = paint(style, cell, is_header);
-        let cell = if column.is_right() { pad + &painted } else { painted + &pad };
-        line.push_str(&cell);
-        line.push_str(GAP);
+/// Measures the columns, and fits them to the terminal if there is one. Columns that were asked for by name stay.
+fn slots(style: &Style, columns: &[VisibleColumn], lines: &[Vec<String>]) -> Vec<Slot> {
+    let mut slots = Vec::new();
+    for (index, column) in columns.iter().enumerate() {
+        let width = lines.iter().map(|cells| cells[index].width()).max().unwrap_or(0);
+        let (importance, is_elastic) = match column {
+            VisibleColumn::Known(column) if index > 0 && style.columns.is_empty() => {
+                (column.importance, column.is_elastic)
+            }
+            VisibleColumn::Known(column) => (Importance::Essential, column.is_elastic),
+            VisibleColumn::Key(_) => (Importance::Essential, false),
+        };
+        slots.push(Slot { index, width, importance, is_elastic });
     }
-    line.trim_end().to_owned() + "\n"
+
+    match style.width {
+        _ if style.format == OutputFormat::Wide => {}
+        Some(terminal_width) => fit(&mut slots, terminal_width),
+        None => {
+            for slot in slots.iter_mut().rev().skip(1) {
+                slot.width = slot.width.min(CELL_COLUMNS_MAX);
+            }
+        }
+    }
+    slots
 }
 
 /// The ANSI colour of a word that stands for a state.
@@ -125,16 +137,15 @@ fn columns<'a>(style: &'a Style, schema: &Schema) -> Vec<VisibleColumn<'a>> {
 }
 
 /// Shortens a cell that is too wide, and ends it with an ellipsis.
-fn fit(cell: &str, columns_max: usize) -> String {
+pub(crate) fn shorten(cell: &str, columns_max: usize) -> String {
     if cell.width() <= columns_max {
         return cell.to_owned();
     }
-    let mut used = 0;
-    let kept = cell.chars().take_while(|char| {
-        used += char.width().unwrap_or(0);
-        used < columns_max
-    });
-    kept.collect::<String>() + "…"
+
+    // The width of an emoji is not the sum of those of its characters.
+    let starts = cell.char_indices().map(|(at, _)| &cell[..at]);
+    let longest = starts.take_while(|start| start.width() < columns_max).last();
+    format!("{}…", longest.unwrap_or_default())
 }
 
 #[cfg(test)]
@@ -143,8 +154,8 @@ mod tests {
 
     #[test]
     fn truncates_cells_by_display_width() {
-        assert_eq!(fit("short", 5), "short");
-        assert_eq!(fit("shorter", 5), "shor…");
-        assert_eq!(fit("名前名前", 5), "名前…");
+        assert_eq!(shorten("short", 5), "short");
+        assert_eq!(shorten("shorter", 5), "shor…");
+        assert_eq!(shorten("名前名前", 5), "名前…");
     }
 }

@@ -17,7 +17,7 @@ pub(crate) static ACCOUNTS: Schema = Schema {
     id: "name",
     keys: keys::<AccountRow>,
     columns: &[
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").elastic(),
         Column::text("role", "ROLE"),
         Column::custom("has_password", "PASSWORD", |account, _| {
             if account["has_password"] == true { "set" } else { human::NOTHING }.to_owned()
@@ -27,8 +27,8 @@ pub(crate) static ACCOUNTS: Schema = Schema {
         Column::text("issuer", "PROVIDER").wide(),
         Column::text("display_name", "SHOWN AS").wide(),
         Column::custom("groups", "GROUPS", |account, _| comma_separated(account, "groups")).wide(),
-        Column::time("created_at", "CREATED"),
-        Column::custom("only", "SEES", show_limit),
+        Column::time("created_at", "CREATED").minor(),
+        Column::custom("only", "SEES", show_limit).elastic(),
     ],
 };
 
@@ -44,8 +44,9 @@ pub(crate) static GROUPS: Schema = Schema {
     id: "name",
     keys: keys::<GroupRow>,
     columns: &[
-        Column::text("name", "NAME"),
-        Column::custom("members", "MEMBERS", |group, _| comma_separated(group, "members")),
+        Column::text("name", "NAME").elastic(),
+        Column::custom("members", "MEMBERS", |group, _| comma_separated(group, "members"))
+            .elastic(),
         Column::time("created_at", "CREATED").wide(),
     ],
 };
@@ -80,11 +81,13 @@ pub(crate) static TOKENS: Schema = Schema {
     columns: &[
         Column::text("id", "ID"),
         Column::text("kind", "KIND"),
-        Column::text("state", "STATE"),
-        Column::text("user", "USER"),
-        Column::custom("scopes", "SCOPES", |token, _| comma_separated(token, "scopes")),
+        Column::text("state", "STATE").essential(),
+        Column::text("user", "USER").elastic(),
+        Column::custom("scopes", "SCOPES", |token, _| comma_separated(token, "scopes"))
+            .minor()
+            .elastic(),
         Column::time("expires_at", "EXPIRES"),
-        Column::text("label", "LABEL"),
+        Column::text("label", "LABEL").elastic(),
         Column::text("video_id", "VIDEO").wide(),
         Column::text("folder", "FOLDER").wide(),
         Column::text("channel_id", "CHANNEL").wide(),
@@ -115,13 +118,13 @@ pub(crate) static AUDIT: Schema = Schema {
     keys: keys::<AuditRow>,
     columns: &[
         Column::time("at", "WHEN"),
-        Column::text("user", "USER"),
+        Column::text("user", "USER").elastic(),
         Column::text("token", "TOKEN").wide(),
-        Column::text("from", "FROM"),
+        Column::text("from", "FROM").minor(),
         Column::text("node", "NODE").wide(),
-        Column::text("action", "ACTION"),
-        Column::custom("outcome", "OUTCOME", show_outcome),
-        Column::text("subject", "SUBJECT"),
+        Column::text("action", "ACTION").essential().elastic(),
+        Column::custom("outcome", "OUTCOME", show_outcome).essential(),
+        Column::text("subject", "SUBJECT").elastic(),
     ],
 };
 

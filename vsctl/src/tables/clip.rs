@@ -9,7 +9,7 @@ pub(crate) static CLIPS: Schema = Schema {
     keys: keys::<ClipRow>,
     columns: &[
         Column::text("video_id", "ID"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::duration("start_ms", "FROM"),
         Column::duration("end_ms", "TO"),
         Column::text("uncut_id", "UNCUT"),
@@ -21,7 +21,7 @@ pub(crate) static REPLACEMENTS: Schema = Schema {
     keys: keys::<ReplacementRow>,
     columns: &[
         Column::text("video_id", "ID"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::text("former_id", "FORMER"),
     ],
 };

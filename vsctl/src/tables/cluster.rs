@@ -6,7 +6,7 @@ use vs_json::{
     cluster::{ClusterRow, MemberRow},
     values::{node_name, non_empty},
 };
-use vs_wire::v1;
+use vs_wire::{MemberStatus, v1};
 
 use crate::output::{
     human::{self, comma_separated, text},
@@ -25,21 +25,44 @@ pub(crate) static MEMBERS: Schema = Schema {
     columns: &[
         Column::text("id", "NODE"),
         Column::text("addr", "ADDR").wide(),
-        Column::custom("state", "STATE", |member, _| text(member, "state").to_uppercase()),
-        Column::text("term", "TERM"),
-        Column::text("last", "LAST"),
-        Column::text("commit", "COMMIT"),
-        Column::text("applied", "APPLIED"),
-        Column::text("match", "MATCH"),
-        Column::text("lag", "LAG"),
+        Column::custom("state", "STATE", |member, _| text(member, "state").to_uppercase())
+            .essential(),
+        Column::custom("term", "TERM", |member, style| show_if_up(member, "term", style)),
+        Column::custom("last", "LAST", |member, style| show_if_up(member, "last", style)).minor(),
+        Column::custom("commit", "COMMIT", |member, style| show_if_up(member, "commit", style)),
+        Column::custom("applied", "APPLIED", |member, style| show_if_up(member, "applied", style))
+            .minor(),
+        Column::custom("match", "MATCH", |member, style| show_replication(member, "match", style))
+            .minor(),
+        Column::custom("lag", "LAG", |member, style| show_replication(member, "lag", style)),
         Column::custom("heartbeat_ms", "HEARTBEAT", show_heartbeat),
     ],
 };
 
-fn show_heartbeat(member: &Value, _: &Style) -> String {
-    member["heartbeat_ms"]
-        .as_u64()
-        .map_or_else(|| human::NOTHING.to_owned(), |ms| format!("{ms} ms"))
+/// Shows a figure of a member's log, which is unknown while the member does not answer.
+fn show_if_up(member: &Value, key: &str, style: &Style) -> String {
+    if !style.is_on_screen() || MemberStatus::from_name(&text(member, "state")).is_up() {
+        text(member, key)
+    } else {
+        human::NOTHING.to_owned()
+    }
+}
+
+/// Shows a figure that only a member with a leader has.
+fn show_replication(member: &Value, key: &str, style: &Style) -> String {
+    if style.is_on_screen() && member["state"] == MemberStatus::Candidate.as_str() {
+        human::NOTHING.to_owned()
+    } else {
+        show_if_up(member, key, style)
+    }
+}
+
+fn show_heartbeat(member: &Value, style: &Style) -> String {
+    match member["heartbeat_ms"].as_u64() {
+        None => human::NOTHING.to_owned(),
+        Some(ms) if ms < 10_000 || !style.is_on_screen() => format!("{ms} ms"),
+        Some(ms) => format!("{} ago", human::length(ms)),
+    }
 }
 
 row! {
@@ -61,8 +84,8 @@ pub(crate) static MEMBERSHIPS: Schema = Schema {
         Column::text("id", "NODE"),
         Column::text("addr", "ADDR"),
         Column::custom("voter", "RAFT ROLE", show_raft_role).alias("MEMBER"),
-        Column::text("state", "STATE"),
-        Column::custom("roles", "ROLES", |member, _| comma_separated(member, "roles")),
+        Column::text("state", "STATE").essential(),
+        Column::custom("roles", "ROLES", |member, _| comma_separated(member, "roles")).minor(),
         Column::text("zone", "ZONE"),
     ],
 };
@@ -88,7 +111,7 @@ pub(crate) static SNAPSHOTS: Schema = Schema {
         Column::text("node", "NODE"),
         Column::number("index", "INDEX"),
         Column::bytes("bytes", "SIZE"),
-        Column::text("why", "ERROR").alias("WHY NOT"),
+        Column::text("why", "ERROR").essential().elastic().alias("WHY NOT"),
     ],
 };
 
@@ -116,8 +139,9 @@ pub(crate) static REPLICAS: Schema = Schema {
         Column::custom("same", "SAME", show_same),
         Column::number("records", "RECORDS"),
         Column::custom("chain", "CHAIN", |replica, style| show_digest(replica, "chain", style)),
-        Column::custom("state", "STATE", |replica, style| show_digest(replica, "state", style)),
-        Column::text("why", "ERROR").alias("WHY NOT"),
+        Column::custom("state", "STATE", |replica, style| show_digest(replica, "state", style))
+            .essential(),
+        Column::text("why", "ERROR").essential().elastic().alias("WHY NOT"),
     ],
 };
 

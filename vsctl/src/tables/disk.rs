@@ -12,14 +12,14 @@ pub(crate) static DISKS: Schema = Schema {
         Column::text("id", "DIR"),
         Column::text("node", "NODE"),
         Column::text("disk", "DISK"),
-        Column::text("state", "STATE"),
+        Column::text("state", "STATE").essential(),
         Column::bytes("total_bytes", "SIZE").wide(),
         Column::bytes("chunk_bytes", "USED"),
         Column::bytes("room_bytes", "ROOM"),
         Column::number("damaged_chunks", "DAMAGED").wide(),
         Column::number("healed_chunks", "HEALED"),
-        Column::number("sole_videos", "ONLY HERE"),
-        Column::text("path", "PATH"),
+        Column::number("sole_videos", "ONLY HERE").essential(),
+        Column::text("path", "PATH").essential().elastic(),
     ],
 };
 
@@ -37,6 +37,6 @@ pub(crate) static DISK_VIDEOS: Schema = Schema {
     columns: &[
         Column::text("id", "ID"),
         Column::bytes("logical_bytes", "SIZE"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
     ],
 };

@@ -65,7 +65,7 @@ pub(crate) static EVENTS: Schema = Schema {
         Column::text("id", "ID"),
         Column::time("time", "WHEN"),
         Column::text("type", "TYPE"),
-        Column::text("subject", "SUBJECT"),
+        Column::text("subject", "SUBJECT").elastic(),
     ],
 };
 
@@ -115,14 +115,14 @@ pub(crate) static NOTIFIERS: Schema = Schema {
     id: "name",
     keys: keys::<NotifierRow>,
     columns: &[
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").elastic(),
         Column::text("kind", "KIND"),
-        Column::text("state", "STATE"),
+        Column::text("state", "STATE").essential(),
         Column::text("titles", "TITLES").wide(),
         Column::number("open_problems", "OPEN"),
         Column::number("delivered", "SENT"),
         Column::number("failures", "FAILURES"),
-        Column::text("error", "ERROR"),
+        Column::text("error", "ERROR").essential().elastic(),
     ],
 };
 
@@ -131,14 +131,16 @@ pub(crate) static SINKS: Schema = Schema {
     keys: keys::<SinkRow>,
     columns: &[
         Column::text("name", "SINK"),
-        Column::text("state", "STATE"),
+        Column::text("state", "STATE").essential(),
         Column::number("lag", "LAG"),
-        Column::number("delivered", "DELIVERED"),
+        Column::number("delivered", "DELIVERED").minor(),
         Column::number("failures", "FAILURES"),
         Column::number("skipped", "SKIPPED"),
         Column::text("position", "POSITION").wide(),
-        Column::custom("types", "TYPES", |sink, _| comma_separated(sink, "types")),
-        Column::text("url", "URL"),
+        Column::custom("types", "TYPES", |sink, _| comma_separated(sink, "types"))
+            .minor()
+            .elastic(),
+        Column::text("url", "URL").elastic(),
     ],
 };
 

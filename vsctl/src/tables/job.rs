@@ -23,16 +23,16 @@ pub(crate) static JOBS: Schema = Schema {
     keys: || keys_and::<JobRow>("reads_failed"),
     columns: &[
         Column::text("id", "JOB"),
-        Column::text("kind", "KIND"),
-        Column::text("state", "STATE"),
+        Column::text("kind", "KIND").minor(),
+        Column::text("state", "STATE").essential(),
         Column::custom("bytes_done", "PROGRESS", show_progress).right(),
         Column::custom("chunks_done", "CHUNKS", show_chunks).right().wide(),
         Column::text("after", "WAITS FOR").wide(),
-        Column::custom("rate_bytes_per_s", "RATE", show_rate).right(),
+        Column::custom("rate_bytes_per_s", "RATE", show_rate).minor().right(),
         Column::duration("eta_ms", "ETA"),
         Column::time("began_at", "BEGAN"),
         Column::time("ended_at", "ENDED").wide(),
-        Column::text("what", "DESCRIPTION"),
+        Column::text("what", "DESCRIPTION").essential().elastic(),
     ],
 };
 
@@ -61,7 +61,10 @@ row! {
 pub(crate) static JOB_EVENTS: Schema = Schema {
     id: "at",
     keys: keys::<JobEventRow>,
-    columns: &[Column::time("at", "WHEN"), Column::text("text", "DESCRIPTION").alias("WHAT")],
+    columns: &[
+        Column::time("at", "WHEN"),
+        Column::text("text", "DESCRIPTION").essential().elastic().alias("WHAT"),
+    ],
 };
 
 /// Lines for the current job and what waits. The first word of each is padded to `first_width`.

@@ -235,14 +235,14 @@ pub(crate) static CHUNK_LOCATIONS: Schema = Schema {
         })
         .wide(),
         Column::custom("hash", "CHUNK", show_hash),
-        Column::bytes("bytes", "SIZE"),
+        Column::bytes("bytes", "SIZE").minor(),
         Column::number("epoch", "EPOCH").wide(),
         Column::custom("places", "ASSIGNED TO", |chunk, _| {
             joined(&chunk["places"], human::display_value)
         }),
-        Column::custom("displaced", "HANDOFFS", show_handoffs).alias("STAND-INS"),
-        Column::custom("newer", "NEWER LAYOUT", show_newer_layouts),
-        Column::custom("holders", "FOUND ON", show_holders).alias("HELD BY"),
+        Column::custom("displaced", "HANDOFFS", show_handoffs).minor().alias("STAND-INS"),
+        Column::custom("newer", "NEWER LAYOUT", show_newer_layouts).minor(),
+        Column::custom("holders", "FOUND ON", show_holders).essential().alias("HELD BY"),
     ],
 };
 

@@ -18,9 +18,9 @@ pub(crate) static FOLDERS: Schema = Schema {
     id: "path",
     keys: keys::<FolderRow>,
     columns: &[
-        Column::text("path", "FOLDER"),
+        Column::text("path", "FOLDER").elastic(),
         Column::number("videos", "VIDEOS"),
-        Column::custom("viewers", "VIEWERS", show_viewers),
+        Column::custom("viewers", "VIEWERS", show_viewers).elastic(),
         Column::text("cover_id", "COVER").wide(),
     ],
 };
@@ -33,7 +33,7 @@ pub(crate) static SERIES: Schema = Schema {
     id: "name",
     keys: keys::<SeriesRow>,
     columns: &[
-        Column::text("name", "SERIES"),
+        Column::text("name", "SERIES").elastic(),
         Column::number("seasons", "SEASONS"),
         Column::number("episodes", "EPISODES"),
         Column::number("watched", "WATCHED"),
@@ -46,10 +46,10 @@ pub(crate) static EPISODES: Schema = Schema {
     keys: keys::<VideoRow>,
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::duration("duration_ms", "LENGTH"),
         Column::custom("watched", "WATCHED", show_progress),
-        Column::text("folder", "FOLDER"),
+        Column::text("folder", "FOLDER").elastic(),
         Column::time("recorded_at", "RECORDED").wide(),
     ],
 };
@@ -59,11 +59,11 @@ pub(crate) static PLAYLISTS: Schema = Schema {
     keys: keys::<PlaylistRow>,
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("name", "NAME"),
+        Column::text("name", "NAME").essential().elastic(),
         Column::number("videos", "VIDEOS"),
         Column::duration("duration_ms", "LENGTH"),
         Column::text("owner", "OWNER"),
-        Column::custom("viewers", "VIEWERS", show_playlist_viewers),
+        Column::custom("viewers", "VIEWERS", show_playlist_viewers).elastic(),
         Column::time("changed_at", "CHANGED").wide(),
     ],
 };

@@ -18,8 +18,8 @@ pub(crate) static STREAMS: Schema = Schema {
     keys: keys::<StreamRow>,
     columns: &[
         Column::custom("video_id", "ID", |row, _| short_id(&text(row, "video_id")).to_owned()),
-        Column::text("title", "TITLE"),
-        Column::custom("state", "STATE", show_state),
+        Column::text("title", "TITLE").essential().elastic(),
+        Column::custom("state", "STATE", show_state).essential(),
         Column::number("viewers", "VIEWERS"),
         Column::number("peak_viewers", "PEAK").wide(),
         Column::duration("duration_ms", "LENGTH"),
@@ -48,11 +48,11 @@ pub(crate) static CHANNELS: Schema = Schema {
     keys: keys::<ChannelRow>,
     columns: &[
         Column::custom("id", "ID", |row, _| short_id(&text(row, "id")).to_owned()),
-        Column::text("name", "NAME"),
-        Column::text("folder", "FOLDER"),
+        Column::text("name", "NAME").essential().elastic(),
+        Column::text("folder", "FOLDER").elastic(),
         Column::text("owner", "OWNER").wide(),
-        Column::text("state", "STATE"),
-        Column::text("title", "STREAM"),
+        Column::text("state", "STATE").essential(),
+        Column::text("title", "STREAM").elastic(),
         Column::time("starts_at", "SCHEDULED"),
         Column::text("watch_url", "PAGE").wide(),
     ],
@@ -68,8 +68,8 @@ pub(crate) static MESSAGES: Schema = Schema {
         Column::custom("position_ms", "AT", |row, _| format_length(number(row, "position_ms")))
             .right(),
         Column::time("posted_at", "POSTED").wide(),
-        Column::text("author", "AUTHOR"),
-        Column::text("text", "TEXT"),
+        Column::text("author", "AUTHOR").elastic(),
+        Column::text("text", "TEXT").essential().elastic(),
     ],
 };
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use vs_core::id::JobId;
+use vs_core::{id::JobId, state::NodeState, unit::human_duration};
 use vs_json::{
     cluster::{MemberRow, NodeRow},
     values::{Timestamp, node_name},
@@ -22,14 +22,14 @@ pub(crate) static NODES: Schema = Schema {
     columns: &[
         Column::custom("id", "NODE", show_node_id),
         Column::text("addr", "ADDR"),
-        Column::custom("roles", "ROLES", |node, _| comma_separated(node, "roles")),
-        Column::text("zone", "ZONE"),
-        Column::text("state", "STATE"),
+        Column::custom("roles", "ROLES", |node, _| comma_separated(node, "roles")).minor(),
+        Column::text("zone", "ZONE").minor(),
+        Column::text("state", "STATE").essential(),
         Column::number("weight", "WEIGHT").wide(),
         Column::custom("disk_used_bytes", "DISK", show_disk).right(),
-        Column::number("chunks", "CHUNKS"),
+        Column::custom("chunks", "CHUNKS", show_chunks).right(),
         Column::custom("latency_ms", "LATENCY", show_latency).right(),
-        Column::text("version", "VERSION"),
+        Column::text("version", "VERSION").minor(),
     ],
 };
 
@@ -86,8 +86,34 @@ fn show_node_id(node: &Value, _: &Style) -> String {
     }
 }
 
+/// Whether the zeros of a node only mean that no heartbeat of it is known.
+fn is_unreported(node: &Value) -> bool {
+    !NodeState::from_name(&text(node, "state")).is_up()
+        && node["state"] != NodeState::Out.as_str()
+        && number(node, "disk_total_bytes") == 0
+}
+
+pub(crate) fn show_chunks(node: &Value, _: &Style) -> String {
+    if is_unreported(node) { human::NOTHING.to_owned() } else { text(node, "chunks") }
+}
+
+/// Says how old the figures of silent nodes are. `age_ms` is that of the whole list.
+pub(crate) fn age_of_figures(nodes: &[v1::NodeInfo], age_ms: Option<u64>) -> Option<String> {
+    let mut ages = Vec::new();
+    for node in nodes.iter().filter(|node| !node.status().is_up() && !node.is_removed()) {
+        let Some(heard_ms) = node.heard_ms else { continue };
+        let age = Duration::from_secs(heard_ms.saturating_add(age_ms.unwrap_or(0)) / 1_000);
+        ages.push(format!("{} as of {} ago", node_name(node.id), human_duration(age)));
+    }
+    (!ages.is_empty()).then(|| ages.join(", "))
+}
+
 /// The used and the total size of a node's disks.
 pub(crate) fn show_disk(node: &Value, style: &Style) -> String {
+    if is_unreported(node) {
+        return human::NOTHING.to_owned();
+    }
+
     let used = number(node, "disk_used_bytes");
     let total = number(node, "disk_total_bytes");
     format!("{} / {}", human::bytes(style, used), human::bytes(style, total))

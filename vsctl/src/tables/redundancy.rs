@@ -16,18 +16,18 @@ pub(crate) static REDUNDANCIES: Schema = Schema {
     keys: keys::<RedundancyRow>,
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)),
         Column::custom("wanted", "TARGET", show_target),
         Column::text("chosen", "REQUESTED").wide(),
         Column::number("views", "VIEWS").wide(),
         Column::duration("age_ms", "AGE").wide(),
-        Column::bytes("logical_bytes", "SIZE"),
-        Column::bytes("physical_bytes", "STORED"),
+        Column::bytes("logical_bytes", "SIZE").minor(),
+        Column::bytes("physical_bytes", "STORED").minor(),
         Column::bytes("wanted_bytes", "TARGET SIZE").wide().alias("WOULD BE"),
         Column::number("stand_ins", "HANDOFFS").wide().alias("STAND-INS"),
         Column::number("owed", "MISSING").wide(),
-        Column::custom("why", "WHY", show_reason),
+        Column::custom("why", "WHY", show_reason).elastic(),
     ],
 };
 
@@ -94,7 +94,7 @@ pub(crate) static EFFICIENCIES: Schema = Schema {
     columns: &[
         Column::text("mode", "MODE"),
         Column::custom("overhead", "OVERHEAD", |scheme, _| times(scheme, "overhead")).right(),
-        Column::bytes("chunk_bytes", "PER 2 MiB CHUNK"),
+        Column::bytes("chunk_bytes", "PER 2 MiB CHUNK").minor(),
         Column::number("losses_tolerated", "LOSSES"),
         Column::number("videos", "VIDEOS"),
         Column::bytes("logical_bytes", "SIZE"),

@@ -40,9 +40,9 @@ pub(crate) static FOUND_VIDEOS: Schema = Schema {
     keys: || [keys::<FoundRow>(), vec!["start_ms".to_owned(), "excerpt".to_owned()]].concat(),
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::custom("status", "STATUS", show_status).wide(),
-        Column::duration("duration_ms", "LENGTH"),
+        Column::duration("duration_ms", "LENGTH").minor(),
         Column::number("views", "VIEWS").wide(),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE").wide(),
@@ -53,8 +53,8 @@ pub(crate) static FOUND_VIDEOS: Schema = Schema {
         Column::custom("tags", "TAGS", show_tags).wide(),
         Column::custom("start_ms", "AT", |row, _| start_of(row).unwrap_or(NOTHING.to_owned()))
             .right(),
-        Column::text("excerpt", "EXCERPT"),
-        Column::custom("hits", "ALSO AT", show_further_starts),
+        Column::text("excerpt", "EXCERPT").essential().elastic(),
+        Column::custom("hits", "ALSO AT", show_further_starts).minor().elastic(),
     ],
 };
 
@@ -91,7 +91,7 @@ pub(crate) static INDEXES: Schema = Schema {
     columns: &[
         Column::text("node", "NODE"),
         Column::text("engine", "ENGINE"),
-        Column::text("state", "STATE"),
+        Column::text("state", "STATE").essential(),
         Column::number("videos", "VIDEOS"),
         Column::number("incomplete", "INCOMPLETE"),
         Column::bytes("bytes", "SIZE"),

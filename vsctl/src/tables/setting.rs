@@ -63,11 +63,15 @@ pub(crate) static SETTINGS: Schema = Schema {
     keys,
     columns: &[
         Column::text("name", "SETTING"),
-        Column::custom("value_ms", "VALUE", |setting, _| show(setting, "value")).right(),
-        Column::custom("default_ms", "DEFAULT", |setting, _| show(setting, "default")).right(),
+        Column::custom("value_ms", "VALUE", |setting, _| show(setting, "value"))
+            .essential()
+            .right(),
+        Column::custom("default_ms", "DEFAULT", |setting, _| show(setting, "default"))
+            .minor()
+            .right(),
         Column::custom("min_ms", "MIN", |setting, _| show(setting, "min")).right().wide(),
         Column::custom("max_ms", "MAX", |setting, _| show(setting, "max")).right().wide(),
-        Column::text("about", "ABOUT"),
+        Column::text("about", "ABOUT").elastic(),
     ],
 };
 

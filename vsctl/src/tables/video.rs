@@ -27,10 +27,10 @@ pub(crate) static VIDEOS: Schema = Schema {
     keys: keys::<VideoRow>,
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("title", "TITLE"),
-        Column::custom("status", "STATUS", show_status),
+        Column::text("title", "TITLE").essential().elastic(),
+        Column::custom("status", "STATUS", show_status).essential(),
         Column::duration("duration_ms", "LENGTH"),
-        Column::number("views", "VIEWS"),
+        Column::number("views", "VIEWS").minor(),
         Column::custom("scheme", "SCHEME", |video, _| scheme_text(video)).wide(),
         Column::bytes("logical_bytes", "SIZE"),
         Column::bytes("physical_bytes", "STORED").wide(),
@@ -38,7 +38,7 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::time("created_at", "CREATED"),
         Column::time("recorded_at", "RECORDED").wide(),
         Column::text("owner", "OWNER").wide(),
-        Column::custom("tags", "TAGS", show_tags),
+        Column::custom("tags", "TAGS", show_tags).minor().elastic(),
     ],
 };
 
@@ -82,8 +82,8 @@ pub(crate) static SESSIONS: Schema = Schema {
     keys: keys::<SessionRow>,
     columns: &[
         Column::custom("id", "ID", show_id),
-        Column::text("state", "STATE"),
-        Column::text("file_name", "FILE"),
+        Column::text("state", "STATE").essential(),
+        Column::text("file_name", "FILE").essential().elastic(),
         Column::custom("durable_bytes", "RECEIVED", show_received).right(),
         Column::text("video_id", "VIDEO").wide(),
         Column::text("node", "NODE").wide(),
@@ -148,6 +148,13 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         style.exact_bytes = true;
         style.columns = vec!["size".to_owned(), "id".to_owned()];
         assert_eq!(shown(&style), "1503238553  8f3c2a1e\n1503238553  aaaaaaaa\n");
+    }
+
+    #[test]
+    fn every_column_can_be_sorted_by_its_heading() {
+        for column in VIDEOS.columns {
+            assert!(vs_json::filter::Sort::parse(column.heading).is_ok(), "{}", column.heading);
+        }
     }
 
     #[test]

@@ -66,10 +66,10 @@ async fn layout_balance_compares_data_with_weights() {
     fake.state().nodes[2].chunk_bytes = 200 << 20;
     let output = fake.run(&["layout", "balance"]).await;
     let expected = "\
-NODE  SLOTS   IDEAL  ACTUAL  DEVIATION     STORED       DISK
-n1        4  33.3 %  25.0 %    -25.0 %  100.0 MiB  0 B / 0 B
-n2        4  33.3 %  25.0 %    -25.0 %  100.0 MiB  0 B / 0 B
-n3        4  33.3 %  50.0 %    +50.0 %  200.0 MiB  0 B / 0 B
+NODE  SLOTS   IDEAL  ACTUAL  DEVIATION     STORED  DISK
+n1        4  33.3 %  25.0 %    -25.0 %  100.0 MiB     –
+n2        4  33.3 %  25.0 %    -25.0 %  100.0 MiB     –
+n3        4  33.3 %  50.0 %    +50.0 %  200.0 MiB     –
 epoch 1 · standard deviation over mean: 35.4 %
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");

@@ -1,10 +1,13 @@
 //! What a running node tells the leader of itself with each heartbeat.
 
-use std::sync::Arc;
+use std::{
+    sync::{Arc, Weak},
+    time::Instant,
+};
 
-use vs_client::cli::file_system::failure_domains_of;
+use vs_client::{cli::file_system::failure_domains_of, connect::traffic};
 use vs_wire::v1;
-use vsd_base::config::Config;
+use vsd_base::{config::Config, system::as_millis};
 use vsd_cluster::disks::keeper::DiskKeeper;
 use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::meta::table::Role;
@@ -13,12 +16,15 @@ use vsd_live::presence::Presence;
 use vsd_meta::meta::cluster_view::NodeInfoSource;
 use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkStore};
 
+use crate::port::gate::Gate;
+
 /// What this node reports of its disks and roles.
 pub(super) fn local_node_info(
     store: &Arc<ChunkStore>,
     disks: Arc<DiskKeeper>,
     reserve: &Arc<MetaReserve>,
     presence: Arc<Presence>,
+    gate: Weak<Gate>,
     config: &Config,
 ) -> NodeInfoSource {
     let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
@@ -30,6 +36,7 @@ pub(super) fn local_node_info(
     let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
     let file_systems: Vec<_> = folders.flat_map(|folder| failure_domains_of(&folder)).collect();
     let reserve = reserve.clone();
+    let started = Instant::now();
 
     Box::new(move || {
         let (total, free) = store.space();
@@ -38,7 +45,16 @@ pub(super) fn local_node_info(
         let chunk_bytes =
             disks.dirs.iter().map(|dir| dir.chunk_bytes).sum::<u64>() - disks.mirror_bytes;
 
+        let activity = v1::Activity {
+            uptime_ms: as_millis(started.elapsed()),
+            received_bytes: traffic::received_bytes(),
+            sent_bytes: traffic::sent_bytes(),
+            read_bytes: store.read_bytes(),
+            written_bytes: stats.iter().map(|(_, stats)| stats.written_bytes).sum(),
+            requests: gate.upgrade().map_or(0, |gate| gate.client_requests()),
+        };
         let report = v1::NodeReport {
+            activity: Some(activity),
             disks: Some(disks),
             unusable_dirs: store
                 .unusable_dirs()

@@ -323,6 +323,7 @@ impl RunningNode {
             disks.clone(),
             reserve,
             presence.clone(),
+            Arc::downgrade(gate),
             config,
         ));
 

@@ -104,6 +104,10 @@ impl Gate {
         Ok(counted)
     }
 
+    pub(crate) fn client_requests(&self) -> u64 {
+        self.service_levels.client_requests()
+    }
+
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         self.service_levels.metrics(to);
     }

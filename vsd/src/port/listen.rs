@@ -24,7 +24,7 @@ use tokio::{
     time::timeout,
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use vs_client::connect::connection::NodeStream;
+use vs_client::connect::{connection::NodeStream, traffic::CountedStream};
 use vsd_meta::{
     meta::{PREFACE, TLS_PREFACE},
     tls::node::{TLS_HANDSHAKE, Transport},
@@ -177,7 +177,8 @@ async fn serve_connection(
     });
 
     let builder = http_builder(transport);
-    let mut served = pin!(builder.serve_connection_with_upgrades(TokioIo::new(stream), service));
+    let stream = TokioIo::new(CountedStream(stream));
+    let mut served = pin!(builder.serve_connection_with_upgrades(stream, service));
 
     // The connection is closed if a stranger sends no request in time, if it is plain and tokens
     // become required, or if the daemon stops.

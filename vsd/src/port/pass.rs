@@ -145,7 +145,7 @@ pub(super) struct Pass {
     need: Need,
     /// The group of addresses that the caller's limits are counted for.
     address: IpAddr,
-    /// Its places among the uploads of its token and of its address.
+    /// The permits that count this upload against the limits of its token and of its address.
     upload_slots: Option<(ConcurrencyPermit<Hash>, ConcurrencyPermit<IpAddr>)>,
 }
 

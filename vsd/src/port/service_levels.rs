@@ -103,6 +103,13 @@ impl ServiceLevels {
         lock(&self.0).entry((kind, outcome)).and_modify(|durations| durations.add(took));
     }
 
+    /// Counts the requests that came neither from a node nor from monitoring.
+    pub(super) fn client_requests(&self) -> u64 {
+        let all = lock(&self.0);
+        let of_clients = all.iter().filter(|((kind, _), _)| *kind != Kind::Internal);
+        of_clients.flat_map(|(_, durations)| &durations.buckets).map(|(_, count)| count).sum()
+    }
+
     pub(super) fn metrics(&self, to: &mut Metrics) {
         let all = lock(&self.0).clone();
 

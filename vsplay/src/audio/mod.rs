@@ -7,3 +7,4 @@ mod pipe;
 mod pulse;
 pub(crate) mod speaker;
 mod stream;
+pub(crate) mod volume;

@@ -11,6 +11,7 @@ use super::{
     pipe::PROGRAMS,
     pulse,
     stream::{SharedStream, Stream},
+    volume::Volume,
 };
 use crate::decode::{decoder::Decoder, target::Target};
 
@@ -66,6 +67,7 @@ impl Speaker {
         &mut self,
         player: &Player,
         decoder: &mut Decoder,
+        volume: Volume,
         waits_for_frame: bool,
     ) -> Result<Option<Duration>, String> {
         if let Ok((reasons, is_final)) = self.failures.try_recv() {
@@ -94,6 +96,7 @@ impl Speaker {
         // The stream stays silent until the output has reported its first position.
         stream.is_playing = is_playing && stream.played.is_some();
         stream.speed = speed;
+        stream.volume = volume;
         while let Some((time, block)) = decoder.next_block(position + QUEUE_AHEAD.mul_f64(speed)) {
             stream.queue.push_back((time, block.into()));
         }

@@ -10,6 +10,7 @@ use std::{
 
 use bytes::{Buf, Bytes};
 
+use super::volume::Volume;
 use crate::decode::target::{SAMPLE_BYTES, SAMPLE_RATE};
 
 pub(super) const BYTES_PER_SECOND: f64 = SAMPLE_RATE as f64 * SAMPLE_BYTES as f64;
@@ -27,6 +28,7 @@ pub(super) struct Stream {
     pub(super) queue: VecDeque<(Duration, Bytes)>,
     pub(super) is_playing: bool,
     pub(super) speed: f64,
+    pub(super) volume: Volume,
     /// How much of the stream has been given to the output, silence included.
     pub(super) written_s: f64,
     /// How much of the stream the output had played, and when.
@@ -45,6 +47,7 @@ impl Stream {
         {
             let (filled, rest) = out.split_at_mut(block.len().min(out.len()));
             block.copy_to_slice(filled);
+            self.volume.apply(filled);
 
             let seconds = filled.len() as f64 / BYTES_PER_SECOND;
             self.marks.push_back((self.written_s..self.written_s + seconds, *time));

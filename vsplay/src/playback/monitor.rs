@@ -10,19 +10,28 @@ use std::{
 use serde::Serialize;
 use tokio::sync::watch;
 use vs_client::connect::{FailoverClient, follow::watch_cluster};
-use vs_core::{id::NodeId, text::sanitize};
+use vs_core::{id::NodeId, state::NodeState, text::sanitize};
 use vs_wire::v1::{ClusterState, NodeInfo};
 use vsplay_core::report::{ms, rounded};
 
 use super::engine::Engine;
 
 const SAMPLES_MAX: usize = 300;
+const SCORES_MAX: usize = 60;
 
-/// What the cluster reports about a node.
+/// What is known of a node besides its current score.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NodeFacts {
     pub(crate) zone: String,
     pub(crate) state: String,
+    /// The node's score in each of the last seconds, latest last.
+    pub(crate) scores: VecDeque<f64>,
+}
+
+impl NodeFacts {
+    pub(crate) fn is_down(&self) -> bool {
+        NodeState::from_name(&self.state) == NodeState::Down
+    }
 }
 
 /// The latest known state of the cluster. Both fields are none until the first one arrives.
@@ -58,6 +67,7 @@ pub(crate) struct Monitor {
     cluster: watch::Receiver<LatestStatus>,
     /// Latest last.
     pub(crate) history: VecDeque<Sample>,
+    scores: HashMap<NodeId, VecDeque<f64>>,
     counted_bytes: u64,
 }
 
@@ -67,6 +77,7 @@ impl Monitor {
         Self {
             cluster: cluster.map_or_else(|| watch::channel(None).1, watch_status),
             history: VecDeque::new(),
+            scores: HashMap::new(),
             counted_bytes: 0,
         }
     }
@@ -76,6 +87,14 @@ impl Monitor {
         let now = engine.snapshot();
         let fetched_bytes = now.bytes_fetched - self.counted_bytes;
         self.counted_bytes = now.bytes_fetched;
+
+        for node in &now.nodes {
+            let scores = self.scores.entry(node.id).or_default();
+            if scores.len() == SCORES_MAX {
+                scores.pop_front();
+            }
+            scores.push_back(if node.excluded { 0.0 } else { node.score });
+        }
 
         if self.history.len() == SAMPLES_MAX {
             self.history.pop_front();
@@ -93,9 +112,10 @@ impl Monitor {
     pub(crate) fn cluster(&self, engine: &Engine) -> (Consensus, HashMap<NodeId, NodeFacts>) {
         let cluster = self.cluster.borrow().clone();
         let consensus = match cluster {
-            // The state was `age_ms` old when it was sent.
+            // The state was `age_ms` old when it was sent. Without a leader, the node has asked the voters itself.
             Some((at, state)) => {
-                let age = at.elapsed() + Duration::from_millis(state.age_ms.unwrap_or(0));
+                let sent_ms = state.age_ms.filter(|_| state.leader.is_some());
+                let age = at.elapsed() + Duration::from_millis(sent_ms.unwrap_or(0));
                 Consensus { age: Some(age), state: Some(state) }
             }
             None => Consensus { age: None, state: None },
@@ -104,18 +124,22 @@ impl Monitor {
         let facts = |info: &NodeInfo| NodeFacts {
             zone: sanitize(&info.zone),
             state: sanitize(&info.state),
+            scores: self.scores.get(&NodeId(info.id)).cloned().unwrap_or_default(),
         };
         let mut nodes: HashMap<_, _> =
             engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
 
-        // A fresh cluster status is newer than the node states in the manifest.
-        if let Some(state) = &consensus.state
-            && consensus.is_fresh()
-        {
+        // The cluster status is newer than the node states in the manifest.
+        if let Some(state) = &consensus.state {
             for info in &state.nodes {
+                let status = if consensus.is_fresh() {
+                    state.shown_status(info)
+                } else {
+                    NodeState::Unknown
+                };
                 nodes
                     .entry(NodeId(info.id))
-                    .and_modify(|known| known.state = sanitize(&info.state));
+                    .and_modify(|known| known.state = status.as_str().to_owned());
             }
         }
         (consensus, nodes)

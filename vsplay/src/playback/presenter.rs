@@ -10,7 +10,7 @@ use vsplay_core::{
 };
 
 use crate::{
-    audio::speaker::Speaker,
+    audio::{speaker::Speaker, volume::Volume},
     chunk_store::Chunk,
     decode::{decoder::Decoder, video::VideoDecoders},
 };
@@ -23,6 +23,7 @@ const FRAME_WAIT_MAX: Duration = Duration::from_secs(2);
 pub(crate) struct Presenter {
     pub(crate) video: VideoDecoders,
     pub(crate) subtitles: Subtitles,
+    pub(crate) volume: Volume,
     /// No audio output works.
     pub(crate) is_silent: bool,
     /// After a restart, the position whose frame is not decoded yet. The clock is held there.
@@ -135,7 +136,7 @@ impl Presenter {
         let heard = self
             .speaker
             .get_or_insert_with(|| Speaker::open(self.reapers.clone()))
-            .advance(player, decoder, self.awaited_frame.is_some());
+            .advance(player, decoder, self.volume, self.awaited_frame.is_some());
         self.is_silent = heard.is_err() && self.speaker.as_ref().is_some_and(Speaker::has_given_up);
         heard
             .map(|heard| self.awaited_frame.or(heard))

@@ -4,7 +4,7 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect};
 
 use super::scene::{Pane, View};
 
-/// On a smaller screen only one line is shown.
+/// On a smaller screen only two lines are shown.
 const COLUMNS_MIN: u16 = 60;
 const ROWS_MIN: u16 = 15;
 /// From this size on throughput and downloads have their own panes.
@@ -12,6 +12,7 @@ const COLUMNS_FULL: u16 = 100;
 const ROWS_FULL: u16 = 30;
 /// Rows of a pane's frame, and most nodes shown together with other panes.
 const FRAME_ROWS: u16 = 2;
+const HEADING_ROWS: u16 = 1;
 const NODE_ROWS_MAX: u16 = 6;
 /// Rows of the bottom panes: room for 5 members of the consensus, or 3, and the frame.
 const BOTTOM_ROWS_FULL: u16 = 7;
@@ -36,12 +37,14 @@ pub(crate) struct Areas {
     pub(crate) consensus: Option<Rect>,
     pub(crate) log: Option<Rect>,
     pub(crate) chat: Option<Rect>,
+    /// The line that stands in for the panes that are not shown.
+    pub(crate) summary: Option<Rect>,
     pub(crate) footer: Rect,
     /// Downloads have no pane and are shown with the nodes.
     pub(crate) downloads_in_nodes: bool,
 }
 
-/// Whether only one line fits.
+/// Whether no pane fits.
 pub(crate) fn is_tiny(screen: Rect) -> bool {
     screen.width < COLUMNS_MIN || screen.height < ROWS_MIN
 }
@@ -55,13 +58,19 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     if is_tiny(screen) {
         return Areas {
             header: Rect { height: screen.height.min(1), ..screen },
+            summary: screen.rows().nth(1),
             ..Areas::default()
         };
     }
 
-    let [header, body, footer] =
-        Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)])
-            .areas(screen);
+    let has_summary = view.zoom.is_some() || view.is_picture_alone;
+    let [header, body, summary, footer] = Layout::vertical([
+        Constraint::Length(1),
+        Constraint::Fill(1),
+        Constraint::Length(has_summary.into()),
+        Constraint::Length(1),
+    ])
+    .areas(screen);
 
     // The other panes are arranged as on a screen without the chat's columns.
     let chat_columns =
@@ -69,7 +78,13 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     let [body, chat] =
         Layout::horizontal([Constraint::Fill(1), Constraint::Length(chat_columns)]).areas(body);
     let screen = Rect { width: body.width, ..screen };
-    let areas = Areas { header, footer, chat: view.has_chat.then_some(chat), ..Areas::default() };
+    let areas = Areas {
+        header,
+        footer,
+        summary: has_summary.then_some(summary),
+        chat: view.has_chat.then_some(chat),
+        ..Areas::default()
+    };
     match view.zoom {
         Some(pane) => single_pane(areas, body, pane),
         None if view.is_picture_alone => single_pane(areas, body, Pane::Video),
@@ -92,8 +107,10 @@ fn single_pane(mut areas: Areas, body: Rect, pane: Pane) -> Areas {
 
 fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas {
     let full = has_room_for_all_panes(screen);
-    let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX) + FRAME_ROWS;
-    let node_rows = if full { node_rows } else { node_rows.min(body.height / 4) };
+    let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX)
+        + HEADING_ROWS
+        + FRAME_ROWS;
+    let node_rows = if full { node_rows } else { node_rows.min(body.height / 3) };
     let bottom_rows = if full { BOTTOM_ROWS_FULL } else { BOTTOM_ROWS };
 
     let [top, middle, bottom] = Layout::vertical([
@@ -161,8 +178,16 @@ mod tests {
             for zoom in [None, Some(Pane::Video), Some(Pane::Log)] {
                 let screen = Rect::new(0, 0, width, height);
                 let a = layout_panes(screen, View { zoom, ..View::default() }, 9);
-                let panes =
-                    [a.video, a.buffer, a.throughput, a.nodes, a.downloads, a.consensus, a.log];
+                let panes = [
+                    a.video,
+                    a.buffer,
+                    a.throughput,
+                    a.nodes,
+                    a.downloads,
+                    a.consensus,
+                    a.log,
+                    a.summary,
+                ];
                 let rects: Vec<_> =
                     panes.into_iter().flatten().chain([a.header, a.footer]).collect();
                 for (at, rect) in rects.iter().enumerate() {

@@ -63,7 +63,7 @@ impl Chapters {
         theme: Theme,
     ) -> Line<'static> {
         // The title has a fixed width, so that the marks do not move.
-        let title_columns = columns / 3;
+        let title_columns = if self.is_empty() { 0 } else { columns / 3 };
         let current = self.0[..self.begun(position + SEEK_TOLERANCE)].last();
         let title =
             truncate(current.map_or("", |(_, title)| title), title_columns.saturating_sub(2));
@@ -88,7 +88,10 @@ impl Chapters {
         Line::from(vec![
             Span::styled(String::from_iter(before), theme.accent()),
             Span::styled(String::from_iter(after), theme.dim()),
-            Span::styled(format!(" {title} "), theme.strong()),
+            Span::styled(
+                if self.is_empty() { title } else { format!(" {title} ") },
+                theme.strong(),
+            ),
         ])
     }
 }

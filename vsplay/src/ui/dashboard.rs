@@ -34,6 +34,7 @@ use super::{
     skipping::SkipState,
 };
 use crate::{
+    audio::volume::Volume,
     decode::ffmpeg::find_ffmpeg,
     options::{Options, PlayerKind, VideoMode},
     playback::{
@@ -93,6 +94,8 @@ pub(crate) struct Dashboard {
     is_gone: bool,
     has_ffmpeg: bool,
     view: View,
+    /// Kept from one video to the next.
+    volume: Volume,
     /// The index of the marked node, with nodes in the order of their ids.
     marked_node: usize,
     screen: Rect,
@@ -136,6 +139,7 @@ impl Dashboard {
             is_gone: false,
             has_ffmpeg: find_ffmpeg().is_some(),
             view: View::default(),
+            volume: Volume::default(),
             marked_node: 0,
             screen: screen(),
             picture: None,
@@ -155,6 +159,9 @@ impl Dashboard {
         let manifest = &engine.manifest;
         self.skipping =
             SkipState::new(&manifest.marks, &manifest.skips, manifest.video.duration_ms, has_next);
+        if let Some(presenter) = &mut engine.presenter {
+            presenter.volume = self.volume;
+        }
         self.place = place;
         self.marks = Marks::default();
         self.draft = None;
@@ -271,6 +278,14 @@ impl Dashboard {
                 self.marked_node = self.marked_node.saturating_add_signed(by).min(last);
                 return None;
             }
+            Command::Volume(points) => {
+                self.set_volume(engine, self.volume.changed_by(points));
+                return None;
+            }
+            Command::ToggleMute => {
+                self.set_volume(engine, self.volume.with_mute_toggled());
+                return None;
+            }
             Command::NextMode => {
                 self.mode = self.next_mode();
                 engine.notify(&format!("picture: {}", mode_name(self.mode)));
@@ -310,6 +325,15 @@ impl Dashboard {
             }
         };
         Some(Reaction::Control(control))
+    }
+
+    fn set_volume(&mut self, engine: &mut Engine, volume: Volume) {
+        let Some(presenter) = &mut engine.presenter else {
+            return engine.notify("only the built-in player has its volume here");
+        };
+        presenter.volume = volume;
+        self.volume = volume;
+        engine.notify(&volume.to_string());
     }
 
     /// The control that gets past a mark which has just begun, if the account skips those.
@@ -513,6 +537,7 @@ impl Dashboard {
             log: engine.log.iter().cloned().collect(),
             message: self.message.as_ref().map(|(_, text)| text.clone()).or(offer),
             view: self.view,
+            volume: self.volume,
             palette: self.capabilities.palette,
         }
     }

@@ -12,13 +12,16 @@ use vsplay_core::snapshot::PlaybackState;
 
 use super::{
     arrange::{is_tiny, layout_panes},
+    consensus::{draw_consensus, leader_summary},
+    nodes::draw_nodes,
     panes,
     scene::Scene,
     theme::{Theme, truncate},
 };
+use crate::playback::monitor::NodeFacts;
 
 /// Keys shown in the footer.
-const KEYS: &str = " space pause  ←→ seek  [ ] speed  s subtitles  tab panes  ? help  q quit";
+const KEYS: &str = " space pause  ←→ seek  9 0 volume  s subtitles  tab panes  ? help  q quit";
 /// The title is never shortened below this.
 const TITLE_COLUMNS_MIN: usize = 8;
 /// The context is shown only if this much of the title fits too.
@@ -29,8 +32,16 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     let theme = Theme::of(scene.palette);
     let screen = cells.area;
     let areas = layout_panes(screen, scene.view, scene.snapshot.nodes.len());
+    if let Some(area) = areas.summary {
+        summary(scene, theme, area.width.into()).render(area, cells);
+    }
     if is_tiny(screen) {
-        Paragraph::new(one_line(scene, theme)).render(areas.header, cells);
+        let mut line = one_line(scene, theme);
+        if areas.summary.is_none() {
+            let room = usize::from(screen.width).saturating_sub(line.width());
+            line.extend(summary(scene, theme, room));
+        }
+        line.render(areas.header, cells);
         return;
     }
 
@@ -42,7 +53,7 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
         (areas.buffer, panes::draw_buffer),
         (areas.throughput, panes::draw_throughput),
         (areas.downloads, panes::draw_downloads),
-        (areas.consensus, panes::draw_consensus),
+        (areas.consensus, draw_consensus),
         (areas.log, panes::draw_log),
     ];
     for (area, draw_pane) in panes {
@@ -54,7 +65,7 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
         scene.chat.draw(cells, area, theme);
     }
     if let Some(area) = areas.nodes {
-        panes::draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
+        draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
     }
 
     footer(cells, areas.footer, scene, theme);
@@ -121,9 +132,31 @@ fn one_line(scene: &Scene, theme: Theme) -> Line<'static> {
     Line::from(vec![
         state(scene, theme),
         Span::raw(format!(" {}/{}", format_hms(snapshot.position), format_hms(snapshot.end))),
-        Span::raw(format!(" buffer {:.1} s", snapshot.ahead.as_secs_f64())),
-        Span::raw(format!(" {}/{}", snapshot.in_flight, snapshot.concurrency)),
     ])
+}
+
+/// Sums the panes up: the buffer, the fetches, the best node and the leader.
+fn summary(scene: &Scene, theme: Theme, columns: usize) -> Line<'static> {
+    let snapshot = &scene.snapshot;
+    let usable = snapshot.nodes.iter().filter(|node| {
+        !node.excluded && !scene.nodes.get(&node.id).is_some_and(NodeFacts::is_down)
+    });
+    let best = usable
+        .max_by(|a, b| a.score.total_cmp(&b.score))
+        .map_or("–".to_owned(), |node| node.id.to_string());
+    let fetches = format!("{}/{}", snapshot.in_flight, snapshot.concurrency);
+
+    let buffer = Span::styled(
+        format!(" buffer {:.1} s", snapshot.ahead.as_secs_f64()),
+        panes::buffer_style(snapshot, theme),
+    );
+    let leader = leader_summary(&scene.consensus, theme);
+    let room = columns.saturating_sub(buffer.width() + leader.width());
+    let middle =
+        [format!(" · fetching {fetches} · best {best} · "), format!(" ↓{fetches} best {best} ")]
+            .into_iter()
+            .find(|text| text.width() <= room);
+    Line::from(vec![buffer, Span::raw(middle.unwrap_or(" ".to_owned())), leader])
 }
 
 fn footer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {

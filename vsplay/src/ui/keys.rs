@@ -19,6 +19,9 @@ pub(crate) enum Command {
     Chapter(ChapterStep),
     Faster,
     Slower,
+    /// Changes the volume by this many points.
+    Volume(i8),
+    ToggleMute,
     NextTrack(TrackKind),
     NextMode,
     NextVideo,
@@ -41,18 +44,18 @@ pub(crate) enum Command {
 /// All keys, as the help shows them.
 pub(crate) const HELP: &[(&str, &str)] = &[
     ("space", "pause or resume"),
-    ("← →", "10 seconds back, forth"),
-    ("shift ← →", "60 seconds back, forth"),
-    ("0 - 9", "jump to 0% - 90% of the video"),
+    ("← →", "10 seconds back, forth; ↓ ↑ or shift 60"),
+    ("home 1 - 8", "jump to the start, or to 10% - 80% of the video"),
+    ("9 0 m", "quieter, louder, mute"),
+    ("f", "the picture full screen, or all panes"),
     (", .", "previous, next chapter"),
     ("[ ]", "slower, faster"),
     ("a # s", "next quality, audio track, subtitles"),
-    ("m", "next way to draw the picture"),
+    ("M", "next way to draw the picture"),
     ("> enter", "next video; skip an intro, credits or the like"),
-    ("f +", "a favourite or not; to watch later or not"),
+    ("F +", "a favourite or not; to watch later or not"),
     ("tab", "next pane full screen, then all panes"),
-    ("1 - 6", "after tab, go to a pane: video, buffer, nodes,"),
-    ("", "downloads, consensus, log"),
+    ("1 - 6", "after tab, go to the pane with this number"),
     ("n c l", "nodes, consensus or log full screen"),
     ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),
     ("t b", "write a message; show or hide the chat"),
@@ -65,6 +68,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
 
 const SHORT_SECONDS: i64 = 10;
 const LONG_SECONDS: i64 = 60;
+const VOLUME_STEP: i8 = 5;
 
 /// The command of a key in this view.
 pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
@@ -82,7 +86,12 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char(digit @ '1'..='6') if view.zoom.is_some() => {
             zoom_to(view, Some(Pane::ALL[usize::from(digit as u8 - b'1')]))
         }
-        KeyCode::Char(digit @ '0'..='9') => Command::SeekPercent((digit as u8 - b'0') * 10),
+        KeyCode::Char('9') => Command::Volume(-VOLUME_STEP),
+        KeyCode::Char('0') => Command::Volume(VOLUME_STEP),
+        KeyCode::Char('m') => Command::ToggleMute,
+        KeyCode::Char('f') => toggle_full_screen(view),
+        KeyCode::Home => Command::SeekPercent(0),
+        KeyCode::Char(digit @ '1'..='8') => Command::SeekPercent((digit as u8 - b'0') * 10),
         KeyCode::Tab if view.is_picture_alone && view.zoom.is_none() => {
             Command::SetView(View { has_chat: view.has_chat, ..View::default() })
         }
@@ -98,13 +107,15 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('a') => Command::NextTrack(TrackKind::Video),
         KeyCode::Char('#') => Command::NextTrack(TrackKind::Audio),
         KeyCode::Char('s') => Command::NextTrack(TrackKind::Subtitle),
-        KeyCode::Char('m') => Command::NextMode,
+        KeyCode::Char('M') => Command::NextMode,
         KeyCode::Char('>') => Command::NextVideo,
         KeyCode::Enter => Command::Skip,
-        KeyCode::Char('f') => Command::Keep(PlaylistKind::Favourites),
+        KeyCode::Char('F') => Command::Keep(PlaylistKind::Favourites),
         KeyCode::Char('+') => Command::Keep(PlaylistKind::WatchLater),
         KeyCode::Up if shows_nodes => Command::MarkNode(-1),
         KeyCode::Down if shows_nodes => Command::MarkNode(1),
+        KeyCode::Up => Command::SeekBy(LONG_SECONDS),
+        KeyCode::Down => Command::SeekBy(-LONG_SECONDS),
         KeyCode::Char('x') if shows_nodes => Command::ToggleNode,
         KeyCode::Char('t') => Command::WriteMessage,
         KeyCode::Char('b') => Command::SetView(View { has_chat: !view.has_chat, ..view }),
@@ -122,6 +133,11 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
 
 fn zoom_to(view: View, zoom: Option<Pane>) -> Command {
     Command::SetView(View { zoom, help: false, ..view })
+}
+
+fn toggle_full_screen(view: View) -> Command {
+    let is_full_screen = view.zoom.map_or(view.is_picture_alone, |pane| pane == Pane::Video);
+    zoom_to(View { is_picture_alone: !is_full_screen, ..view }, None)
 }
 
 fn toggle(view: View, pane: Pane) -> Command {
@@ -160,7 +176,7 @@ mod tests {
             press(KeyCode::Right, KeyModifiers::SHIFT, View::default()),
             Some(Command::SeekBy(60))
         );
-        assert_eq!(plain(KeyCode::Char('0')), Some(Command::SeekPercent(0)));
+        assert_eq!(plain(KeyCode::Home), Some(Command::SeekPercent(0)));
         assert_eq!(plain(KeyCode::Char('5')), Some(Command::SeekPercent(50)));
         assert_eq!(plain(KeyCode::Char('q')), Some(Command::Quit));
         assert_eq!(plain(KeyCode::Esc), Some(Command::Quit));
@@ -169,6 +185,15 @@ mod tests {
             Some(Command::Interrupt)
         );
         assert_eq!(plain(KeyCode::Char('z')), None);
+    }
+
+    #[test]
+    fn the_keys_of_mpv_do_the_same() {
+        let full_screen = Command::SetView(View { is_picture_alone: true, ..View::default() });
+        assert_eq!(
+            ['9', '0', 'm', 'f'].map(|key| command(KeyCode::Char(key).into(), View::default())),
+            [Command::Volume(-5), Command::Volume(5), Command::ToggleMute, full_screen].map(Some)
+        );
     }
 
     #[test]

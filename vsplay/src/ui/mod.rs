@@ -4,10 +4,12 @@
 pub(crate) mod arrange;
 mod chapters;
 mod chat;
+mod consensus;
 pub(crate) mod dashboard;
 pub(crate) mod draw;
 pub(crate) mod gallery;
 pub(crate) mod keys;
+mod nodes;
 pub(crate) mod painter;
 pub(crate) mod panes;
 pub(crate) mod picture;

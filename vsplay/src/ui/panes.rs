@@ -1,4 +1,4 @@
-//! The contents of each pane.
+//! The panes of the playback: buffer, downloads, throughput, video, log and help.
 
 use std::time::Duration;
 
@@ -11,20 +11,18 @@ use ratatui::{
 };
 use vs_core::{
     id::NodeId,
-    state::NodeState,
-    text::sanitize,
-    unit::{format_hms, human_bytes, human_duration},
+    unit::{format_hms, human_bytes},
 };
-use vs_wire::{MemberStatus, v1::Member};
-use vsplay_core::snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState};
+use vsplay_core::snapshot::{Download, MapCell, PlaybackSnapshot, PlaybackState};
 
 use super::{
     arrange::split_video,
     keys::HELP,
     picture::mode_name,
-    scene::{Pane, Scene, VideoContent},
+    scene::{Scene, VideoContent},
     theme::{Theme, bar, truncate},
 };
+use crate::audio::volume::Volume;
 
 /// Draws how full the buffer is, the chunks around the position, and the byte counts.
 pub(crate) fn draw_buffer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
@@ -91,7 +89,7 @@ fn health(snapshot: &PlaybackSnapshot, part: f64, theme: Theme) -> Line<'static>
     Line::styled(text, buffer_style(snapshot, theme))
 }
 
-fn buffer_style(snapshot: &PlaybackSnapshot, theme: Theme) -> Style {
+pub(super) fn buffer_style(snapshot: &PlaybackSnapshot, theme: Theme) -> Style {
     if snapshot.state == PlaybackState::Rebuffering {
         theme.bad()
     } else if snapshot.ahead < snapshot.low_water && !is_complete(snapshot) {
@@ -149,91 +147,13 @@ fn chunk_legend<'a>(scene: &Scene, theme: Theme) -> Line<'a> {
 }
 
 /// Position of a node in the order of ids. It decides the node's digit and colour.
-fn node_position(scene: &Scene, node: NodeId) -> usize {
+pub(super) fn node_position(scene: &Scene, node: NodeId) -> usize {
     scene.snapshot.nodes.iter().filter(|other| other.id < node).count()
 }
 
 /// One character for the node at this position: 1 to 9, then letters.
 fn digit(at: usize) -> String {
     u32::try_from(at + 1).ok().and_then(|n| char::from_digit(n % 36, 36)).unwrap_or('?').to_string()
-}
-
-/// The age of a heartbeat is shown in seconds from this value on.
-const HEARTBEAT_SECONDS_FROM_MS: u64 = 10_000;
-
-/// Draws the Raft members and the last election.
-pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
-    let consensus = &scene.consensus;
-    let Some(state) = &consensus.state else {
-        let text = " waiting for the cluster status; playback does not need it";
-        let block = theme.frame("Consensus", "");
-        Paragraph::new(text)
-            .style(theme.dim())
-            .wrap(Wrap { trim: false })
-            .block(block)
-            .render(area, cells);
-        return;
-    };
-
-    let summary = match consensus.age.filter(|_| !consensus.is_fresh()) {
-        Some(age) => Line::styled(format!("as of {} ago", human_duration(age)), theme.warn()),
-        None if state.leader.is_none() => Line::styled(
-            format!("no leader, term {} quorum {}/{}", state.term, state.quorum, state.voters),
-            theme.bad(),
-        ),
-        None => Line::styled(
-            format!("term {} quorum {}/{}", state.term, state.quorum, state.voters),
-            theme.dim(),
-        ),
-    };
-
-    let mut rows: Vec<_> = state.members.iter().map(|member| member_row(member, theme)).collect();
-    if let Some(ago_ms) = state.last_election_ms {
-        let since = consensus.age.unwrap_or_default() + Duration::from_millis(ago_ms);
-        let seen = match state.elections {
-            0 | 1 => String::new(),
-            elections => format!(", {elections} elections seen"),
-        };
-        rows.push(Line::styled(
-            format!(" elected {} ago{seen}", human_duration(since)),
-            theme.dim(),
-        ));
-    }
-
-    Paragraph::new(rows).block(theme.frame("Consensus", summary)).render(area, cells);
-}
-
-fn member_row<'a>(member: &Member, theme: Theme) -> Line<'a> {
-    let role = sanitize(&member.state).to_uppercase();
-    let (role, style) = match member.status() {
-        MemberStatus::Leader => (role, theme.good()),
-        MemberStatus::Down => (format!("✗ {role}"), theme.bad()),
-        MemberStatus::Candidate => (role, theme.warn()),
-        _ => (role, theme.accent()),
-    };
-
-    let mut line = Line::from(vec![
-        Span::styled(format!(" n{:<3}", member.id), theme.strong()),
-        Span::styled(format!("{role:<10}"), style),
-    ]);
-    if member.status() == MemberStatus::Leader {
-        line.push_span(format!("commit {:<7} lag {}", member.commit, member.lag));
-    } else {
-        let heartbeat = heartbeat(member.heartbeat_ms);
-        line.push_span(format!(
-            "match  {:<7} lag {:<3} hb {heartbeat}",
-            member.r#match, member.lag
-        ));
-    }
-    line
-}
-
-fn heartbeat(ms: Option<u64>) -> String {
-    match ms {
-        None => "never".to_owned(),
-        Some(ms) if ms >= HEARTBEAT_SECONDS_FROM_MS => format!("{} s", ms / 1_000),
-        Some(ms) => format!("{ms} ms"),
-    }
 }
 
 /// Draws a progress bar for each fetch that fits.
@@ -250,7 +170,7 @@ pub(crate) fn draw_downloads(cells: &mut Buffer, area: Rect, scene: &Scene, them
     Paragraph::new(rows.collect::<Vec<_>>()).block(block).render(area, cells);
 }
 
-fn download_counts(snapshot: &PlaybackSnapshot) -> String {
+pub(super) fn download_counts(snapshot: &PlaybackSnapshot) -> String {
     format!(
         "{}/{} · failovers {} hedges {}",
         snapshot.in_flight, snapshot.concurrency, snapshot.failovers, snapshot.hedges
@@ -296,107 +216,15 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
     let block = theme.frame("Log", "");
     let rows = usize::from(block.inner(area).height);
     let skipped = scene.log.len().saturating_sub(rows);
+    let columns = usize::from(block.inner(area).width).saturating_sub(" 00:00:00  ".len());
     let line = |(at, text): &(Duration, String)| {
         Line::from(vec![
             Span::styled(format!(" {}  ", format_hms(*at)), theme.dim()),
-            Span::raw(text.clone()),
+            Span::raw(truncate(text, columns)),
         ])
     };
     let lines: Vec<_> = scene.log.iter().skip(skipped).map(line).collect();
     Paragraph::new(lines).block(block).render(area, cells);
-}
-
-/// The pane of the nodes has the first of these titles that fits.
-const NODES_TITLES: [&str; 2] = [
-    "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)",
-    "Nodes — score, latency, bandwidth",
-];
-
-/// Draws one row for each node. With `with_downloads` the rows also show the progress of fetches.
-pub(crate) fn draw_nodes(
-    cells: &mut Buffer,
-    area: Rect,
-    scene: &Scene,
-    theme: Theme,
-    with_downloads: bool,
-) {
-    let is_alone = scene.view.zoom == Some(Pane::Nodes);
-    let summary = if with_downloads {
-        download_counts(&scene.snapshot)
-    } else if is_alone {
-        "↑↓ mark, x exclude".to_owned()
-    } else {
-        format!("ping {} s", scene.ping_interval.as_secs_f64())
-    };
-    let room = usize::from(area.width).saturating_sub(summary.len() + 8);
-    let name =
-        NODES_TITLES.into_iter().find(|title| title.chars().count() < room).unwrap_or("Nodes");
-    let block = theme.frame(name, Line::styled(summary, theme.dim()));
-
-    // In the full-screen pane the nodes are sorted by id, so that the mark stays on its node.
-    let mut nodes: Vec<_> = scene.snapshot.nodes.iter().collect();
-    let marked = is_alone.then_some(scene.marked_node);
-    if is_alone {
-        nodes.sort_by_key(|node| node.id);
-    }
-
-    // Scroll just far enough to show the marked row.
-    let hidden =
-        marked.map_or(0, |marked| (marked + 1).saturating_sub(block.inner(area).height.into()));
-    let rows = nodes.into_iter().enumerate().skip(hidden).map(|(at, node)| {
-        let mut row = node_row(scene, node, theme, with_downloads);
-        row.spans.insert(0, Span::raw(if marked == Some(at) { "▶" } else { " " }));
-        row
-    });
-    Paragraph::new(rows.collect::<Vec<_>>()).block(block).render(area, cells);
-}
-
-fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bool) -> Line<'a> {
-    let facts = scene.nodes.get(&node.id).cloned().unwrap_or_default();
-    let state = if node.excluded { "excluded" } else { facts.state.as_str() };
-    let style = match NodeState::from_name(&facts.state) {
-        _ if node.excluded => theme.bad(),
-        NodeState::Up => theme.good(),
-        NodeState::Down => theme.bad(),
-        _ => theme.warn(),
-    };
-
-    let mut line = Line::from(vec![
-        Span::styled(format!("{:<4}", node.id.to_string()), theme.strong()),
-        Span::styled(format!("{:<8}", truncate(&facts.zone, 7)), theme.dim()),
-        Span::styled(format!("{state:<9}"), style),
-        Span::raw(format!("{:>8.2} {:>6.1} ms  ", node.score, node.latency_ms)),
-    ]);
-    if with_downloads {
-        line.push_span(format!("{:>8.1} Mbit/s  ", node.bandwidth_mbps));
-        line.push_span(download_progress(scene, node));
-    } else {
-        line.push_span(format!("{:>8.1} Mbit/s  {:.3}  ", node.bandwidth_mbps, node.reliability));
-        line.push_span(node_load(scene, node, theme));
-        line.push_span(format!("{:>4} chunks {:>4.0}%", node.chunks, node.share * 100.0));
-    }
-    line
-}
-
-/// Fetches in flight, or for a node with corrupt copies, their number.
-fn node_load<'a>(scene: &Scene, node: &NodeView, theme: Theme) -> Span<'a> {
-    match node.bad_copies {
-        0 => Span::raw(format!("{}/{} in flight  ", node.in_flight, scene.snapshot.concurrency)),
-        bad => Span::styled(format!("{:<15}", format!("{bad} bad copies")), theme.bad()),
-    }
-}
-
-/// Progress of the node's downloads, when these have no pane.
-fn download_progress(scene: &Scene, node: &NodeView) -> String {
-    let in_flight =
-        scene.snapshot.downloads.iter().filter(|fetch| fetch.node == node.id && !fetch.done);
-    let percent = |fetch: &Download| fetch.received_bytes * 100 / fetch.total_bytes.max(1);
-    let texts: Vec<_> = in_flight.map(|fetch| format!("{}%", percent(fetch))).collect();
-    if texts.is_empty() {
-        format!("{:>5} chunks", node.chunks)
-    } else {
-        format!("↓ {}", texts.join(" "))
-    }
 }
 
 /// Draws the bytes fetched in each second, with the latest on the right.
@@ -414,13 +242,17 @@ pub(crate) fn draw_throughput(cells: &mut Buffer, area: Rect, scene: &Scene, the
 
 /// Draws the frame of the video pane, its text and the subtitles. The painter draws the picture.
 pub(crate) fn draw_video(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
-    let how = scene.picture().map(|picture| mode_name(picture.mode)).unwrap_or_default();
-    let mut frame = theme.frame("Video", Line::styled(how, theme.dim()));
-    if !scene.chapters.is_empty() {
-        let PlaybackSnapshot { position, end, .. } = scene.snapshot;
-        let columns = area.width.saturating_sub(2).into();
-        frame = frame.title_bottom(scene.chapters.timeline(position, end, columns, theme));
+    let mut remarks =
+        Vec::from_iter(scene.picture().map(|picture| mode_name(picture.mode).to_string()));
+    if scene.volume != Volume::default() {
+        remarks.push(scene.volume.to_string());
     }
+
+    let PlaybackSnapshot { position, end, .. } = scene.snapshot;
+    let seek_bar =
+        scene.chapters.timeline(position, end, area.width.saturating_sub(2).into(), theme);
+    let frame =
+        theme.frame("Video", Line::styled(remarks.join(" · "), theme.dim())).title_bottom(seek_bar);
     frame.render(area, cells);
 
     let (room, below) = split_video(area, scene.subtitles.is_some());

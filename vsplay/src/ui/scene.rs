@@ -7,7 +7,10 @@ use vs_core::id::NodeId;
 use vsplay_core::{picture::Palette, snapshot::PlaybackSnapshot};
 
 use super::{chapters::Chapters, chat::ChatScene, picture::PictureArea};
-use crate::playback::monitor::{Consensus, NodeFacts};
+use crate::{
+    audio::volume::Volume,
+    playback::monitor::{Consensus, NodeFacts},
+};
 
 /// A pane that can fill the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,6 +80,7 @@ pub(crate) struct Scene {
     /// Shown for a moment in place of the keys.
     pub(crate) message: Option<String>,
     pub(crate) view: View,
+    pub(crate) volume: Volume,
     pub(crate) palette: Palette,
 }
 

@@ -105,12 +105,17 @@ fn member(id: u64, state: &str, lag: u64, heartbeat_ms: Option<u64>) -> Member {
         r#match: 18_432 - lag,
         lag,
         heartbeat_ms,
+        voter: true,
         ..Member::default()
     }
 }
 
 fn scene() -> Scene {
-    let facts = |state: &str| NodeFacts { zone: "eu-1".to_owned(), state: state.to_owned() };
+    let facts = |state: &str| NodeFacts {
+        zone: "eu-1".to_owned(),
+        state: state.to_owned(),
+        scores: [4.0, 8.0, 16.0].into(),
+    };
     let members = vec![
         member(1, "leader", 0, Some(0)),
         member(2, "follower", 2, Some(48)),
@@ -148,6 +153,7 @@ fn scene() -> Scene {
         history: (0..40).map(|second| second * 7 % 50).collect(),
         log: vec![(Duration::from_secs(1), "playing after 420ms".to_owned())],
         message: None,
+        volume: Default::default(),
         view: View::default(),
         palette: Palette::True,
     }
@@ -175,6 +181,13 @@ fn tiny_size() {
 }
 
 #[test]
+fn the_picture_alone_has_a_line_for_buffer_and_consensus() {
+    let view = View { is_picture_alone: true, ..View::default() };
+    let shown = screen(&Scene { view, ..scene() }, 80, 24);
+    assert!(shown.contains("buffer 28.5 s · fetching 3/4 · best n2 · leader n1"), "{shown}");
+}
+
+#[test]
 fn help_overlay() {
     let view = View { help: true, ..View::default() };
     insta::assert_snapshot!(screen(&Scene { view, ..scene() }, 80, 24));
@@ -198,6 +211,7 @@ fn down_members() {
     state.leader = None;
     state.members[0] = member(1, "down", 0, Some(12_400));
     state.members[1] = member(2, "candidate", 2, None);
+    state.members[2] = member(3, "down", 0, None);
     insta::assert_snapshot!(screen(&scene, 80, 15));
 }
 

@@ -58,6 +58,15 @@ impl Theme {
         self.colored(NODE_COLORS[at % NODE_COLORS.len()])
     }
 
+    /// Adds to a frame how many rows do not fit into it, if any.
+    pub(crate) fn with_cut_note(self, frame: Block<'_>, hidden_rows: usize) -> Block<'_> {
+        match hidden_rows {
+            0 => frame,
+            rows => frame
+                .title_bottom(Line::styled(format!(" {rows} more "), self.warn()).right_aligned()),
+        }
+    }
+
     /// The frame of a pane, with its name on the left and a summary on the right.
     pub(crate) fn frame<'a>(self, name: &'a str, summary: impl Into<Line<'a>>) -> Block<'a> {
         let name = Line::from(format!(" {name} ")).style(self.accent());

@@ -211,7 +211,7 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
     assert!(saved.exists(), "a look at the start loses no position");
 
     let mut terminal = open_at(&[VIDEO_ID], "00:00:2");
-    terminal.press("0");
+    terminal.press("\x1b[H");
     terminal.wait_for("00:00:00 / ");
     terminal.quit();
     assert!(!saved.exists(), "a return to the start forgets the position");
@@ -259,7 +259,7 @@ fn keys_change_speed_tracks_and_nodes() {
     for (keys, text) in [
         ("]]", "1.50x"),
         ("[[[", "0.75x"),
-        (" 0s", "Tom & Jerry"),
+        (" \x1b[Hs", "Tom & Jerry"),
         ("5", "Later words"),
         ("a", "video: 360p"),
     ] {
@@ -272,7 +272,7 @@ fn keys_change_speed_tracks_and_nodes() {
     terminal.wait_for("excluded");
     let served = |node: usize| fake.nodes[node].served.load(Ordering::Relaxed);
     let before = [0, 1].map(served);
-    terminal.press("0");
+    terminal.press("\x1b[H");
     wait_until(|| {
         (served(0) >= before[0] + 28).then_some(()).ok_or("n1 does not serve the new buffer")
     });

@@ -6,17 +6,19 @@ use std::{
     process::ExitCode,
 };
 
-use clap::{
-    ArgMatches, Command,
-    error::{ContextKind, ErrorKind},
-};
+use clap::{ArgMatches, Command, error::ErrorKind};
+use unicode_width::UnicodeWidthStr;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
     token::redact,
 };
 
-use super::{choice::ColorWhen, hints::complete_hint};
+use super::{
+    choice::ColorWhen,
+    hints::complete_hint,
+    wrap::{terminal_columns, wrap},
+};
 
 /// Column at which the error code ends, if the line is short enough.
 const CODE_COLUMN: usize = 81;
@@ -24,6 +26,11 @@ const CODE_COLUMN: usize = 81;
 /// An error message: what, why, and a hint.
 #[must_use]
 pub fn render_failure(failure: &Failure, color: bool) -> String {
+    render_within(failure, color, None)
+}
+
+/// Renders an error message for a terminal of this width, or else for a pipe.
+fn render_within(failure: &Failure, color: bool, columns: Option<usize>) -> String {
     let style = |escape: &'static str| if color { escape } else { "" };
     let red = style("\x1b[1;31m");
     let dim = style("\x1b[2m");
@@ -32,8 +39,9 @@ pub fn render_failure(failure: &Failure, color: bool) -> String {
 
     let what = sanitize(&failure.what);
     let code = format!("[{}]", failure.code);
-    let width = "error: ".len() + what.chars().count() + code.len();
-    let gap = " ".repeat(CODE_COLUMN.saturating_sub(width).max(2));
+    let width = "error: ".len() + what.width() + code.len();
+    let code_column = columns.map_or(CODE_COLUMN, |columns| columns.min(CODE_COLUMN));
+    let gap = " ".repeat(code_column.saturating_sub(width).max(2));
     let mut text = format!("{red}error:{end} {what}{gap}{dim}{code}{end}\n");
 
     for line in failure.why.iter().flat_map(|why| why.lines()) {
@@ -43,13 +51,13 @@ pub fn render_failure(failure: &Failure, color: bool) -> String {
         text.push_str(&format!("{bold}hint:{end} {}\n", sanitize(&complete_hint(hint))));
     }
 
-    redact(&text)
+    wrap(&redact(&text), columns)
 }
 
 /// Writes the error message to stderr. A closed stderr is ignored.
 pub fn print_failure(failure: &Failure, color: ColorWhen) {
     let mut stderr = io::stderr().lock();
-    let text = render_failure(failure, color.applies_to(&stderr));
+    let text = render_within(failure, color.applies_to(&stderr), terminal_columns(&stderr));
     let _ = stderr.write_all(text.as_bytes());
 }
 
@@ -108,27 +116,30 @@ pub fn report_error<'a>(
 /// # Errors
 /// The status to exit with at once.
 pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
-    parse_suggesting(command, |_| None)
+    let program = command.get_name().to_owned();
+    with_color(command)
+        .try_get_matches()
+        .map_err(|error| report_usage_error(&error, &program, |failure| failure))
 }
 
-/// Like [`parse`]. For an unknown subcommand, `meant` may name the command to suggest instead.
-///
-/// # Errors
-/// The status to exit with at once.
-pub fn parse_suggesting(
-    command: Command,
-    meant: fn(&str) -> Option<&'static str>,
-) -> Result<ArgMatches, ExitCode> {
-    let color = color_from_args(std::env::args_os());
-    let choice = match color {
+/// Makes the help of a command obey the `--color` of this process.
+#[must_use]
+pub fn with_color(command: Command) -> Command {
+    command.color(match color_from_args(std::env::args_os()) {
         ColorWhen::Auto => clap::ColorChoice::Auto,
         ColorWhen::Always => clap::ColorChoice::Always,
         ColorWhen::Never => clap::ColorChoice::Never,
-    };
-    let name = command.get_name().to_owned();
+    })
+}
 
+/// Prints the help, the version or a usage error, and returns the exit status. `advise` may improve the error.
+pub fn report_usage_error(
+    error: &clap::Error,
+    program: &str,
+    advise: impl FnOnce(Failure) -> Failure,
+) -> ExitCode {
     // Errors in printing the help are dropped: its reader may have closed the pipe.
-    command.color(choice).try_get_matches().map_err(|error| match error.kind() {
+    match error.kind() {
         ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => {
             let _ = error.print();
             ExitCode::SUCCESS
@@ -138,19 +149,13 @@ pub fn parse_suggesting(
             exit_code(Exit::Usage)
         }
         _ => {
-            let mut failure = usage_failure(&error, &name);
-            let is_top_level = failure.hint == Some(format!("see `{name} --help`"));
-            if is_top_level
-                && let Some(command) = error
-                    .get(ContextKind::InvalidSubcommand)
-                    .and_then(|word| meant(&word.to_string()))
-            {
-                failure = Failure::new(failure.code, failure.what).hint(format!("try `{command}`"));
-            }
-            print_failure(&failure, color);
+            print_failure(
+                &advise(usage_failure(error, program)),
+                color_from_args(std::env::args_os()),
+            );
             exit_code(Exit::Usage)
         }
-    })
+    }
 }
 
 /// The last `--color` of a command line, for errors in parsing it.

@@ -2,22 +2,26 @@
 
 pub mod block_device;
 pub(crate) mod choice;
+pub mod completion;
 pub mod config_file;
 pub mod docs;
+pub mod error_codes;
 pub(crate) mod exit;
 pub mod file_system;
 pub mod flags;
 pub(crate) mod hints;
+pub mod man;
 pub mod marker;
 pub(crate) mod resolve;
 pub mod secret_file;
 pub mod secret_output;
 pub mod supervised;
+pub mod wrap;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};
 pub use exit::{
-    color_from_args, exit_code, failure_from_chain, parse, parse_suggesting, print_failure,
-    render_failure, report_error, shutdown_signal,
+    color_from_args, exit_code, failure_from_chain, parse, print_failure, render_failure,
+    report_error, report_usage_error, shutdown_signal, with_color,
 };
 pub use hints::{HintTarget, complete_hint};
 pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, read_token, resolve_video};

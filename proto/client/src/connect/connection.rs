@@ -22,7 +22,7 @@ use tokio::{
 };
 use tonic::{codegen::Service, transport::Uri};
 
-use super::{connector::Connector, tls::Credentials};
+use super::{connector::Connector, tls::Credentials, traffic::CountedStream};
 
 /// Stands between this process and the nodes that it connects to.
 pub trait LinkProxy: fmt::Debug + Send + Sync {
@@ -63,6 +63,11 @@ pub fn open_stream<'a>(
             Some(proxy) => Box::new(Arc::clone(proxy).forward(stream.peer_addr()?, stream)),
         };
         stream.write_all(preface).await?;
+
+        // Only Raft has a preface, and the port that accepts it does not count it either.
+        if preface.is_empty() {
+            stream = Box::new(CountedStream(stream));
+        }
         Ok(match tls {
             Some(tls) => Box::new(tls.connect(stream).await?),
             None => stream,

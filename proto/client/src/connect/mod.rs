@@ -10,6 +10,7 @@ pub mod retry;
 pub mod rpc;
 pub mod session;
 pub mod tls;
+pub mod traffic;
 
 pub use channel::Client;
 pub use connector::Connector;

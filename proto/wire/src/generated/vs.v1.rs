@@ -158,7 +158,7 @@ pub struct VideoFacts {
     pub year: ::core::option::Option<u32>,
     #[prost(uint64, optional, tag = "7")]
     pub recorded_at_ms: ::core::option::Option<u64>,
-    /// The others need cluster version 19. An upload ignores them before that.
+    /// The kind of video. This field and the following ones need cluster version 19. An upload ignores them before that.
     #[prost(enumeration = "VideoKind", optional, tag = "8")]
     pub kind: ::core::option::Option<i32>,
     /// Empty for a video that only looks like an edition.
@@ -174,7 +174,7 @@ pub struct VideoFacts {
     pub about: ::core::option::Option<::prost::alloc::boxed::Box<About>>,
     #[prost(message, optional, boxed, tag = "13")]
     pub about_series: ::core::option::Option<::prost::alloc::boxed::Box<About>>,
-    /// They count if the file has none.
+    /// Fallback chapters, which are used if the video file has none.
     #[prost(message, repeated, tag = "14")]
     pub chapters: ::prost::alloc::vec::Vec<Chapter>,
     /// Only a restore sends these two, from cluster version 20 on. When it was last trimmed or got another file.
@@ -183,7 +183,7 @@ pub struct VideoFacts {
     /// The most viewers that it has had at one time as a stream.
     #[prost(uint64, optional, tag = "16")]
     pub peak_viewers: ::core::option::Option<u64>,
-    /// They take the place of those that its chapters stand for. An upload ignores them before cluster version 21.
+    /// Explicit skip marks, which override those derived from the chapters. An upload ignores them before cluster version 21.
     #[prost(message, optional, tag = "17")]
     pub marks: ::core::option::Option<Marks>,
 }
@@ -212,7 +212,7 @@ pub struct Skips {
 /// What media centres tell of a film, an episode or a series. A list has at most 100 items, and a name 200 characters.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct About {
-    /// These two only of a series.
+    /// The plot summary. Like `year`, it is set only for a series.
     #[prost(string, optional, tag = "1")]
     pub plot: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(uint32, optional, tag = "2")]
@@ -239,7 +239,7 @@ pub struct Actor {
     #[prost(string, tag = "2")]
     pub role: ::prost::alloc::string::String,
 }
-/// It lasts until the next one begins.
+/// A chapter of a video, which lasts until the next one begins.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Chapter {
     #[prost(string, tag = "1")]
@@ -289,7 +289,7 @@ pub struct Sidecar {
     /// Subtitles in WebVTT, or a poster in JPEG, PNG or WebP.
     #[prost(bytes = "vec", tag = "1")]
     pub data: ::prost::alloc::vec::Vec<u8>,
-    /// Of subtitles, if known.
+    /// The language of the subtitles, if known.
     #[prost(string, tag = "2")]
     pub language: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "3")]
@@ -397,16 +397,16 @@ pub struct Session {
     /// What is still to be done although the video is ready, such as a rendition for browsers.
     #[prost(string, repeated, tag = "30")]
     pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Of a duplicate: the tier that has the stored bytes, if one does.
+    /// The tier that holds the stored bytes of a duplicate upload, if any.
     #[prost(string, tag = "31")]
     pub tier: ::prost::alloc::string::String,
     /// When all its objects there were last read; 0 if that is not known.
     #[prost(uint64, tag = "32")]
     pub verified_at_ms: u64,
-    /// Of a duplicate: it has become a new video, which shares the bytes of another. Not set before cluster version 16.
+    /// Whether a duplicate upload has become a new video, which shares the bytes of another. Not set before cluster version 16.
     #[prost(bool, tag = "33")]
     pub is_added: bool,
-    /// Of a duplicate: the video is one of another account, and nothing of the upload was applied to it.
+    /// Whether the upload duplicates another account's video, to which nothing of the upload was applied.
     #[prost(bool, tag = "34")]
     pub is_of_another: bool,
     /// The asset of a stored upload, for FindLostUploads.
@@ -1536,7 +1536,7 @@ pub struct Video {
     /// Only in answers to changes: what purging it frees.
     #[prost(message, optional, tag = "19")]
     pub reclaim: ::core::option::Option<Reclaim>,
-    /// Of the first video track, as in TrackInfo.
+    /// The width of the first video track, as in `TrackInfo`.
     #[prost(uint32, tag = "20")]
     pub width: u32,
     #[prost(uint32, tag = "21")]
@@ -1643,7 +1643,7 @@ pub struct Viewers {
 /// Who sees a video.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Audience {
-    /// Such as `ana, ben and whoever has a link`.
+    /// The audience in words, such as `ana, ben and whoever has a link`.
     #[prost(string, tag = "1")]
     pub summary: ::prost::alloc::string::String,
     /// Every account, by name.
@@ -1664,7 +1664,7 @@ pub struct AccountAccess {
     /// owner, operator, video, folder or open if it sees the video; otherwise trash, video, folder or limit.
     #[prost(string, tag = "4")]
     pub cause: ::prost::alloc::string::String,
-    /// The same in words.
+    /// A human-readable explanation of `cause`.
     #[prost(string, tag = "5")]
     pub reason: ::prost::alloc::string::String,
 }
@@ -1727,6 +1727,12 @@ pub struct ListVideosRequest {
     /// For admins: list what this account sees.
     #[prost(string, tag = "7")]
     pub as_account: ::prost::alloc::string::String,
+    /// Only videos whose title begins with this, in any case. Ignored like `words`, and by earlier releases.
+    #[prost(string, tag = "8")]
+    pub title_prefix: ::prost::alloc::string::String,
+    /// Only videos whose id begins with this. Ignored like `title_prefix`.
+    #[prost(string, tag = "9")]
+    pub id_prefix: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListVideosResponse {
@@ -1738,7 +1744,7 @@ pub struct ListVideosResponse {
     /// Set for a stale read: time since this node was last known to be up to date.
     #[prost(uint64, optional, tag = "3")]
     pub age_ms: ::core::option::Option<u64>,
-    /// Otherwise the items are in the order of their ids.
+    /// Whether the items are sorted newest first rather than by id.
     #[prost(bool, tag = "4")]
     pub newest_first: bool,
     /// The id of the video that the last upload was answered with, if the library had it already.
@@ -1896,7 +1902,7 @@ pub struct TrackInfo {
     /// PQ, HLG or empty.
     #[prost(string, tag = "17")]
     pub hdr: ::prost::alloc::string::String,
-    /// Of a derived original, which is not stored: the tracks that it is rebuilt from.
+    /// The tracks from which a derived original, which is not stored, is rebuilt. Empty for other tracks.
     #[prost(message, repeated, tag = "18")]
     pub sources: ::prost::alloc::vec::Vec<SourceTrack>,
     #[prost(message, optional, tag = "19")]
@@ -1950,7 +1956,7 @@ pub struct EditVideoRequest {
     pub if_revision: u64,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    /// Those that are absent stay as they are.
+    /// The facts to change. Absent fields keep their values.
     #[prost(message, optional, tag = "8")]
     pub facts: ::core::option::Option<VideoFacts>,
     /// Without this, a change of folder that lets more people see a video is refused as not confirmed.
@@ -1986,7 +1992,7 @@ pub struct Manifest {
     pub nodes: ::prost::alloc::vec::Vec<NodeInfo>,
     #[prost(uint64, optional, tag = "9")]
     pub age_ms: ::core::option::Option<u64>,
-    /// Not among `tracks`, because earlier clients refuse kinds that they do not know.
+    /// The poster. It is not among `tracks`, because earlier clients refuse kinds that they do not know.
     #[prost(message, optional, tag = "10")]
     pub poster: ::core::option::Option<ManifestTrack>,
     /// Tracks that are stored only for a derived original. They have the kind `hidden`.
@@ -2163,13 +2169,13 @@ pub struct NodeInfo {
     pub reserve_bytes: u64,
     #[prost(uint64, tag = "22")]
     pub metadata_bytes: u64,
-    /// It was removed, and an operator does not want it in lists.
+    /// Whether the node was removed and an operator has hidden it from listings.
     #[prost(bool, tag = "23")]
     pub hidden: bool,
     /// Absent until the node has reported, and for a node of an earlier release.
     #[prost(message, optional, tag = "24")]
     pub report: ::core::option::Option<NodeReport>,
-    /// It keeps no data, and leaves the cluster when it stops or dies.
+    /// Whether the node keeps no data, and leaves the cluster when it stops or dies.
     #[prost(bool, tag = "25")]
     pub ephemeral: bool,
 }
@@ -2185,7 +2191,7 @@ pub struct NodeReport {
     /// What else should be looked at.
     #[prost(string, repeated, tag = "3")]
     pub storage_warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// It has a key for encryption at rest.
+    /// Whether the node has a key for encryption at rest.
     #[prost(bool, tag = "4")]
     pub encrypts: bool,
     /// Links that are made through it begin with this. If it is empty, they begin with its own address.
@@ -2194,7 +2200,7 @@ pub struct NodeReport {
     /// How full its fullest disk is, while that is above `storage.warn_percent`.
     #[prost(uint64, optional, tag = "6")]
     pub filling_percent: ::core::option::Option<u64>,
-    /// It is a worker, and has a model for speech.
+    /// Whether the node is a worker with a speech recognition model.
     #[prost(bool, tag = "7")]
     pub transcribes: bool,
     /// Where it takes live streams, while its port for that is open.
@@ -2206,21 +2212,43 @@ pub struct NodeReport {
     /// Opaque names of the file systems that hold its data, so that a backup can tell if it lies on one.
     #[prost(string, repeated, tag = "10")]
     pub file_systems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Its metadata journal, if it keeps one.
+    /// The state of the node's metadata journal, if it keeps one.
     #[prost(message, optional, tag = "11")]
     pub journal: ::core::option::Option<JournalReport>,
-    /// Of the leader: the nodes whose metadata differed from its own when they were last compared.
+    /// The nodes whose metadata differed from the leader's at the last comparison. Only the leader reports this.
     #[prost(uint64, repeated, tag = "12")]
     pub diverged_nodes: ::prost::alloc::vec::Vec<u64>,
     #[prost(message, optional, tag = "13")]
     pub disks: ::core::option::Option<DisksReport>,
+    #[prost(message, optional, tag = "14")]
+    pub activity: ::core::option::Option<Activity>,
+}
+/// Counters since a node started. Two readings give rates.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Activity {
+    /// When the counters were read, by the node's monotonic clock.
+    #[prost(uint64, tag = "1")]
+    pub uptime_ms: u64,
+    /// Bytes of gRPC and HTTP, without Raft.
+    #[prost(uint64, tag = "2")]
+    pub received_bytes: u64,
+    #[prost(uint64, tag = "3")]
+    pub sent_bytes: u64,
+    /// Bytes of chunks.
+    #[prost(uint64, tag = "4")]
+    pub read_bytes: u64,
+    #[prost(uint64, tag = "5")]
+    pub written_bytes: u64,
+    /// Requests of clients.
+    #[prost(uint64, tag = "6")]
+    pub requests: u64,
 }
 /// The chunk directories of a node, and the copies that it has counted on them.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DisksReport {
     #[prost(message, repeated, tag = "1")]
     pub dirs: ::prost::alloc::vec::Vec<DirReport>,
-    /// Its `storage.copies`, if that is set.
+    /// The node's setting `storage.copies`, if set.
     #[prost(uint64, optional, tag = "2")]
     pub copies: ::core::option::Option<u64>,
     /// False just after a start. The counts are 0 until then.
@@ -2235,11 +2263,14 @@ pub struct DisksReport {
     /// The bytes of second copies, estimated from their number. `chunk_bytes` of the node leaves them out.
     #[prost(uint64, tag = "6")]
     pub mirror_bytes: u64,
-    /// Its `storage.gather`.
+    /// The node's setting `storage.gather`.
     #[prost(bool, tag = "7")]
     pub gathers: bool,
+    /// The assets of the first few scattered videos, so that they can be named.
+    #[prost(uint64, repeated, tag = "8")]
+    pub scattered_assets: ::prost::alloc::vec::Vec<u64>,
 }
-/// Of a directory that is absent, only the path is known.
+/// The state of one chunk directory. For an absent directory, only the path is known.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DirReport {
     #[prost(uint64, tag = "1")]
@@ -2340,12 +2371,12 @@ pub enum DiskState {
     Full = 2,
     Slow = 3,
     Draining = 4,
-    /// It is empty, and can be taken out of the configuration.
+    /// The directory is empty, and can be removed from the configuration.
     Drained = 5,
     ReadOnly = 6,
-    /// It was opened, and cannot be read now.
+    /// The directory was opened, but can no longer be read.
     Failed = 7,
-    /// It could not be opened.
+    /// The directory could not be opened.
     Absent = 8,
 }
 impl DiskState {
@@ -2385,7 +2416,7 @@ impl DiskState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum StreamState {
-    /// It is not a stream.
+    /// The video is not a stream.
     None = 0,
     Scheduled = 1,
     Live = 2,
@@ -3908,7 +3939,7 @@ pub struct LoginApproval {
     /// 0 if it does not expire.
     #[prost(uint64, tag = "6")]
     pub expires_at_ms: u64,
-    /// It is an app of Jellyfin's, whose token is only for watching.
+    /// Whether the device is a Jellyfin app, whose token only allows watching.
     #[prost(bool, tag = "7")]
     pub is_app: bool,
 }
@@ -3947,7 +3978,7 @@ pub struct Account {
     pub has_password: bool,
     #[prost(uint64, optional, tag = "4")]
     pub quota_bytes: ::core::option::Option<u64>,
-    /// Of the files that it has uploaded, with the trash and unfinished uploads.
+    /// The size of the files that the account has uploaded, including the trash and unfinished uploads.
     #[prost(uint64, tag = "5")]
     pub used_bytes: u64,
     #[prost(uint64, tag = "6")]
@@ -4089,7 +4120,7 @@ pub struct ApiGrant {
     /// Empty: the caller's.
     #[prost(string, tag = "1")]
     pub account: ::prost::alloc::string::String,
-    /// Of read, upload, edit, metrics, operate, admin. Empty: all that the account has.
+    /// The token's scopes: any of read, upload, edit, metrics, operate and admin. Empty: all that the account has.
     #[prost(string, repeated, tag = "2")]
     pub scopes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -4118,7 +4149,7 @@ pub struct FolderLinkGrant {
     #[prost(bool, tag = "2")]
     pub download: bool,
 }
-/// It plays the channel's open streams, and the recording of the one that has ended last.
+/// A link that plays a channel's open streams, and the recording of the stream that ended last.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChannelLinkGrant {
     #[prost(string, tag = "1")]
@@ -4155,22 +4186,22 @@ pub struct TokenInfo {
     pub created_at_ms: u64,
     #[prost(uint64, optional, tag = "8")]
     pub expires_at_ms: ::core::option::Option<u64>,
-    /// Of a link.
+    /// The shared video, if the token is a link to one.
     #[prost(string, tag = "9")]
     pub video: ::prost::alloc::string::String,
     /// Only in the answer to a revocation: the ids of the links that end with it.
     #[prost(string, repeated, tag = "10")]
     pub ended_links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Of a link to a folder.
+    /// The shared folder, if the token is a link to one.
     #[prost(string, tag = "11")]
     pub folder: ::prost::alloc::string::String,
-    /// Of a link to a channel: its id.
+    /// The id of the shared channel, if the token is a link to one.
     #[prost(string, tag = "12")]
     pub channel: ::prost::alloc::string::String,
-    /// Of a link: the sites that may frame its player. Without any, all may.
+    /// The sites that may embed a link's player in a frame. If empty, all sites may.
     #[prost(string, repeated, tag = "13")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Of a link to a playlist: its id.
+    /// The id of the shared playlist, if the token is a link to one.
     #[prost(string, tag = "14")]
     pub playlist: ::prost::alloc::string::String,
     /// Only when a link to a playlist is made: which of its videos it shows, as sentences.
@@ -4572,7 +4603,7 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListGroups"));
             self.inner.unary(req, path, codec).await
         }
-        /// These three need cluster version 16.
+        /// Creates a group. Adding, changing and removing groups need cluster version 16.
         pub async fn add_group(
             &mut self,
             request: impl tonic::IntoRequest<super::GroupRequest>,
@@ -4627,7 +4658,7 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "RemoveGroup"));
             self.inner.unary(req, path, codec).await
         }
-        /// Of the caller's own account. Ends its other sessions.
+        /// Changes the caller's own password, and ends the account's other sessions.
         pub async fn change_password(
             &mut self,
             request: impl tonic::IntoRequest<super::ChangePasswordRequest>,
@@ -4835,7 +4866,7 @@ pub mod access_server {
             tonic::Response<super::ListGroupsResponse>,
             tonic::Status,
         >;
-        /// These three need cluster version 16.
+        /// Creates a group. Adding, changing and removing groups need cluster version 16.
         async fn add_group(
             &self,
             request: tonic::Request<super::GroupRequest>,
@@ -4848,7 +4879,7 @@ pub mod access_server {
             &self,
             request: tonic::Request<super::GroupRequest>,
         ) -> std::result::Result<tonic::Response<super::Group>, tonic::Status>;
-        /// Of the caller's own account. Ends its other sessions.
+        /// Changes the caller's own password, and ends the account's other sessions.
         async fn change_password(
             &self,
             request: tonic::Request<super::ChangePasswordRequest>,
@@ -5960,7 +5991,7 @@ pub struct Tier {
     pub error: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "6")]
     pub stored: ::core::option::Option<TierAmount>,
-    /// Its objects are an estimate.
+    /// The amount that is moving into the tier. The number of objects is an estimate.
     #[prost(message, optional, tag = "7")]
     pub arriving: ::core::option::Option<TierAmount>,
     #[prost(message, optional, tag = "8")]
@@ -7225,7 +7256,7 @@ pub struct StatusResponse {
     /// Videos that survive fewer than their scheme promises. Those that share their bytes count once.
     #[prost(uint64, tag = "16")]
     pub videos_at_risk: u64,
-    /// Of a library with one storage node: the loss of which disks it survives, as a sentence.
+    /// A sentence that says which disk failures the library survives. Set only if it has one storage node.
     #[prost(string, tag = "17")]
     pub disk_survival: ::prost::alloc::string::String,
     /// For an admin: the most urgent problem and the number of the others, in one line. Empty if all is well.
@@ -10953,7 +10984,7 @@ pub struct RenameFolderResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetFolderViewersRequest {
-    /// It need not have videos yet.
+    /// The folder's path. The folder need not have videos yet.
     #[prost(string, tag = "1")]
     pub folder: ::prost::alloc::string::String,
     /// Absent: every account.
@@ -11022,7 +11053,7 @@ pub struct ListSourcesResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VideoSource {
-    /// Its tags `source` and `source-id`, with a space between them.
+    /// The video's tags `source` and `source-id`, separated by a space.
     #[prost(string, tag = "1")]
     pub source: ::prost::alloc::string::String,
     /// Empty if it is in the trash, or purged.
@@ -11030,7 +11061,7 @@ pub struct VideoSource {
     pub video: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub folder: ::prost::alloc::string::String,
-    /// Its tag `channel-id`.
+    /// The video's tag `channel-id`.
     #[prost(string, tag = "4")]
     pub channel_id: ::prost::alloc::string::String,
     #[prost(string, tag = "5")]
@@ -11057,7 +11088,7 @@ pub struct Playback {
     /// Empty in a library without accounts.
     #[prost(string, tag = "1")]
     pub account: ::prost::alloc::string::String,
-    /// It is played through a link that the account has made.
+    /// Whether the video is played through a link that the account has created.
     #[prost(bool, tag = "2")]
     pub is_by_link: bool,
     #[prost(string, tag = "3")]
@@ -11149,7 +11180,7 @@ pub struct FindFilesResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FoundFile {
-    /// Its position in the request.
+    /// The file's index in the request.
     #[prost(uint32, tag = "1")]
     pub index: u32,
     #[prost(string, tag = "2")]
@@ -11240,7 +11271,7 @@ pub enum Shelf {
     Related = 13,
     /// The caller's Favourites and Watch later, and then the other playlists by name. With a `name`, only those of that account.
     Playlists = 14,
-    /// The same without the empty ones.
+    /// Like `SHELF_PLAYLISTS`, but without empty playlists.
     FilledPlaylists = 15,
     /// The videos of the playlist `name`, as in ChangePlaylistRequest. The answer of an earlier release has no `playlist`.
     Playlist = 16,
@@ -11304,7 +11335,8 @@ pub enum Order {
     Name = 1,
     /// The latest upload first.
     Added = 2,
-    /// These two go by the year of a film or a series, and by the recording of a clip. What has no date comes last.
+    /// Newest first, by the year of a film or a series and the recording date of a clip. `ORDER_OLDEST` uses the same dates. Items
+    /// without a date come last in both.
     Newest = 3,
     Oldest = 4,
     /// A series is as long as it has episodes.
@@ -11525,7 +11557,7 @@ pub mod library_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "MoveVideos"));
             self.inner.unary(req, path, codec).await
         }
-        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        /// Renames a folder, whose viewers and links move with it. An interrupted call can be retried.
         pub async fn rename_folder(
             &mut self,
             request: impl tonic::IntoRequest<super::RenameFolderRequest>,
@@ -11833,7 +11865,7 @@ pub mod library_server {
             tonic::Response<super::MoveVideosResponse>,
             tonic::Status,
         >;
-        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        /// Renames a folder, whose viewers and links move with it. An interrupted call can be retried.
         async fn rename_folder(
             &self,
             request: tonic::Request<super::RenameFolderRequest>,
@@ -12700,7 +12732,8 @@ pub mod library_server {
 pub struct SavedAccount {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// It ends in ` (limited)` if the account is. So one whose `only` an earlier client has dropped comes back without folders.
+    /// The role, followed by ` (limited)` for a limited account. If an earlier client has dropped `only`, the account is thus restored
+    /// with access to no folders.
     #[prost(string, tag = "2")]
     pub role: ::prost::alloc::string::String,
     /// Argon2id, in the PHC string format.
@@ -12710,7 +12743,7 @@ pub struct SavedAccount {
     pub quota_bytes: ::core::option::Option<u64>,
     #[prost(uint64, tag = "5")]
     pub created_at_ms: u64,
-    /// Both are empty unless the account was made by single sign-on.
+    /// The OpenID provider. Like `subject`, it is empty unless the account was created by single sign-on.
     #[prost(string, tag = "6")]
     pub issuer: ::prost::alloc::string::String,
     #[prost(string, tag = "7")]
@@ -12799,7 +12832,7 @@ pub struct RestoreChannelsRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreChannelsResponse {
-    /// Their names.
+    /// The names of the channels that were added.
     #[prost(string, repeated, tag = "1")]
     pub added: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// One sentence for each channel that cannot be added.
@@ -12924,10 +12957,10 @@ pub struct RestoreAccessRequest {
     pub is_last: bool,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    /// They come with the accounts.
+    /// The viewers of folders, which are sent together with the accounts.
     #[prost(message, repeated, tag = "8")]
     pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
-    /// They come with the accounts; at most 2,000.
+    /// The groups, which are sent together with the accounts; at most 2,000.
     #[prost(message, repeated, tag = "9")]
     pub groups: ::prost::alloc::vec::Vec<SavedGroup>,
 }
@@ -12938,7 +12971,7 @@ pub struct RestoreAccessResponse {
     /// The library has accounts with these names, which stay as they are.
     #[prost(string, repeated, tag = "2")]
     pub accounts_present: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// They were removed from this library.
+    /// The names of the backup's accounts that had been removed from this library.
     #[prost(string, repeated, tag = "3")]
     pub accounts_removed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, tag = "4")]
@@ -13085,7 +13118,7 @@ pub struct KnownBackup {
     /// As in Tier.
     #[prost(bool, tag = "5")]
     pub keeps_versions: bool,
-    /// Its folder lies on a disk of the library.
+    /// Whether the backup's folder is on one of the library's own disks.
     #[prost(bool, tag = "6")]
     pub is_on_own_disk: bool,
 }
@@ -14292,7 +14325,7 @@ pub struct MakeClipRequest {
     /// Absent: to the end.
     #[prost(uint64, optional, tag = "3")]
     pub to_ms: ::core::option::Option<u64>,
-    /// Of a new video. Empty: that of the uncut one, with `(clip)`.
+    /// The new video's title. If empty, the source video's title with `(clip)`.
     #[prost(string, tag = "4")]
     pub title: ::prost::alloc::string::String,
     /// The clip takes the place of the video's content, which goes to the trash under a new id.
@@ -14729,7 +14762,7 @@ pub struct CreatePlaylistRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangePlaylistRequest {
-    /// Its id, a unique prefix of that, or its name. The caller's own playlists come first.
+    /// The playlist's id, unique id prefix or name. The caller's own playlists come first.
     #[prost(string, tag = "1")]
     pub playlist: ::prost::alloc::string::String,
     #[prost(bool, tag = "7")]
@@ -14751,7 +14784,7 @@ pub mod change_playlist_request {
         Remove(super::RemoveVideos),
         #[prost(message, tag = "5")]
         Edit(super::EditPlaylist),
-        /// Its links end. Its videos stay in the library.
+        /// Deletes the playlist and revokes its links. Its videos stay in the library.
         #[prost(message, tag = "6")]
         Delete(super::DeletePlaylist),
     }
@@ -15182,7 +15215,7 @@ pub struct ReadEventsRequest {
     /// The id of the last event seen; 0 for all that are kept.
     #[prost(uint64, tag = "1")]
     pub after: u64,
-    /// Such as `video.ready` or `node.*`. Empty for all.
+    /// The event types to return, such as `video.ready` or `node.*`. Empty for all.
     #[prost(string, repeated, tag = "2")]
     pub types: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -15299,7 +15332,7 @@ pub struct NotifierSettings {
     /// Empty for the name of its kind.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// It is sealed, and never sent back.
+    /// The URL to notify. It is stored sealed and never returned.
     #[prost(string, tag = "2")]
     pub url: ::prost::alloc::string::String,
     /// The token for ntfy, or the password for a mail server.
@@ -15308,7 +15341,7 @@ pub struct NotifierSettings {
     /// As in SinkSettings.
     #[prost(string, tag = "4")]
     pub authorities_pem: ::prost::alloc::string::String,
-    /// It gets no messages, and is called regularly while all is well.
+    /// Whether the notifier is a heartbeat, which gets no messages and is called regularly while all is well.
     #[prost(bool, tag = "5")]
     pub is_heartbeat: bool,
     #[prost(bool, tag = "6")]
@@ -15333,7 +15366,7 @@ pub enum SinkState {
     Ok = 0,
     Failing = 1,
     Paused = 2,
-    /// It was restored from a backup, which has no secrets.
+    /// The sink needs its secret again: it was restored from a backup, which has no secrets.
     NeedsSecret = 3,
 }
 impl SinkState {
@@ -17186,7 +17219,7 @@ pub struct CreateStreamRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "6")]
     pub dry_run: bool,
-    /// The others need cluster version 20. When it is to begin, or 0.
+    /// The scheduled start, or 0. This field and the following ones need cluster version 20.
     #[prost(uint64, tag = "7")]
     pub starts_at_ms: u64,
     /// How long it waits for its publisher. With 0 its channel or the setting `live.grace` says that.
@@ -17204,7 +17237,7 @@ pub struct Stream {
     pub title: ::prost::alloc::string::String,
     #[prost(enumeration = "StreamState", tag = "3")]
     pub state: i32,
-    /// It is live, and waits for its publisher.
+    /// Whether the stream is live and waiting for its publisher to reconnect.
     #[prost(bool, tag = "4")]
     pub reconnecting: bool,
     #[prost(uint64, tag = "5")]
@@ -17248,7 +17281,7 @@ pub struct Stream {
     /// How long it waits for its publisher.
     #[prost(uint64, tag = "20")]
     pub grace_ms: u64,
-    /// Its owner has called a break.
+    /// Whether the stream's owner has started a break.
     #[prost(bool, tag = "21")]
     pub on_break: bool,
     /// 0 if the owner has not said how long it is.
@@ -17296,7 +17329,7 @@ pub struct ControlStreamRequest {
 pub struct AddChannelRequest {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// The others are for each of its streams, as in CreateStreamRequest.
+    /// The description of each of the channel's streams. The following fields also apply to each, as in `CreateStreamRequest`.
     #[prost(string, tag = "2")]
     pub description: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -17360,7 +17393,7 @@ pub struct Channels {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetChannelRequest {
-    /// Its name, its id, or a unique prefix of that.
+    /// The channel's name, id or unique id prefix.
     #[prost(string, tag = "1")]
     pub channel: ::prost::alloc::string::String,
 }
@@ -17384,7 +17417,7 @@ pub struct ControlChannelRequest {
     /// With 0 the setting `live.grace` counts again.
     #[prost(uint64, optional, tag = "8")]
     pub grace_ms: ::core::option::Option<u64>,
-    /// It also holds for the streams that are open.
+    /// The new chat mode, which also applies to the channel's open streams.
     #[prost(enumeration = "ChatMode", optional, tag = "9")]
     pub chat: ::core::option::Option<i32>,
     /// The name of an account. It needs the scope `operate`.
@@ -17399,7 +17432,7 @@ pub struct ChatMessage {
     pub author: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub text: ::prost::alloc::string::String,
-    /// Its time in the video.
+    /// The message's position in the video.
     #[prost(uint64, tag = "4")]
     pub position_ms: u64,
     #[prost(uint64, tag = "5")]
@@ -17511,7 +17544,7 @@ pub struct ReleaseRequest {
     pub video: ::prost::alloc::string::String,
     #[prost(uint64, tag = "2")]
     pub ballot: u64,
-    /// Also a publisher that is sending, and not only one that has fallen silent.
+    /// Whether to release a publisher that is still sending, and not only one that has fallen silent.
     #[prost(bool, tag = "3")]
     pub force: bool,
 }
@@ -17527,7 +17560,7 @@ pub enum StreamAction {
     End = 1,
     Remove = 2,
     SetKey = 3,
-    /// The others need cluster version 20.
+    /// Starts a break. This action and the following ones need cluster version 20.
     Break = 4,
     /// Ends a break.
     Resume = 5,
@@ -17600,7 +17633,7 @@ impl ChannelAction {
 #[repr(i32)]
 pub enum ChatMode {
     Accounts = 0,
-    /// Also guests who have a link.
+    /// Accounts and guests who have a link may write.
     Everyone = 1,
     Off = 2,
 }
@@ -17735,7 +17768,7 @@ pub mod live_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "CreateStream"));
             self.inner.unary(req, path, codec).await
         }
-        /// Those that the caller sees: live ones, scheduled ones, and then the latest that have ended.
+        /// Lists the streams that the caller can see: live ones, scheduled ones, and then those that ended most recently.
         pub async fn list_streams(
             &mut self,
             request: impl tonic::IntoRequest<super::ListStreamsRequest>,
@@ -17809,7 +17842,7 @@ pub mod live_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "AddChannel"));
             self.inner.unary(req, path, codec).await
         }
-        /// Those that the caller sees, by name.
+        /// Lists the channels that the caller can see, sorted by name.
         pub async fn list_channels(
             &mut self,
             request: impl tonic::IntoRequest<super::ListChannelsRequest>,
@@ -18005,7 +18038,7 @@ pub mod live_server {
             &self,
             request: tonic::Request<super::CreateStreamRequest>,
         ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
-        /// Those that the caller sees: live ones, scheduled ones, and then the latest that have ended.
+        /// Lists the streams that the caller can see: live ones, scheduled ones, and then those that ended most recently.
         async fn list_streams(
             &self,
             request: tonic::Request<super::ListStreamsRequest>,
@@ -18023,7 +18056,7 @@ pub mod live_server {
             &self,
             request: tonic::Request<super::AddChannelRequest>,
         ) -> std::result::Result<tonic::Response<super::Channel>, tonic::Status>;
-        /// Those that the caller sees, by name.
+        /// Lists the channels that the caller can see, sorted by name.
         async fn list_channels(
             &self,
             request: tonic::Request<super::ListChannelsRequest>,
@@ -18809,6 +18842,9 @@ pub struct TailRequest {
 pub struct Lines {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Line>,
+    /// From ListEvents: the last failures of nodes and elections that the answering node has seen since it started.
+    #[prost(message, repeated, tag = "2")]
+    pub incidents: ::prost::alloc::vec::Vec<Line>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Line {
@@ -18862,7 +18898,7 @@ pub struct GetUpgradeRequest {}
 pub struct UpgradeStatus {
     #[prost(uint32, tag = "1")]
     pub cluster_version: u32,
-    /// Of each node: the highest that it can run.
+    /// The highest cluster version that each node supports, by node id.
     #[prost(map = "uint64, uint32", tag = "2")]
     pub node_versions: ::std::collections::HashMap<u64, u32>,
     /// When the cluster version rises by itself, if all nodes are ready for that.
@@ -19086,7 +19122,7 @@ pub mod operations_client {
                 .insert(GrpcMethod::new("vs.v1.Operations", "CheckNode"));
             self.inner.unary(req, path, codec).await
         }
-        /// Those for the whole cluster.
+        /// Runs the checks of `vsctl doctor` for the whole cluster.
         pub async fn check_cluster(
             &mut self,
             request: impl tonic::IntoRequest<super::CheckRequest>,
@@ -19294,7 +19330,7 @@ pub mod operations_server {
             &self,
             request: tonic::Request<super::CheckRequest>,
         ) -> std::result::Result<tonic::Response<super::Checks>, tonic::Status>;
-        /// Those for the whole cluster.
+        /// Runs the checks of `vsctl doctor` for the whole cluster.
         async fn check_cluster(
             &self,
             request: tonic::Request<super::CheckRequest>,

@@ -43,6 +43,7 @@ const SNAPSHOT_TRIES: usize = 3;
 /// Pages listed in a round.
 const PAGES: usize = 10;
 const ANSWER_MS_MAX: f64 = 20.0;
+const COMPLETION_MS_MAX: f64 = 100.0;
 const RESIDENT_MB_MAX: f64 = 300.0;
 /// Edits between two snapshots.
 const EDITS: usize = 10;
@@ -67,6 +68,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
     let after_start = Samples::from_iter([resident_mb(large.server.pid())?]);
     pages(lab, &large)?;
     answers(lab, &large)?;
+    completions(lab, &large)?;
     browsing::keys(lab, &large.server)?;
     let after_lists = Samples::from_iter([resident_mb(large.server.pid())?]);
     report_own(lab, "resident after a restart", "MB", &after_start);
@@ -263,6 +265,35 @@ fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<
             peer: None,
             target: Some(Target::OursAtMost(ANSWER_MS_MAX)),
         });
+    }
+    Ok(())
+}
+
+/// Measures a tab as the shell waits for it, with the start of the process.
+fn completions(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()> {
+    let tools = Tools::new(&lab.root.join("operator"), large.server.addr.to_string())?;
+    for (what, line) in [
+        ("complete any title", "vsctl rm "),
+        ("complete a title's start", "vsctl rm Video\\ 000"),
+        ("complete an id", &format!("vsctl rm {}", large.video.short())),
+        ("complete a folder", "vsctl ls --folder "),
+    ] {
+        let mut ours = Samples::default();
+        for _ in 0..lab.effort.rounds * PAGES {
+            let began = Instant::now();
+            let output = tools
+                .command("vsctl")?
+                .env("VS_COMPLETE", "fish")
+                .args(["--complete", line])
+                .output()?;
+            ours.push(began.elapsed().as_secs_f64() * 1e3);
+            if String::from_utf8_lossy(&output.stdout).lines().count() < 2 {
+                return Err(format!("nothing completes `{line}`").into());
+            }
+        }
+
+        let target = Some(Target::OursAtMost(COMPLETION_MS_MAX));
+        lab.table.row(&Row { what, unit: "ms", ours: &ours, peer: None, target });
     }
     Ok(())
 }

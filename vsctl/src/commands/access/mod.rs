@@ -13,3 +13,4 @@ pub(crate) mod share;
 pub(crate) mod token;
 pub(crate) mod user;
 pub(crate) mod viewers;
+pub(crate) mod whoami;

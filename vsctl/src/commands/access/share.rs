@@ -36,6 +36,7 @@ pub(crate) struct ShareArgs {
     ids: Vec<String>,
     /// This folder, also videos that are added later
     #[arg(long, value_name = "PATH", conflicts_with = "id")]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// This playlist, also videos that are added later
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]

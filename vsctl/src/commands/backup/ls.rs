@@ -55,7 +55,8 @@ static RUNS: Schema = Schema {
         Column::bytes("bytes", "SIZE"),
         Column::custom("complete", "STATE", |run, _| {
             if run["complete"] == true { "complete" } else { "incomplete" }.to_owned()
-        }),
+        })
+        .essential(),
         Column::time("claimed_at", "CLAIMED").wide(),
     ],
 };

@@ -32,9 +32,9 @@ static OUTCOMES: Schema = Schema {
     keys: keys::<OutcomeRow>,
     columns: &[
         Column::text("video_id", "VIDEO"),
-        Column::text("status", "STATUS"),
+        Column::text("status", "STATUS").essential(),
         Column::bytes("bytes", "SIZE"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
     ],
 };
 
@@ -178,7 +178,7 @@ impl<'a> Report<'a> {
     /// with the bytes. `is_rest_ok` is false if something other than a video is wrong.
     pub(super) fn print(self, verb: &str, is_rest_ok: bool) -> anyhow::Result<Vec<Failure>> {
         if self.app.style.is_plain() {
-            output::write(&self.summary(verb, is_rest_ok))?;
+            output::write_sentences(&self.app.style, &self.summary(verb, is_rest_ok))?;
         } else {
             output::list(&self.app.style, &OUTCOMES, &self.rows, None)?;
         }

@@ -22,8 +22,8 @@ use self::{
     salvage::{SalvagedFile, salvaged_name},
     source::{Source, with_file_name},
 };
-use clap::Args;
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{Args, ValueHint};
+use clap_complete::ArgValueCompleter;
 use vs_client::{
     cli::{LAST_VIDEO, failure_from_chain},
     read::{reader::VideoReader, video::VideoManifest},
@@ -71,10 +71,10 @@ pub(crate) struct DownloadArgs {
     /// Ids, unique prefixes, exact titles or @last. A second word that names no other video is the
     /// file to write, - for stdout
     #[arg(value_name = "ID", required_unless_present = "all")]
-    #[arg(add = ArgValueCompleter::new(completion::videos))]
+    #[arg(add = ArgValueCompleter::new(completion::videos_or_paths))]
     words: Vec<PathBuf>,
     /// Folder to write to; for one video also a file with an extension
-    #[arg(long, value_name = "DIR", add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::AnyPath)]
     to: Option<PathBuf>,
     /// Every video that is not in the trash
     #[arg(long, requires = "to", conflicts_with = "words")]
@@ -490,7 +490,7 @@ async fn download_by_title(
 
     if app.style.is_plain() && !app.dry_run {
         let outcome = if is_complete { "was there, verified" } else { "verified" };
-        output::write(&summary(&manifest, &row, outcome, app))?;
+        output::write_sentences(&app.style, &summary(&manifest, &row, outcome, app))?;
         if !row.sidecars.is_empty() {
             app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
         }

@@ -83,7 +83,7 @@ fn is_text(app: &App) -> bool {
 
 fn print_more(rows: &[EventRow], app: &App) -> anyhow::Result<()> {
     if is_text(app) {
-        output::write(&String::from_iter(rows.iter().map(EventRow::line)))
+        output::write_sentences(&app.style, &String::from_iter(rows.iter().map(EventRow::line)))
     } else {
         output::append(&app.style, &EVENTS, rows)
     }

@@ -20,8 +20,8 @@ mod yt_dlp;
 
 use std::{ffi::OsString, path::PathBuf};
 
-use clap::Args;
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{Args, ValueHint};
+use clap_complete::ArgValueCompleter;
 use vs_core::{error::Exit, library::folder::FolderPath};
 
 use super::upload::find_cluster;
@@ -50,22 +50,23 @@ pub(crate) struct ImportArgs {
     #[arg(value_name = "URL", required_unless_present = "from_file")]
     urls: Vec<String>,
     /// Read URLs from a file; a line is URL [FOLDER]
-    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     from_file: Option<PathBuf>,
     /// Put the videos into this folder [default: the channel's]
     #[arg(long, value_name = "PATH", value_parser = FolderPath::parse)]
+    #[arg(add = ArgValueCompleter::new(crate::completion::folders))]
     folder: Option<FolderPath>,
     /// Other accounts do not see them
     #[arg(long)]
     private: bool,
     /// Leave out what this archive file of yt-dlp lists
-    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     archive: Option<PathBuf>,
     /// Also fetch what was purged
     #[arg(long)]
     again: bool,
     /// Download here [default: below ~/.local/state]
-    #[arg(long, value_name = "DIR", add = ArgValueCompleter::new(PathCompleter::dir()))]
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
     work_dir: Option<PathBuf>,
     /// Options for yt-dlp
     #[arg(value_name = "OPTION", last = true)]

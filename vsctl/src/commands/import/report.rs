@@ -51,9 +51,9 @@ static IMPORTS: Schema = Schema {
     columns: &[
         Column::text("status", "STATUS"),
         Column::text("video_id", "VIDEO"),
-        Column::text("title", "TITLE"),
+        Column::text("title", "TITLE").essential().elastic(),
         Column::bytes("bytes", "SIZE"),
-        Column::text("error", "ERROR"),
+        Column::text("error", "ERROR").essential().elastic(),
     ],
 };
 
@@ -96,7 +96,10 @@ impl<'a> Report<'a> {
         };
 
         if status != Status::Failed && self.app.style.is_plain() {
-            output::write(&format!("{}\n", outcome.summary(&self.app.style)))?;
+            output::write_sentences(
+                &self.app.style,
+                &format!("{}\n", outcome.summary(&self.app.style)),
+            )?;
         }
         for warning in &outcome.warnings {
             self.app.print_message(&sanitize(&format!("! {title}: {warning}")));

@@ -1,6 +1,7 @@
 //! `vsctl live channel …`: a key and an address that last from one stream to the next.
 
 use clap::{ArgGroup, Args, Subcommand};
+use clap_complete::ArgValueCompleter;
 use vs_client::{cli::secret_output::restrict_stdout, rpc};
 use vs_core::{error::Failure, text::sanitize, token::Secret};
 use vs_json::{
@@ -15,6 +16,7 @@ use super::{
 };
 use crate::{
     app::App,
+    completion,
     output::{self, style::Style},
     tables::{
         live::{CHANNELS, KEYED_CHANNELS},
@@ -84,6 +86,7 @@ pub(crate) struct AddArgs {
     description: Option<String>,
     /// Put its videos into this folder
     #[arg(long, value_name = "PATH")]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// Only for its owner, operators, and whoever gets a link
     #[arg(long)]
@@ -109,6 +112,7 @@ pub(crate) struct SetArgs {
     description: Option<String>,
     /// Put its new videos into this folder
     #[arg(long, group = "change", value_name = "PATH")]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// End a stream after so long without a publisher, or default
     #[arg(long, group = "change", value_name = "TIME", value_parser = times::grace_ms)]

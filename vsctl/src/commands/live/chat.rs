@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
@@ -14,7 +15,7 @@ use vs_wire::v1::{self, ChatMode, moderate_chat_request::Action};
 
 use crate::{
     app::{App, millis},
-    output,
+    completion, output,
     tables::live::{CHAT_RULES, MESSAGES},
 };
 
@@ -81,6 +82,7 @@ pub(crate) enum ChatCommand {
 pub(crate) struct VideoName {
     /// Id, unique prefix of it, or exact title
     #[arg(value_name = "ID")]
+    #[arg(add = ArgValueCompleter::new(completion::videos))]
     video: String,
 }
 

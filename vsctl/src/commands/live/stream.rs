@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use clap_complete::ArgValueCompleter;
 use serde_json::Value;
 use vs_client::{
     cli::{flags::positive_duration, secret_output::restrict_stdout},
@@ -28,6 +29,7 @@ use super::{
 use crate::{
     app::{App, millis},
     commands::access::seen_by,
+    completion,
     output::{self, human, style::Style},
     tables::{
         live::{KEYED_STREAMS, STREAMS, show_state},
@@ -106,6 +108,7 @@ pub(crate) struct CreateArgs {
     description: Option<String>,
     /// Put it into this folder
     #[arg(long, value_name = "PATH")]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// Only for its owner, operators, and whoever gets a link
     #[arg(long)]

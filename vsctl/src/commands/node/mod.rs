@@ -7,12 +7,17 @@ pub(crate) mod set;
 pub(crate) mod show;
 
 use clap::{Args, Subcommand};
+use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{error::Exit, id::NodeId};
 use vs_wire::v1;
 
-use super::access::token;
-use crate::{app::App, output, tables::node::NODES};
+use super::{access::token, last_known::or_last_known};
+use crate::{
+    app::App,
+    completion, output,
+    tables::node::{NODES, age_of_figures},
+};
 use find::rows_with_latency;
 
 const AFTER_HELP: &str = "\
@@ -46,6 +51,7 @@ pub(crate) enum NodeCommand {
     Hide {
         /// Which node
         #[arg(value_name = "NODE")]
+        #[arg(add = ArgValueCompleter::new(completion::nodes))]
         node: NodeId,
     },
 }
@@ -74,7 +80,9 @@ pub(crate) struct LsArgs {
 /// Runs a subcommand of `vsctl node`.
 pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
-        NodeCommand::Ls(LsArgs { all }) => ls(all, app).await,
+        NodeCommand::Ls(LsArgs { all }) => {
+            or_last_known(app, async |consistency| ls(all, consistency, app).await).await
+        }
         NodeCommand::Token(args) => token::for_node(&args, app).await,
         NodeCommand::Hide { node } => hide(node, app).await,
         NodeCommand::Show(args) => show::show(&args, app).await,
@@ -87,16 +95,27 @@ pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit>
     }
 }
 
-async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
+async fn ls(all: bool, consistency: i32, app: &App) -> anyhow::Result<()> {
     NODES.check(&app.style)?;
-    let request = v1::ListNodesRequest { consistency: app.consistency() };
+    let request = v1::ListNodesRequest { consistency };
     let mut answer = app.query(request, rpc!(admin.list_nodes)).await?;
     answer.items.retain(|node| all || !node.hidden);
+    if app.style.is_on_screen() && answer.age_ms.is_some() {
+        let cluster = app.stale_status().await?.cluster.unwrap_or_default();
+        for node in &mut answer.items {
+            node.set_status(cluster.shown_status(node));
+        }
+    }
 
     app.print_staleness(answer.age_ms);
     let rows = rows_with_latency(&answer.items, app).await;
     output::list(&app.style, &NODES, &rows, None)?;
-    Ok(Exit::Ok)
+    if let Some(ages) =
+        age_of_figures(&answer.items, answer.age_ms).filter(|_| app.style.is_for_people())
+    {
+        app.print_message(&ages);
+    }
+    Ok(())
 }
 
 async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {

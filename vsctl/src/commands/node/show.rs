@@ -24,7 +24,9 @@ use crate::{
         human::{self, comma_separated, text},
         style::Style,
     },
-    tables::node::{NODE_DETAIL, NodeDetailRow, PINGS, PingRow, show_disk, show_latency},
+    tables::node::{
+        NODE_DETAIL, NodeDetailRow, PINGS, PingRow, show_chunks, show_disk, show_latency,
+    },
 };
 
 const SHOW_AFTER_HELP: &str = "\
@@ -88,7 +90,7 @@ fn render_text(node: &Value, style: &Style) -> String {
         format!("  zone      {}", text(node, "zone")),
         format!("  weight    {}", text(node, "weight")),
         format!("  disk      {}", show_disk(node, style)),
-        format!("  chunks    {}", text(node, "chunks")),
+        format!("  chunks    {}", show_chunks(node, style)),
         format!("  latency   {}", show_latency(node, style)),
         format!("  version   {}", text(node, "version")),
         format!("  joined    {}", human::when_of(node, "joined_at", style)),

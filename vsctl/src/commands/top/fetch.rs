@@ -1,10 +1,9 @@
 //! Asks the cluster for what `vsctl top` shows, and makes the text of each pane.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::future::join_all;
-use serde::Serialize;
-use unicode_width::UnicodeWidthStr;
+
 use vs_client::{cli::OutputFormat, connect::FailoverClient, rpc};
 use vs_core::{
     error::Failure,
@@ -19,15 +18,21 @@ use vs_json::{
 };
 use vs_wire::v1;
 
-use super::screen::{PANES, Pane, Screen};
+use super::{
+    activity::ActivityHistory,
+    screen::{PANES, Pane, Screen},
+};
 use crate::{
     app::{App, now_ms},
-    commands::{live::stream::fetch_streams, node::find::rows_with_latency, status::show_quorum},
-    output::{self, human, schema::Schema, style::Style},
+    commands::{
+        live::stream::fetch_streams, logs::insert_incidents, node::find::rows_with_latency,
+        status::show_quorum,
+    },
+    output::{self, human, style::Style},
     tables::{
         cluster::MEMBERS,
         job::JOBS,
-        node::NODES,
+        node::{NODES, age_of_figures},
         video::{VIDEOS, short_id},
     },
 };
@@ -36,74 +41,24 @@ use crate::{
 const ROWS_MAX: u32 = 100;
 const NOTES_MAX: usize = 3;
 const PLAYBACKS_TIMEOUT: Duration = Duration::from_secs(1);
-/// A title or a description gets at least this much of a line.
-const TEXT_COLUMNS_MIN: usize = 40;
+/// A lower screen shows only the worst problem.
+const LINES_FOR_ALL_NOTES: u16 = 30;
+/// The graphs get half of the lines beyond these.
+const LINES_WITHOUT_GRAPHS: u16 = 24;
 
-/// The columns of a table in a pane.
-struct PaneTable {
-    schema: &'static Schema,
-    columns: &'static [&'static str],
-    /// The columns to drop on a narrow screen, least important first.
-    optional: &'static [&'static str],
-    /// The column at the end, which is shortened where the line ends.
-    text: Option<&'static str>,
-}
-
-static NODE_TABLE: PaneTable = PaneTable {
-    schema: &NODES,
-    columns: &["id", "addr", "state", "disk", "chunks", "latency"],
-    optional: &["addr", "latency", "chunks"],
-    text: None,
-};
-static MEMBER_TABLE: PaneTable = PaneTable {
-    schema: &MEMBERS,
-    columns: &["id", "state", "term", "last", "commit", "applied", "match", "lag", "heartbeat"],
-    optional: &["match", "last", "applied", "heartbeat"],
-    text: None,
-};
-static JOB_TABLE: PaneTable = PaneTable {
-    schema: &JOBS,
-    columns: &["id", "kind", "state", "progress", "rate", "eta", "began"],
-    optional: &["rate", "kind", "began"],
-    text: Some("what"),
-};
-static VIDEO_TABLE: PaneTable = PaneTable {
-    schema: &VIDEOS,
-    columns: &["id", "status", "length", "views", "size", "created"],
-    optional: &["views", "size", "length"],
-    text: Some("title"),
-};
-
-impl PaneTable {
-    /// The table with as many of its columns as fit.
-    fn within<T: Serialize>(&self, width: usize, style: &Style, rows: &[T]) -> String {
-        let table = |columns: &[&str]| {
-            let columns = columns.iter().map(|name| (*name).to_owned()).collect();
-            output::table(&Style { columns, ..style.clone() }, self.schema, rows)
-        };
-        let room = width.saturating_sub(self.text.map_or(0, |_| TEXT_COLUMNS_MIN));
-
-        let mut columns = self.columns.to_vec();
-        for optional in self.optional {
-            if table(&columns).lines().all(|line| line.width() <= room) {
-                break;
-            }
-            columns.retain(|column| column != optional);
-        }
-        columns.extend(self.text);
-        table(&columns)
-    }
-}
-
-/// `width` is that of the screen.
-pub(super) async fn fetch(app: &App, width: usize) -> Result<Screen, Failure> {
+/// Fetches the next frame for a screen of this size, and adds a sample to `activity`.
+pub(super) async fn fetch(
+    app: &App,
+    (columns, lines): (u16, u16),
+    activity: &mut ActivityHistory,
+) -> Result<Screen, Failure> {
     let consistency = v1::Consistency::Stale.into();
     let limit = ROWS_MAX;
     // The cluster keeps fewer jobs than this, and lists the oldest first.
     let jobs = v1::ListJobsRequest { consistency, limit: PAGE_ITEMS_MAX, ..Default::default() };
     let videos =
         v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
-    let (streams, mut status, jobs, videos, events) = tokio::try_join!(
+    let (streams, mut status, jobs, videos, mut events) = tokio::try_join!(
         fetch_streams(app),
         app.stale_status(),
         app.query(jobs, rpc!(admin.list_jobs)),
@@ -111,6 +66,12 @@ pub(super) async fn fetch(app: &App, width: usize) -> Result<Screen, Failure> {
         app.query(v1::TailRequest { after: None, limit }, rpc!(operations.list_events)),
     )?;
     status.nodes.retain(|node| !node.hidden);
+    let cluster = status.cluster.unwrap_or_default();
+    for node in &mut status.nodes {
+        node.set_status(cluster.shown_status(node));
+    }
+    activity.record(&status.nodes);
+    insert_incidents(&mut events.items, events.incidents);
 
     // The tables are made without colour, which is added when they are drawn.
     let style = &Style {
@@ -118,17 +79,18 @@ pub(super) async fn fetch(app: &App, width: usize) -> Result<Screen, Failure> {
         format: OutputFormat::Table,
         columns: Vec::new(),
         now_ms: now_ms(),
+        width: Some(columns.into()),
         ..app.style.clone()
     };
-    let cluster = status.cluster.unwrap_or_default();
+
     let summary = format!(
-        "cluster   {} · {} · {} on disk · {} in flight",
+        "cluster   {} · {} · {} stored · {} in flight",
         short_id(&status.cluster_id),
         counted(status.videos_by_status.values().sum::<u64>(), "video"),
         human::bytes(style, status.physical_bytes),
         counted(status.open_sessions, "upload"),
     );
-    let notes = status.notes.iter().take(NOTES_MAX).map(|note| format!("! {}", sanitize(note)));
+    let notes = note_lines(&status.notes, if lines < LINES_FOR_ALL_NOTES { 1 } else { NOTES_MAX });
 
     let (nodes, playbacks) =
         tokio::join!(rows_with_latency(&status.nodes, app), playbacks(&status.nodes, app));
@@ -137,29 +99,44 @@ pub(super) async fn fetch(app: &App, width: usize) -> Result<Screen, Failure> {
     let jobs: Vec<_> = jobs.items.iter().rev().map(JobRow::new).collect();
 
     let panes = PANES.map(|pane| match pane {
-        Pane::Nodes => NODE_TABLE.within(width, style, &nodes),
-        Pane::Consensus => MEMBER_TABLE.within(width, style, &members),
-        Pane::Jobs if jobs.is_empty() => "none".to_owned(),
-        Pane::Jobs => JOB_TABLE.within(width, style, &jobs),
-        Pane::Videos => VIDEO_TABLE.within(
-            width,
-            style,
-            &Vec::from_iter(videos.items.iter().map(VideoRow::new)),
-        ),
+        Pane::Nodes => output::table(style, &NODES, &nodes),
+        Pane::Consensus => output::table(style, &MEMBERS, &members),
+        Pane::Jobs if jobs.is_empty() => String::new(),
+        Pane::Jobs => output::table(style, &JOBS, &jobs),
+        Pane::Videos => {
+            output::table(style, &VIDEOS, &Vec::from_iter(videos.items.iter().map(VideoRow::new)))
+        }
+        Pane::Activity => {
+            activity.render(columns.into(), (lines.saturating_sub(LINES_WITHOUT_GRAPHS) / 2).into())
+        }
         Pane::Events => events.items.iter().rev().map(|event| event_line(event, style)).collect(),
-        Pane::Watching if playbacks.is_empty() => "nobody".to_owned(),
+
         Pane::Watching => playbacks.iter().map(playback_line).collect(),
     });
     Ok(Screen {
-        header: [summary, show_quorum(&cluster)]
+        header: [summary, show_quorum(&cluster, style)]
             .into_iter()
             .chain(live_line(&streams))
             .chain(notes)
             .collect(),
         panes,
         failure: None,
+        fetched_at: Instant::now(),
+        ages: age_of_figures(&status.nodes, cluster.age_ms),
+        activity: activity.clone(),
         video_ids: videos.items.into_iter().map(|video| video.id).collect(),
     })
+}
+
+/// Returns the first problems, and says in the last line if there are more.
+fn note_lines(notes: &[String], shown_max: usize) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (number, note) in (1..=shown_max).zip(notes) {
+        let is_cut = number == shown_max && number < notes.len();
+        let count = if is_cut { format!("({number} of {}) ", notes.len()) } else { String::new() };
+        lines.push(format!("! {count}{}", sanitize(note)));
+    }
+    lines
 }
 
 fn event_line(event: &v1::Line, style: &Style) -> String {

@@ -1,6 +1,7 @@
-//! `vsctl top`: nodes, consensus, jobs, videos, events and viewers on one live screen. It reads stale,
+//! `vsctl top`: nodes, consensus, jobs, videos, events, viewers and rates on one live screen. It reads stale,
 //! so it also works without a quorum.
 
+mod activity;
 mod fetch;
 mod screen;
 
@@ -19,6 +20,7 @@ use vs_core::{
 };
 
 use crate::{app::App, output, vsplay};
+use activity::ActivityHistory;
 use fetch::fetch;
 use screen::{Focus, PANES, VIDEO_PANE};
 
@@ -27,7 +29,7 @@ Examples:
   vsctl top
   vsctl top --once
 
-Keys: 1 to 6 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.
+Keys: 1 to 7 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.
 In the pane of videos (4), Enter plays the marked one.";
 
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
@@ -64,7 +66,13 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             .into());
     }
 
-    let first = Box::pin(fetch(app, size().0.into())).await?;
+    let mut activity = ActivityHistory::default();
+    if once {
+        // A rate needs two heartbeats.
+        activity.record(&app.stale_status().await?.nodes);
+        tokio::time::sleep(REFRESH_INTERVAL).await;
+    }
+    let first = Box::pin(fetch(app, size(), &mut activity)).await?;
     if once {
         return output::write(&first.to_text(size())).map(|()| Exit::Ok);
     }
@@ -74,8 +82,8 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
     let refresh = async {
         loop {
             tokio::time::sleep(REFRESH_INTERVAL).await;
-            match tokio::time::timeout(REFRESH_TIMEOUT, Box::pin(fetch(app, size().0.into()))).await
-            {
+            let fetching = Box::pin(fetch(app, size(), &mut activity));
+            match tokio::time::timeout(REFRESH_TIMEOUT, fetching).await {
                 Ok(Ok(fresh)) => {
                     screens.send_replace(fresh);
                 }
@@ -125,7 +133,7 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
                 return Ok(Exit::Interrupted);
             }
             KeyCode::Char('q') => return Ok(Exit::Ok),
-            KeyCode::Char(digit @ '1'..='6') => {
+            KeyCode::Char(digit @ '1'..='7') => {
                 Focus { pane: Some(digit as usize - '1' as usize), scroll: 0 }
             }
             KeyCode::Tab => Focus {

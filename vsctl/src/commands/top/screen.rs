@@ -1,5 +1,7 @@
 //! One frame of `vsctl top`, and how it shares the screen among its panes.
 
+use std::time::{Duration, Instant};
+
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -8,9 +10,13 @@ use ratatui::{
     widgets::{Block, Borders, Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
-use vs_core::text::sanitize;
+use vs_core::{
+    text::{counted, sanitize},
+    unit::human_duration,
+};
 
-use crate::output;
+use super::activity::{ActivityHistory, BARS};
+use crate::output::{self, table::shorten};
 
 /// The panes, in the order of the screen and of their keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,18 +27,43 @@ pub(super) enum Pane {
     Videos,
     Events,
     Watching,
+    Activity,
 }
 
-pub(super) const PANES: [Pane; 6] =
-    [Pane::Nodes, Pane::Consensus, Pane::Jobs, Pane::Videos, Pane::Events, Pane::Watching];
+pub(super) const PANES: [Pane; 7] = [
+    Pane::Nodes,
+    Pane::Consensus,
+    Pane::Jobs,
+    Pane::Videos,
+    Pane::Events,
+    Pane::Watching,
+    Pane::Activity,
+];
+/// The panes that get lines first on a low screen, each with its height.
+const FIRST_HEIGHTS: [(Pane, u16); 8] = [
+    (Pane::Nodes, 5),
+    (Pane::Consensus, 5),
+    (Pane::Jobs, 3),
+    (Pane::Events, 3),
+    (Pane::Activity, 4),
+    (Pane::Watching, 2),
+    (Pane::Videos, 3),
+    (Pane::Activity, u16::MAX),
+];
 pub(super) const VIDEO_PANE: usize = Pane::Videos as usize;
+/// How the header begins the line on the quorum when there is none.
+const NO_LEADER: &str = "quorum    no leader";
 /// A pane with its title and two lines.
 const PANE_LINES_MIN: u16 = 3;
 /// A longer word is no number, but a title without spaces.
 const WORD_COLUMNS_MAX: usize = 40;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(super) struct Screen {
+    pub(super) fetched_at: Instant,
+    /// How old the figures of silent nodes are.
+    pub(super) ages: Option<String>,
+    pub(super) activity: ActivityHistory,
     pub(super) header: Vec<String>,
     pub(super) panes: [String; PANES.len()],
     pub(super) failure: Option<String>,
@@ -65,11 +96,15 @@ impl Screen {
             taken
         };
 
+        let age = human_duration(Duration::from_secs(self.fetched_at.elapsed().as_secs()));
+
+        // Green would say that a node is up now.
+        let color = color && self.failure.is_none();
         let failure = self
             .failure
             .as_ref()
-            .map(|what| format!("! this is the last state seen: {}", sanitize(what)));
-        for text in self.header.iter().chain(&failure).chain(notice) {
+            .map(|what| format!("! this is the last state seen, {age} ago: {}", sanitize(what)));
+        for text in failure.iter().chain(&self.header).chain(notice) {
             painted(&cut_between_words(text, columns), color).render(take(1), to);
         }
 
@@ -77,30 +112,59 @@ impl Screen {
         for (nth, lines) in
             self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0)
         {
-            let fitted = |text| painted(&cut_between_words(text, columns), color);
-            let mut text: Vec<_> = self.panes[nth].lines().map(fitted).collect();
-            let title = format!("─ {} {:?} ", nth + 1, PANES[nth]);
-            let mut frame = Block::new().borders(Borders::TOP).title(title.bold());
-
-            let mut scroll = focus.scroll;
-            let mut keys = " 1-6 enlarge · 0 all · q quit ".to_owned();
-            if focus.pane == Some(VIDEO_PANE) {
-                let headings = text.len().saturating_sub(self.video_ids.len());
-                if let Some(marked) = text.get_mut(headings + usize::from(focus.scroll)) {
-                    marked.style = Modifier::REVERSED.into();
-                }
-                scroll = (focus.scroll + PANE_LINES_MIN).saturating_sub(lines);
-                keys.insert_str(0, " ↑↓ mark · enter play ·");
-            }
-            if nth == focus.pane.unwrap_or(0) {
-                frame = frame.title(Line::from(keys).right_aligned());
-            }
-            Paragraph::new(text).scroll((scroll, 0)).block(frame).render(take(lines), to);
+            self.draw_pane(nth, focus, color, take(lines), to);
         }
     }
 
-    /// Shares `left` lines among the panes. Each gets its least height, in order, and one that does
-    /// not fit is left out. The rest goes line by line to the shortest pane that needs more.
+    fn draw_pane(&self, nth: usize, focus: Focus, color: bool, area: Rect, to: &mut Buffer) {
+        let columns = usize::from(area.width);
+        let room = usize::from(area.height.saturating_sub(1));
+        let content = match PANES[nth] {
+            Pane::Activity if focus.pane.is_some() => &self.activity.render(columns, room),
+            _ => &self.panes[nth],
+        };
+        let mut text: Vec<_> =
+            content.lines().map(|line| painted(&cut_between_words(line, columns), color)).collect();
+
+        let mut scroll = focus.scroll;
+        let mut keys = " 1-7 enlarge · 0 all · q quit ".to_owned();
+        if focus.pane == Some(VIDEO_PANE) {
+            let headings = text.len().saturating_sub(self.video_ids.len());
+            if let Some(marked) = text.get_mut(headings + usize::from(focus.scroll)) {
+                marked.style = Modifier::REVERSED.into();
+            }
+            scroll = (focus.scroll + PANE_LINES_MIN).saturating_sub(area.height);
+            keys.insert_str(0, " ↑↓ mark · enter play ·");
+        }
+
+        let title = self.title(nth, text.len().saturating_sub(room + usize::from(scroll)));
+        let has_keys =
+            nth == focus.pane.unwrap_or(PANES.len() - 1) && title.width() + keys.width() <= columns;
+        let mut frame = Block::new().borders(Borders::TOP).title(title.bold());
+        if has_keys {
+            frame = frame.title(Line::from(keys).right_aligned());
+        }
+        Paragraph::new(text).scroll((scroll, 0)).block(frame).render(area, to);
+    }
+
+    /// Names a pane, and says if it is empty, cut or out of date.
+    fn title(&self, nth: usize, hidden_lines: usize) -> String {
+        let pane = PANES[nth];
+        let mut parts = vec![format!("{} {pane:?}", nth + 1)];
+        if self.panes[nth].is_empty() {
+            parts.push(if pane == Pane::Watching { "nobody" } else { "none" }.to_owned());
+        }
+        if hidden_lines > 0 {
+            parts.push(counted(hidden_lines, "more line"));
+        }
+        if pane == Pane::Nodes {
+            parts.extend(self.ages.clone());
+        }
+        format!("─ {} ", parts.join(" · "))
+    }
+
+    /// Shares `left` lines among the panes. Each gets its title, and then its first height. The rest goes line by line
+    /// to the shortest pane that needs more.
     fn heights(&self, focus: Focus, mut left: u16) -> [u16; PANES.len()] {
         if let Some(pane) = focus.pane {
             return std::array::from_fn(|nth| if nth == pane { left } else { 0 });
@@ -110,14 +174,13 @@ impl Screen {
             .panes
             .each_ref()
             .map(|text| u16::try_from(text.lines().count() + 1).unwrap_or(u16::MAX));
-        let mut heights = wanted.map(|lines| {
-            let least = lines.min(PANE_LINES_MIN);
-            if least > left {
-                return 0;
-            }
-            left -= least;
-            least
-        });
+        let mut heights = [0; PANES.len()];
+        for (pane, height) in PANES.map(|pane| (pane, 1)).into_iter().chain(FIRST_HEIGHTS) {
+            let nth = pane as usize;
+            let more = (height.min(wanted[nth]) - heights[nth]).min(left);
+            heights[nth] += more;
+            left -= more;
+        }
 
         for _ in 0..left {
             let growing = heights
@@ -165,24 +228,22 @@ fn cut_between_words(text: &str, columns: usize) -> String {
     while kept.width() + 2 > columns || kept.ends_with(|last: char| last.is_ascii_digit()) {
         let Some((before, last)) = kept.rsplit_once(' ') else { return "…".to_owned() };
         if before.width() < columns && last.width() > WORD_COLUMNS_MAX {
-            return cut_anywhere(text, columns);
+            return shorten(text, columns);
         }
         kept = before;
     }
     format!("{kept} …")
 }
 
-fn cut_anywhere(text: &str, columns: usize) -> String {
-    let starts = text.char_indices().map(|(at, _)| &text[..at]);
-    let longest = starts.take_while(|start| start.width() < columns).last();
-    format!("{}…", longest.unwrap_or_default())
-}
-
 fn painted(text: &str, color: bool) -> Line<'static> {
     let word = |word: &'_ str| match word.trim_end() {
         _ if !color => Color::Reset,
+        _ if text.starts_with(NO_LEADER) => Color::Red,
         _ if text.starts_with('!') => Color::Yellow,
         "LEADER" => Color::Cyan,
+        "DOWN" => Color::Red,
+        "CANDIDATE" | "UNKNOWN" | "unknown" => Color::Yellow,
+        word if word.starts_with(BARS) => Color::Green,
         word => output::table::state_color(word).map_or(Color::Reset, Color::Indexed),
     };
     text.split_inclusive(' ').map(|part| Span::from(part.to_owned()).fg(word(part))).collect()
@@ -191,6 +252,25 @@ fn painted(text: &str, color: bool) -> Line<'static> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pane_says_how_much_of_it_is_cut() {
+        let screen = Screen {
+            fetched_at: Instant::now(),
+            ages: None,
+            activity: ActivityHistory::default(),
+            header: Vec::new(),
+            panes: PANES.map(|_| "row\n".repeat(6)),
+            failure: None,
+            video_ids: Vec::new(),
+        };
+        let text = screen.to_text((80, 12));
+        assert!(
+            text.contains("1 Nodes · 2 more lines") && text.contains("7 Activity · 6 more lines"),
+            "{text}"
+        );
+        assert!(!screen.to_text((80, 50)).contains("more"));
+    }
 
     #[test]
     fn a_line_is_never_cut_inside_a_number_or_before_its_unit() {

@@ -301,7 +301,7 @@ impl Batch {
                 output::append(&app.style, &UPLOAD_OUTCOMES, &[row])
             }
             OutputFormat::Table if app.style.columns.is_empty() && outcome.failure.is_none() => {
-                output::write(&format!("{}\n", outcome.summary(&app.style)))?;
+                output::write_sentences(&app.style, &format!("{}\n", outcome.summary(&app.style)))?;
                 if !row.sidecars.is_empty() {
                     app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
                 }

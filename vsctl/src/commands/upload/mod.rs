@@ -38,15 +38,15 @@ use std::{
     sync::Mutex,
 };
 
-use clap::{ArgAction, Args};
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{ArgAction, Args, ValueHint};
+use clap_complete::ArgValueCompleter;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     library::folder::{FOLDER_TAG, FolderPath},
 };
 use vs_json::values::non_empty;
 
-use crate::app::App;
+use crate::{app::App, completion};
 use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
 use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs};
 use limits::RateLimiter;
@@ -69,7 +69,7 @@ const JOBS_MAX: u16 = 64;
 pub(crate) struct UploadArgs {
     /// Files, - for standard input, folders with -r
     #[arg(value_name = "PATH", required_unless_present = "files_from")]
-    #[arg(add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
+    #[arg(value_hint = ValueHint::AnyPath)]
     paths: Vec<PathBuf>,
     /// The video's title [default: from the file's path]
     #[arg(long)]
@@ -82,9 +82,10 @@ pub(crate) struct UploadArgs {
     tag: Vec<String>,
     /// Put the videos into this folder
     #[arg(long, value_name = "PATH")]
+    #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
     /// Write the ids of the videos to this file
-    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     id_file: Option<PathBuf>,
     /// auto, or sizes like 720p,360p
     #[arg(long, value_name = "LIST", default_value = "none")]
@@ -113,7 +114,7 @@ pub(crate) struct UploadArgs {
     #[arg(long, value_name = "GLOB", value_parser = FilePattern::parse)]
     exclude: Vec<FilePattern>,
     /// Upload the paths in this list; - for stdin
-    #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file().stdio()))]
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     files_from: Option<PathBuf>,
     /// Files to upload at the same time
     #[arg(short, long, value_name = "N", default_value_t = 1)]

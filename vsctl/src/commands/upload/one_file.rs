@@ -577,8 +577,8 @@ pub(crate) static UPLOAD_OUTCOMES: Schema = Schema {
     id: "video_id",
     keys: keys::<UploadOutcomeRow>,
     columns: &[
-        Column::text("path", "PATH"),
-        Column::text("status", "STATUS"),
+        Column::text("path", "PATH").elastic(),
+        Column::text("status", "STATUS").essential(),
         Column::text("video_id", "VIDEO"),
         Column::bytes("bytes", "SIZE"),
         Column::text("sha256", "SHA256").wide(),

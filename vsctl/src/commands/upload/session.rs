@@ -2,8 +2,8 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use clap::{Args, Subcommand};
-use clap_complete::{ArgValueCompleter, PathCompleter};
+use clap::{Args, Subcommand, ValueHint};
+use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
@@ -73,7 +73,7 @@ pub(crate) struct ResumeArgs {
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::sessions))]
     id: String,
     /// The file that was being uploaded
-    #[arg(value_name = "PATH", add = ArgValueCompleter::new(PathCompleter::file()))]
+    #[arg(value_name = "PATH", value_hint = ValueHint::FilePath)]
     path: PathBuf,
     #[command(flatten)]
     transfer: TransferArgs,

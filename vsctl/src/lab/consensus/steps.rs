@@ -32,7 +32,7 @@ pub(super) static STEPS: Schema = Schema {
         Column::custom("at_us", "MS", |row, _| format!("{:.1}", number(row, "at_us") as f64 / 1e3))
             .right(),
         Column::text("node", "NODE"),
-        Column::text("text", "STEP"),
+        Column::text("text", "STEP").essential().elastic(),
     ],
 };
 

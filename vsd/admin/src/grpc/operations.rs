@@ -26,12 +26,18 @@ impl Operations for OperationsService {
 
     async fn list_logs(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
         let v1::TailRequest { after, limit } = request.into_inner();
-        reply(check_limit(limit).map(|limit| v1::Lines { items: recent_lines(after, limit) }))
+        reply(
+            check_limit(limit).map(|limit| v1::Lines {
+                items: recent_lines(after, limit),
+                incidents: Vec::new(),
+            }),
+        )
     }
 
     async fn list_events(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
         let v1::TailRequest { after, limit } = request.into_inner();
-        reply(self.events(after, limit).map(|items| v1::Lines { items }))
+        let incidents = self.node.meta.incidents();
+        reply(self.events(after, limit).map(|items| v1::Lines { items, incidents }))
     }
 
     async fn check_node(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {

@@ -11,7 +11,7 @@ use crate::journal::survey::DiskSurvey;
 /// Where a node can get its metadata from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryMethod {
-    /// It was the only voter, so no other node can take it back.
+    /// The node was the only voter, so no other node can take it back.
     FromDisks,
     /// Others vote, and may have counted its votes. It must not rebuild its own log.
     Rejoin,

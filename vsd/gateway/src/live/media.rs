@@ -46,7 +46,7 @@ pub(crate) struct LiveParams {
 }
 
 impl LiveParams {
-    /// The same with what suits the player that sends these headers.
+    /// Adapts the parameters to the player that sends these headers.
     pub(crate) fn for_player(self, headers: &HeaderMap) -> Self {
         // Safari on a Mac plays under its own name, and is known only by the other header.
         let agent = header_text(headers, header::USER_AGENT).unwrap_or_default();

@@ -35,7 +35,7 @@ pub(crate) struct HlsTracks {
 }
 
 impl PlaybackOptions {
-    /// Those of an app that has not said any yet.
+    /// Returns the default options, for an app that has sent none yet.
     pub(crate) fn usual(file: &File<'_>, languages: &Languages) -> Self {
         let audio = file.preferred_audio(languages);
         Self {

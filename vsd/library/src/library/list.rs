@@ -7,6 +7,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
+    text::fold,
 };
 use vs_json::query::{Query, VideoPage};
 use vs_wire::v1::{self, Consistency, VideoStatus};
@@ -53,13 +54,12 @@ impl Cursor {
         }
     }
 
-    /// Moves behind a video, and returns where it was.
-    fn advance(&mut self, video: &VideoRecord) -> Self {
-        let next = match self {
+    /// Moves behind a video.
+    fn advance(&mut self, video: &VideoRecord) {
+        *self = match self {
             Self::ById(_) => Self::ById(Some(video.id)),
             Self::ByAge(_) => Self::ByAge(Some(video.position())),
         };
-        std::mem::replace(self, next)
     }
 
     fn token(self) -> String {
@@ -133,13 +133,16 @@ impl Library {
 
         // A limited account may see few of many videos, so it too is served from the catalog.
         let is_limited = caller.holder().is_some_and(|holder| holder.account.only.is_some());
-        let is_narrowed = is_limited || !request.words.is_empty() || !statuses.0.is_empty();
+        let has_text = !request.words.is_empty()
+            || !request.title_prefix.is_empty()
+            || !request.id_prefix.is_empty();
+        let is_narrowed = is_limited || has_text || !statuses.0.is_empty();
 
         // One video more than is listed tells whether there is another page.
         let (state, mut searched) = match cursor {
             Cursor::ByAge(after) if is_narrowed => {
                 let (state, found) =
-                    self.search(caller, &request.words, &statuses, after, limit + 1).await?;
+                    self.search(caller, &request, &statuses, after, limit + 1).await?;
                 (state, Some(found))
             }
             _ => (state, None),
@@ -158,6 +161,8 @@ impl Library {
             ..v1::ListVideosResponse::default()
         };
 
+        // A token has the id of a video, so it must be one that the caller sees.
+        let mut last_listed = cursor;
         let mut bytes = 0;
         loop {
             let records = match &mut searched {
@@ -169,7 +174,7 @@ impl Library {
             }
 
             for record in &records {
-                let before = cursor.advance(record);
+                cursor.advance(record);
                 if !visibility.sees(record) {
                     continue;
                 }
@@ -181,10 +186,11 @@ impl Library {
                 bytes += video.encoded_len();
                 let is_too_long = bytes > PAGE_BYTES_MAX && !answer.items.is_empty();
                 if answer.items.len() == limit || is_too_long {
-                    answer.next_page_token = before.token();
+                    answer.next_page_token = last_listed.token();
                     return Ok(answer);
                 }
                 answer.items.push(video);
+                last_listed = cursor;
             }
         }
     }
@@ -194,7 +200,7 @@ impl Library {
     async fn search(
         &self,
         caller: &Caller,
-        words: &[String],
+        request: &v1::ListVideosRequest,
         statuses: &Statuses,
         after: Option<ListPosition>,
         count: usize,
@@ -202,9 +208,19 @@ impl Library {
         let (state, catalog) = self.meta.catalog().await?;
         let visibility = Visibility::new(&state.view(), caller)?;
         let is_only_trash = statuses.0.iter().eq([&VideoStatus::Trashed]);
+        let prefix = fold(&request.title_prefix);
         let mut found = Vec::new();
 
-        for entry in catalog.search(words, &visibility, after) {
+        for entry in catalog.search(&request.words, &visibility, after) {
+            if !prefix.is_empty() && !entry.title_starts_with(&prefix) {
+                continue;
+            }
+            if !request.id_prefix.is_empty()
+                && !entry.id.to_string().starts_with(&request.id_prefix)
+            {
+                continue;
+            }
+
             let is_wanted = match entry.trashed_at {
                 Some(_) => statuses.include(VideoStatus::Trashed),
                 None if is_only_trash => false,

@@ -270,7 +270,8 @@ impl Drop for WantGuard {
     }
 }
 
-/// It counts against its caller until it is done. If it fails, workers only make pieces in a worse order.
+/// Proposes a command in the background, and holds the caller's permit until then. If the proposal fails, workers
+/// only make pieces in a worse order.
 fn propose_later(meta: Meta, command: Command, permit: ConcurrencyPermit<Waiter>) {
     tokio::spawn(async move {
         let _ = timeout(WANT_INTERVAL, meta.propose(command)).await;

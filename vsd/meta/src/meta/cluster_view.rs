@@ -31,10 +31,11 @@ use vsd_core_state::{
     timing::Timing,
 };
 
+use super::incidents::IncidentLog;
 use crate::raft::{
     leadership::{CurrentLeader, Leadership, Metrics},
     peers::Peers,
-    quorum::{find_removal, raft_state_name},
+    quorum::{NodeProbe, probe_voters, raft_state_name},
     state::StateStore,
 };
 
@@ -63,6 +64,8 @@ const RESTING_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 const FRESH_ANSWER_NODES_MAX: usize = 16;
 /// A state older than this says nothing about other nodes any more.
 const STATE_MAX_AGE: Duration = Duration::from_secs(3);
+/// How long a voter may take to respond before it is shown as down. A distant one needs several round trips.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Reads what a node reports of its disks; the cluster knows the rest of a [`v1::NodeInfo`].
 pub type NodeInfoSource = Box<dyn Fn() -> v1::NodeInfo + Send + Sync>;
@@ -85,6 +88,9 @@ struct Inner {
     watched_term: Mutex<Option<LeaderTerm>>,
     /// On the others: the state that the leader sent, and when.
     leader_state: Mutex<Option<(Instant, v1::ClusterState)>>,
+    /// While there is no leader: which voters have answered, and when.
+    probes: Mutex<Option<(Instant, Vec<NodeProbe>)>>,
+    incidents: Mutex<IncidentLog>,
     state_sender: watch::Sender<Arc<v1::ClusterState>>,
 }
 
@@ -107,6 +113,8 @@ impl ClusterMonitor {
             health: Mutex::new(FailureDetector::new(&timing, 0)),
             watched_term: Mutex::default(),
             leader_state: Mutex::default(),
+            probes: Mutex::default(),
+            incidents: Mutex::default(),
             state_sender: watch::Sender::default(),
         }))
     }
@@ -156,8 +164,14 @@ impl ClusterMonitor {
         if node == self.0.leadership.node() {
             return (NodeState::Up, 0);
         }
-        let health = self.health();
+        let mut health = self.health();
+        health.register(node, now_ms);
         (health.liveness(node, now_ms), health.down_ms(node, now_ms))
+    }
+
+    /// Lists the failures and elections that this node has seen, oldest first.
+    pub(crate) fn incidents(&self) -> Vec<v1::Line> {
+        lock(&self.0.incidents).lines()
     }
 
     /// Rebuilds the state and reports to the leader, for ever.
@@ -171,8 +185,12 @@ impl ClusterMonitor {
             self.health().check_stall(self.0.leadership.now_ms());
 
             let leads = self.0.leadership.current_leader() == CurrentLeader::ThisNode;
+            if !leads {
+                self.keep_own_last_state();
+            }
             match self.build_state() {
                 Ok(state) => {
+                    lock(&self.0.incidents).observe(&state, Instant::now());
                     let before = self.0.state_sender.send_replace(Arc::new(state));
                     if leads {
                         log_state_changes(&before, &self.0.state_sender.borrow());
@@ -183,6 +201,14 @@ impl ClusterMonitor {
 
             let is_resting = self.0.leadership.poller().is_resting();
             next_poll(if is_resting { RESTING_REFRESH_INTERVAL } else { REFRESH_INTERVAL }).await;
+        }
+    }
+
+    /// Lets a leader that has just lost its quorum go on showing what it knew, as its followers do.
+    fn keep_own_last_state(&self) {
+        let last = self.0.state_sender.borrow().clone();
+        if last.leader == Some(self.0.leadership.node().0) {
+            lock(&self.0.leader_state).get_or_insert_with(|| (Instant::now(), (*last).clone()));
         }
     }
 
@@ -251,13 +277,50 @@ impl ClusterMonitor {
             let leads = self.0.leadership.current_leader();
             if leads == CurrentLeader::Unknown {
                 self.check_log_for_removal();
-                tokio::spawn(find_removal(self.0.leadership.clone(), self.0.peers.clone()));
+                tokio::spawn(self.clone().probe());
             }
 
             tokio::select! {
                 () = next_poll(STATUS_HEARTBEAT_INTERVAL) => {}
                 () = self.0.leadership.wait_until_deposed(leads) => {}
             }
+        }
+    }
+
+    /// Asks the voters directly, unless this node knows that it was removed.
+    async fn probe(self) {
+        if self.0.peers.removal_witness().is_none() {
+            let probes = probe_voters(&self.0.leadership, &self.0.peers, PROBE_TIMEOUT).await;
+            *lock(&self.0.probes) = Some((Instant::now(), probes));
+        }
+    }
+
+    /// Replaces the roles that the last leader has reported by what the probes have found. Raft lets a leader
+    /// without a quorum keep its role, but it can do no more than the other voters that wait for one.
+    fn apply_probes(&self, members: &mut [v1::Member]) {
+        let probes = lock(&self.0.probes);
+        let fresh = probes.as_ref().filter(|(at, _)| at.elapsed() <= STATE_MAX_AGE);
+
+        // A node that has just started may be the only one that knows no leader.
+        let others_have_leader = fresh.is_some_and(|(_, probes)| {
+            let answered = probes.iter().filter(|probe| probe.answered).count();
+            answered > probes.len() / 2 && probes.iter().any(|probe| probe.is_leader)
+        });
+
+        for member in members.iter_mut().filter(|member| member.voter) {
+            let node = NodeId(member.id);
+            let probe =
+                fresh.and_then(|(_, probes)| probes.iter().find(|probe| probe.node == node));
+            let status = match probe {
+                _ if node == self.0.leadership.node() => MemberStatus::Candidate,
+                Some(probe) if others_have_leader && probe.is_leader => MemberStatus::Leader,
+                Some(probe) if others_have_leader && probe.answered => MemberStatus::Follower,
+                Some(probe) if probe.answered => MemberStatus::Candidate,
+                Some(_) => MemberStatus::Down,
+                None => MemberStatus::Unknown,
+            };
+            status.as_str().clone_into(&mut member.state);
+            member.heartbeat_ms = None;
         }
     }
 
@@ -321,9 +384,13 @@ impl ClusterMonitor {
         state.quorum = state.voters / 2 + 1;
         state.at_ms = wall_ms();
         state.elections = elected.count;
-        if leads != CurrentLeader::Unknown
-            && let Some(last) = elected.last
-        {
+
+        // The first leader that a follower sees may have been elected long before it started.
+        let has_seen_election = leads == CurrentLeader::ThisNode || elected.count > 1;
+        if leads == CurrentLeader::Unknown {
+            state.last_election_ms = None;
+            self.apply_probes(&mut state.members);
+        } else if let Some(last) = elected.last.filter(|_| has_seen_election) {
             state.last_election_ms = state.last_election_ms.or(Some(as_millis(last.elapsed())));
         }
 
@@ -389,7 +456,8 @@ impl ClusterMonitor {
             let live =
                 reports.get(&node).and_then(|report| report.node.clone()).unwrap_or_default();
             let now_ms = self.0.leadership.now_ms();
-            let health = self.health();
+            let mut health = self.health();
+            health.register(node, now_ms);
             let silent_ms = health.silent_ms(node, now_ms);
             // until it reports, its last heartbeat is the one that the previous leader got
             let heard_ms =
@@ -413,7 +481,8 @@ impl ClusterMonitor {
             None => (Duration::MAX, self.build_from_log(metrics)?),
         };
         state.age_ms = Some(as_millis(age)).filter(|_| age < Duration::MAX);
-        state.last_election_ms = None;
+        let elected_ms = state.last_election_ms.filter(|_| state.term == metrics.current_term);
+        state.last_election_ms = elected_ms.map(|ms| ms.saturating_add(as_millis(age)));
 
         if age > STATE_MAX_AGE {
             for member in &mut state.members {

@@ -330,6 +330,11 @@ impl Meta {
         self.inner.monitor.watch()
     }
 
+    /// Lists the failures of nodes and the elections that this node has seen since it started, oldest first.
+    pub fn incidents(&self) -> Vec<v1::Line> {
+        self.inner.monitor.incidents()
+    }
+
     /// Reports nodes that are too full for chunks to be written: the layout's weights follow.
     pub fn report_full_nodes(&self, found: FullNodeReport) {
         self.inner.full_nodes.send_if_modified(|known| {

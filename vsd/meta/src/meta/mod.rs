@@ -18,6 +18,7 @@ pub(crate) mod digests;
 mod for_cores;
 pub(crate) mod handle;
 mod housekeeping;
+mod incidents;
 pub mod journal;
 pub mod journal_barrier;
 pub(crate) mod leader_tasks;

@@ -30,6 +30,29 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers) -> M
         return MetaError::stopped(fatal);
     }
 
+    let probes = probe_voters(leadership, peers, PROBE_TIMEOUT).await;
+    if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
+        return MetaError::Removed {
+            node: leadership.node(),
+            member: peers.addr(probe.node).unwrap_or_default(),
+        };
+    }
+
+    MetaError::NoQuorum(QuorumReport {
+        reachable: probes.iter().filter(|probe| probe.answered).count(),
+        voters: probes.len(),
+        lines: probes.into_iter().map(|probe| probe.line).collect(),
+        is_outcome_unknown: false,
+    })
+}
+
+/// Probes all voters. If one says that this node was removed, [`Peers::removal_witness`] names it afterwards.
+pub(crate) async fn probe_voters(
+    leadership: &Leadership,
+    peers: &Peers,
+    timeout: Duration,
+) -> Vec<NodeProbe> {
+    let metrics = leadership.metrics();
     let voters: Vec<_> = metrics.membership_config.membership().voter_ids().map(NodeId).collect();
     let call = |voter: NodeId| async move {
         if voter == leadership.node() {
@@ -43,32 +66,14 @@ pub(crate) async fn no_quorum_error(leadership: &Leadership, peers: &Peers) -> M
                 line,
             };
         }
-        probe_node(peers, voter, PROBE_TIMEOUT).await
+        probe_node(peers, voter, timeout).await
     };
     let probes = join_all(voters.iter().map(|voter| call(*voter))).await;
 
     if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
         peers.record_removal(probe.node);
-        return MetaError::Removed {
-            node: leadership.node(),
-            member: peers.addr(probe.node).unwrap_or_default(),
-        };
     }
-
-    MetaError::NoQuorum(QuorumReport {
-        reachable: probes.iter().filter(|probe| probe.answered).count(),
-        voters: voters.len(),
-        lines: probes.into_iter().map(|probe| probe.line).collect(),
-        is_outcome_unknown: false,
-    })
-}
-
-/// Asks the voters whether this node was removed, unless that is known. [`Peers::removal_witness`]
-/// has the answer.
-pub(crate) async fn find_removal(leadership: Leadership, peers: Peers) {
-    if peers.removal_witness().is_none() {
-        no_quorum_error(&leadership, &peers).await;
-    }
+    probes
 }
 
 /// Whether a node answered, as a line for people.

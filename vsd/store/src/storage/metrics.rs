@@ -160,7 +160,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let read =
             || self.dirs().iter().map(|dir| (dir.id(), dir.counters.get_bytes.load(Relaxed)));
         let help = "Bytes of chunks read.";
-        to.total("get_bytes_total", help, read().map(|(_, bytes)| bytes).sum());
+        to.total("get_bytes_total", help, self.read_bytes());
         to.per_dir("get_bytes_total", help, read());
 
         for (name, help, of) in DIR_COUNTERS {

@@ -530,6 +530,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
         dir.stats().damaged.saturating_sub(obsolete.len() as u64)
     }
 
+    /// Counts the bytes of chunks that were read since the start, without those of scrubs.
+    pub fn read_bytes(&self) -> u64 {
+        self.dirs.iter().map(|dir| dir.counters.get_bytes.load(Relaxed)).sum()
+    }
+
     /// Warnings for an operator.
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();

@@ -41,7 +41,7 @@ impl Searchable {
         self.may_have_letters_of(matcher) && self.trigrams.may_contain(&matcher.trigrams)
     }
 
-    /// The same for a search in which the letters need not follow each other.
+    /// Whether the text may have all letters of a fuzzy search, in any order. False positives are possible.
     pub(super) fn may_have_letters_of(&self, matcher: &WordMatcher) -> bool {
         self.letters.0 & matcher.letters.0 == matcher.letters.0
     }

@@ -53,6 +53,8 @@ pub struct VideoSummary {
     pub(super) sequence: Option<Box<Sequence>>,
     /// Titles, description, file name and tags, folded. This is what `vsctl find` searches.
     pub(super) text: Searchable,
+    /// Whether the shown title is the last line of `text`, rather than the first.
+    has_derived_title: bool,
     /// The searchable words of its title, folder, series and episode, each on a line.
     pub(super) names: Searchable,
 }
@@ -198,9 +200,18 @@ impl VideoSummary {
             created_ms: record.created_ms,
             sequence: sequence.map(Box::new),
             text: Searchable::new(fold(&text)),
+            has_derived_title: naming.title != record.title,
             names: Searchable::new(names_of(&naming, &folder)),
             folder,
         }
+    }
+
+    /// Whether the shown title begins with a folded text.
+    #[must_use]
+    pub fn title_starts_with(&self, prefix: &str) -> bool {
+        let text = self.text.as_str();
+        let title = if self.has_derived_title { text.rsplit('\n').next() } else { Some(text) };
+        title.is_some_and(|title| title.starts_with(prefix))
     }
 
     #[must_use]

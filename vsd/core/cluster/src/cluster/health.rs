@@ -3,7 +3,7 @@
 //! Invariants:
 //! - A new leader, or one that stalled, assumes that every node is up until it has monitored them
 //!   for [`Timing::down_after`]: it would mistake its own silence for that of others.
-//! - A node is suspect before it is down.
+//! - A node that has sent a heartbeat is suspect before it is down.
 
 use std::collections::BTreeMap;
 
@@ -23,6 +23,8 @@ pub struct FailureDetector {
     watching_since_ms: u64,
     last_check_ms: u64,
     last_heartbeat_ms: BTreeMap<NodeId, u64>,
+    /// When this leader first knew of each node.
+    registered_ms: BTreeMap<NodeId, u64>,
 }
 
 impl FailureDetector {
@@ -34,7 +36,13 @@ impl FailureDetector {
             watching_since_ms: now_ms,
             last_check_ms: now_ms,
             last_heartbeat_ms: BTreeMap::new(),
+            registered_ms: BTreeMap::new(),
         }
+    }
+
+    /// Starts to monitor a node, unless that has begun. A node that joins is not silent from before then.
+    pub fn register(&mut self, node: NodeId, now_ms: u64) {
+        self.registered_ms.entry(node).or_insert(now_ms);
     }
 
     /// Records that a heartbeat of the node has arrived.
@@ -68,7 +76,7 @@ impl FailureDetector {
         }
         match self.silent_ms(node, now_ms) {
             silent_ms if silent_ms >= self.down_after_ms => NodeState::Down,
-            SUSPECT_AFTER_MS.. => NodeState::Suspect,
+            SUSPECT_AFTER_MS.. if self.last_heartbeat_ms.contains_key(&node) => NodeState::Suspect,
             _ => NodeState::Up,
         }
     }
@@ -110,7 +118,8 @@ impl FailureDetector {
     /// How long the node has been silent while this leader watched.
     #[must_use]
     pub fn silent_ms(&self, node: NodeId, now_ms: u64) -> u64 {
-        let heard_ms = self.last_heartbeat_ms.get(&node).copied().unwrap_or_default();
+        let heard_ms = self.last_heartbeat_ms.get(&node).or(self.registered_ms.get(&node));
+        let heard_ms = heard_ms.copied().unwrap_or_default();
         now_ms.saturating_sub(heard_ms.max(self.watching_since_ms))
     }
 }
@@ -140,6 +149,18 @@ mod tests {
             4 => (1u64..40, any::<bool>()).prop_map(|(looks, hears)| Act::Run { looks, hears }),
             1 => (STALL_AFTER_MS + 1..100_000).prop_map(|ms| Act::Freeze { ms }),
         ]
+    }
+
+    #[test]
+    fn a_node_that_joins_late_gets_the_whole_timeout() {
+        let mut health = FailureDetector::new(&Timing::STANDARD, 0);
+        let down_at_ms = 60_000 + health.down_after_ms;
+        health.register(NODE, 60_000);
+        for now_ms in (0..down_at_ms).step_by(1_000) {
+            health.check_stall(now_ms);
+            assert_eq!(health.state(NODE, now_ms), NodeState::Unknown);
+        }
+        assert_eq!(health.state(NODE, down_at_ms), NodeState::Down);
     }
 
     proptest! {

@@ -22,7 +22,7 @@ use crate::web::parts::{
 /// What becomes of the next video when this one ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AutoplayMode {
-    /// It waits to be chosen.
+    /// The next video is shown, and plays only if the viewer chooses it.
     Offered,
     /// The next video plays after a countdown of a few seconds, which the viewer can cancel.
     Announced,

@@ -120,3 +120,17 @@ async fn a_wrong_page_token_a_long_page_and_too_many_words_are_invalid() {
         refused(library.scan(&Caller::AuthDisabled, request).await, ErrorCode::Invalid);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_title_prefix_finds_an_old_video_behind_newer_ones() {
+    let library = library_of(&["Algebra", "Linear Algebra", "Other"]).await;
+
+    let request = v1::ListVideosRequest {
+        limit: 1,
+        newest_first: true,
+        title_prefix: "ALG".to_owned(),
+        ..Default::default()
+    };
+    let page = library.scan(&Caller::AuthDisabled, request).await.expect("it is listed");
+    assert_eq!(titles_of(page.items), ["Algebra"]);
+}

@@ -17,7 +17,7 @@ const UNPLANNED_KEEP_MS: u64 = 3_600_000;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum UpkeepTask {
-    /// Its publisher has not come back, or it has reached the greatest length.
+    /// End the stream: its publisher has not come back, or it has reached the maximum length.
     End,
     /// Schedule the stream again: its node died before anything was recorded.
     Reschedule,

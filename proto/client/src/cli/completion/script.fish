@@ -1,0 +1,14 @@
+# Completion of PROGRAM for fish. The program finds the candidates.
+
+function __PROGRAM_complete
+    set -l program (string replace -r '^~/' $HOME/ -- (commandline -opc)[1])
+    set -l answer (env VS_COMPLETE=fish $program --complete (commandline -pc | string collect) 2>/dev/null)
+    if test "$answer[1]" = files
+        # fish completes files for a command that it does not know.
+        complete --do-complete "__PROGRAM_files "(commandline -tc)
+    else
+        string join -- \n $answer[2..]
+    end
+end
+
+complete --command PROGRAM --no-files --keep-order --arguments '(__PROGRAM_complete)'

@@ -1,0 +1,6 @@
+//! What a person meets in a real terminal.
+
+mod completion;
+mod failures;
+mod guesses;
+mod width;

@@ -1,0 +1,70 @@
+//! Checks what the names on a command line stand for, before anything is changed.
+
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::{counted, sanitize},
+};
+use vs_wire::v1;
+
+use crate::app::App;
+
+/// How many titles a question names.
+const TITLES_MAX: usize = 5;
+
+/// Looks up the video that the user has named.
+pub(super) async fn find_video(typed: &str, app: &App) -> Result<v1::Video, Failure> {
+    let video = app.resolve_video(typed).await?;
+    let request =
+        v1::GetVideoRequest { video, consistency: app.consistency(), ..Default::default() };
+    Ok(app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default())
+}
+
+/// How a word names one video or more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum NameMatch {
+    None,
+    IdPrefix,
+    Title,
+}
+
+pub(super) async fn match_name(word: &str, app: &App) -> Result<NameMatch, Failure> {
+    let is_id_prefix = match find_video(word, app).await {
+        Ok(video) => video.id.starts_with(word),
+        Err(failure) if failure.code == ErrorCode::Ambiguous => {
+            word.chars().all(|char| char.is_ascii_hexdigit())
+        }
+        Err(failure) if failure.code == ErrorCode::NotFound => return Ok(NameMatch::None),
+        Err(failure) => return Err(failure),
+    };
+    Ok(if is_id_prefix { NameMatch::IdPrefix } else { NameMatch::Title })
+}
+
+/// Asks a person whether to go on if only some of the names are videos. That is often a title without its quotes, of
+/// which one word names another video.
+pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Result<(), Failure> {
+    if typed.len() < 2 || !app.asks() {
+        return Ok(());
+    }
+
+    let mut titles = Vec::new();
+    let mut problems = String::new();
+    for name in typed {
+        match find_video(name, app).await {
+            Ok(video) => titles.push(format!("“{}”", sanitize(&video.title))),
+            Err(failure) if failure.code.is_retryable() => return Err(failure),
+            Err(failure) => problems += &format!("! {}\n", sanitize(&failure.what)),
+        }
+    }
+    if problems.is_empty() || titles.is_empty() {
+        return Ok(());
+    }
+
+    let others = if titles.len() <= TITLES_MAX {
+        titles.join(", ")
+    } else {
+        counted(titles.len(), "other video")
+    };
+    let confirmed = app.confirm(&format!("{problems}go on with {others}?")).await;
+    confirmed.map_err(|failure| failure.hint("put a title that has spaces in quotes"))
+}
