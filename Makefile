@@ -56,7 +56,7 @@ BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 # With the profile of the tests, the macros and the libraries in C are built once for both.
 CLIPPY = clippy --workspace --all-targets --profile test
 IN_ASSETS = cd vsd/gateway/src/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
-IN_LAB_SITE = cd vsctl/src/lab/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
+IN_LAB_SITE = cd vsctl/lab/src/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
 
 help:

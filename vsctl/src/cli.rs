@@ -7,10 +7,13 @@ use vs_client::cli::{
     man::Manual,
 };
 use vs_core::error::Exit;
+use vsctl_lab::{bench, command as lab};
+use vsctl_terminal::{
+    app::{App, GLOBAL_ENV_VARS, GlobalArgs},
+    output,
+};
 
 use crate::{
-    app::{App, GLOBAL_ENV_VARS, GlobalArgs},
-    bench,
     commands::{
         about,
         access::{audit, group, login, share, token, user, whoami},
@@ -24,8 +27,6 @@ use crate::{
     },
     completion,
     help::{HELP_COLUMNS, commands_page, options_page},
-    lab::command as lab,
-    output,
 };
 
 const AFTER_HELP: &str = "\

@@ -8,17 +8,12 @@
 
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
 
-mod app;
-mod bench;
 pub mod cli;
 mod commands;
 mod completion;
 mod guess;
 mod help;
-mod lab;
-mod output;
 mod tables;
-mod vsplay;
 
 use std::{env, process::ExitCode, time::Duration};
 
@@ -31,9 +26,9 @@ use vs_client::{
     trace::CommandTrace,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
+use vsctl_terminal::app::App;
 
 use crate::{
-    app::App,
     cli::{Cli, Commands, command},
     commands::context::pin_on_first_use,
     guess::CommandLine,

@@ -9,8 +9,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
-
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
@@ -141,7 +140,7 @@ pub(crate) fn man(args: &ManArgs, manual: &Manual, app: &App) -> anyhow::Result<
         .map(|(path, _)| PageRow { path: args.dir.join(path).display().to_string() })
         .collect();
     if app.style.is_plain() && !app.dry_run {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "✓ {} pages in {}",
             rows.len(),
             sanitize(&args.dir.display().to_string())

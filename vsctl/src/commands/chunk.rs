@@ -14,17 +14,20 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1::{self, ChunkState};
-
-use super::node::find::{NodeArgs, NodeConnection};
-use crate::{
+use vsctl_base::text::hash_text;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::{self, number, text},
         style::Style,
     },
-    tables::chunk::{CHUNKS, ChunkRow, VIDEO_CHUNKS, VideoChunkRow, hash_text},
+};
+
+use super::node::find::{NodeArgs, NodeConnection};
+use crate::{
+    completion,
+    tables::chunk::{CHUNKS, ChunkRow, VIDEO_CHUNKS, VideoChunkRow},
 };
 
 const AFTER_HELP: &str = "\
@@ -176,7 +179,7 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     if items.is_empty() && app.style.format == OutputFormat::Table {
         let what = if args.damaged { "no damaged chunks are known" } else { "no chunks" };
         let repaired = if args.damaged { "; repaired ones are not listed" } else { "" };
-        app.print_message(&format!("{what} on {}{repaired}", at.node));
+        app.ui.message(&format!("{what} on {}{repaired}", at.node));
     }
     Ok(Exit::Ok)
 }
@@ -332,7 +335,7 @@ async fn verify(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     let mut known = HashSet::new();
     names.retain(|name| known.insert((name.asset, name.hash.clone())));
 
-    let reporter = app.progress_reporter();
+    let reporter = app.ui.progress_reporter();
     let mut verified = VerifyResult::default();
     {
         let task = reporter.task(&at.node.to_string());

@@ -15,14 +15,15 @@ use vs_core::{
 };
 use vs_json::clips::ClipRow;
 use vs_wire::v1;
-
-use super::{access::seen_by, upload::resume::new_upload};
-use crate::{
-    app::{App, millis},
-    completion,
+use vsctl_base::{clock::millis, text::short_id};
+use vsctl_terminal::{
+    app::App,
     output::{self, human},
-    tables::{clip::CLIPS, video::short_id},
 };
+use vsctl_transfer::upload::resume::new_upload;
+
+use super::access::seen_by;
+use crate::{completion, tables::clip::CLIPS};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -94,16 +95,16 @@ async fn cut(
     } else {
         "vsctl ls".to_owned()
     };
-    app.set_interrupt_message(Some(format!(
+    app.ui.set_interrupt_message(Some(format!(
         "interrupted; the library goes on cutting, so look before you cut again: {look}"
     )));
 
     if io::stderr().is_terminal() {
-        app.print_message(&format!("cutting {}…", sanitize(&uncut.title)));
+        app.ui.message(&format!("cutting {}…", sanitize(&uncut.title)));
     }
     let clip = app.mutate_until_done(request, rpc!(clips.make_clip)).await;
 
-    app.set_interrupt_message(None);
+    app.ui.set_interrupt_message(None);
     clip
 }
 
@@ -115,18 +116,18 @@ async fn print_outcome(clip: &v1::Clip, uncut: &v1::Video, replaces: bool, app: 
 
     if replaces {
         let plan = format!("keep {kept} of {title} ({id}), and put the uncut video into the trash");
-        app.print_change(&plan, &format!("trimmed {title} ({id}), keeping {kept}"));
+        app.report_change(&plan, &format!("trimmed {title} ({id}), keeping {kept}"));
     } else {
         let done = format!("made {} ({id}) of {kept}", sanitize(&result.title));
-        app.print_change(&format!("make a new video of {kept} of {title}"), &done);
+        app.report_change(&format!("make a new video of {kept} of {title}"), &done);
     }
 
     if clip.start_moved_ms > 0 {
         let seconds = clip.start_moved_ms as f64 / 1_000.0;
-        app.print_message(&format!("  it begins {seconds} s after --from, at the next keyframe"));
+        app.ui.message(&format!("  it begins {seconds} s after --from, at the next keyframe"));
     }
     for warning in &clip.warnings {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
 
     if !clip.uncut.is_empty() {
@@ -147,7 +148,7 @@ pub(super) async fn print_former(noun: &str, id: &str, app: &App) {
     };
 
     let id = short_id(id);
-    app.print_message(&format!(
+    app.ui.message(&format!(
         "  {noun} is in the trash as {id}{expiry}\n  to keep it: vsctl video restore {id}"
     ));
 }

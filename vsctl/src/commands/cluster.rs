@@ -21,17 +21,19 @@ use vs_json::{
     values::{Timestamp, node_name},
 };
 use vs_wire::v1;
-
-use super::{access::secure, backup::snapshot, explain, last_known::or_last_known, upgrade};
-use crate::{
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::timestamp,
         schema::{Schema, keys, row},
         style::{CLEAR, Style},
     },
+};
+
+use super::{access::secure, backup::snapshot, explain, last_known::or_last_known, upgrade};
+use crate::{
+    completion,
     tables::cluster::{
         CLUSTER, MEMBERS, MEMBERSHIPS, MembershipRow, REPLICAS, ReplicaRow, SNAPSHOTS, SnapshotRow,
         TRANSFERS, TransferRow,
@@ -225,7 +227,7 @@ async fn watch(app: &App) -> anyhow::Result<Exit> {
                     // No endpoint has ever answered.
                     Err(failure.into())
                 } else {
-                    app.print_message(&format!("{failure}; retrying"));
+                    app.ui.message(&format!("{failure}; retrying"));
                     Ok(())
                 }
             }
@@ -322,16 +324,16 @@ async fn accept_size(app: &App) -> anyhow::Result<Exit> {
     let call = rpc!(operations.accept_cluster_size);
     let plan = app.query(v1::AcceptClusterSizeRequest { dry_run: true }, call).await?;
     if !plan.changed {
-        app.print_message("nothing to accept: the alarms miss no node that was removed");
+        app.ui.message("nothing to accept: the alarms miss no node that was removed");
         return Ok(Exit::Ok);
     }
 
     let outlook = sanitize(&plan.outlook);
     if !app.dry_run {
-        app.confirm(&format!("{outlook}; accept that?")).await?;
+        app.ui.confirm(&format!("{outlook}; accept that?")).await?;
         app.query(v1::AcceptClusterSizeRequest { dry_run: false }, call).await?;
     }
-    app.print_change(&format!("accept that {outlook}"), &format!("accepted: {outlook}"));
+    app.report_change(&format!("accept that {outlook}"), &format!("accepted: {outlook}"));
     Ok(Exit::Ok)
 }
 
@@ -350,7 +352,7 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
         nodes.map(|taken| NodeId(taken.node).to_string()).collect::<Vec<_>>()
     };
     if app.dry_run {
-        app.print_plan(&format!("plan: make a snapshot on {}", names(false).join(" ")));
+        app.ui.plan(&format!("plan: make a snapshot on {}", names(false).join(" ")));
         return Ok(Exit::Ok);
     }
 
@@ -401,7 +403,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
             .into());
     }
 
-    app.print_message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
+    app.ui.message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
     Ok(Exit::Ok)
 }
 
@@ -410,7 +412,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{style::test_style, tests::assert_keys};
+    use vsctl_terminal::testing::{assert_keys, test_style};
 
     fn member(id: u64, state: &str) -> v1::Member {
         let (match_, heartbeat_ms) =

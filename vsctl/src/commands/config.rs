@@ -9,9 +9,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     unit::human_duration,
 };
-
-use super::config_file::{ConfigFile, save_or_preview};
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
@@ -19,6 +17,8 @@ use crate::{
         schema::{Column, Schema, keys, keys_and},
     },
 };
+
+use super::config_file::{ConfigFile, save_or_preview};
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -18,8 +18,7 @@ use vs_core::{
     text::sanitize,
     token::{Token, redact},
 };
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 const LOGIN_KEYS: [&str; 3] = ["cluster", "authority", "token"];
 
@@ -223,7 +222,7 @@ pub(crate) fn save_or_preview(file: &ConfigFile, app: &App) -> anyhow::Result<Ex
     if app.dry_run {
         let lines: Vec<_> = redact(&file.text()).lines().map(sanitize).collect();
         let path = sanitize(&config_file::config_path(Program::Vsctl)?.display().to_string());
-        app.print_plan(&format!("plan: {path} would be\n  {}", lines.join("\n  ")));
+        app.ui.plan(&format!("plan: {path} would be\n  {}", lines.join("\n  ")));
     } else {
         file.save()?;
     }

@@ -16,14 +16,9 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::ClusterId,
 };
-
-use super::{
-    access::login::{confirm_authority, identity},
-    config_file::{ConfigFile, save_or_preview},
-};
-use crate::{
+use vsctl_base::calls::identity;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::comma_separated,
@@ -31,6 +26,12 @@ use crate::{
         style::Style,
     },
 };
+
+use super::{
+    access::login::confirm_authority,
+    config_file::{ConfigFile, save_or_preview},
+};
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -173,7 +174,7 @@ fn ls(app: &App) -> anyhow::Result<Exit> {
     let rows: Vec<_> = config.contexts().iter().map(row).collect();
     output::list(&app.style, &CONTEXTS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
-        app.print_message("no contexts yet; add one: `vsctl context add NAME HOST:PORT`");
+        app.ui.message("no contexts yet; add one: `vsctl context add NAME HOST:PORT`");
     }
     Ok(Exit::Ok)
 }
@@ -192,7 +193,7 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     // If all addresses are new, another cluster may be meant.
     if !shares_addr(before) {
         if let Some(cluster) = known.and_then(|context| context.cluster) {
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows \
                  which one answers",
                 cluster.short()
@@ -252,7 +253,7 @@ async fn accept(app: &App) -> anyhow::Result<Exit> {
     };
     save_or_preview(&file, app)?;
     let change = format!("context {name} belongs to cluster {cluster}");
-    app.print_change(&change, &change);
+    app.report_change(&change, &change);
     Ok(Exit::Ok)
 }
 
@@ -286,7 +287,8 @@ async fn with_answering_authority(
 ) -> Result<(ConfigFile, String), Failure> {
     let authority = match confirm_authority(&app.connection.endpoints.value, app).await {
         Err(failure) if failure.code == ErrorCode::Untrusted => {
-            app.confirm(&format!("{}: forget the token, and go on without TLS?", failure.what))
+            app.ui
+                .confirm(&format!("{}: forget the token, and go on without TLS?", failure.what))
                 .await?;
             let (mut file, cluster) = with_answering_cluster(context, app).await?;
             file.unset(Some(context), "authority")?;
@@ -307,7 +309,7 @@ async fn with_answering_authority(
         Err(failure) if failure.code == ErrorCode::Unauthenticated => {
             file.unset(Some(context), "cluster")?;
             file.unset(Some(context), "token")?;
-            app.print_message("! log in again: `vsctl login`");
+            app.ui.message("! log in again: `vsctl login`");
         }
         Err(failure) => return Err(failure),
     }

@@ -10,13 +10,10 @@ use vs_core::{
 };
 use vs_json::disks::disk_rows;
 use vs_wire::v1::{self, DiskState};
+use vsctl_terminal::{app::App, output};
 
 use super::node::find::{NodeArgs, NodeConnection};
-use crate::{
-    app::App,
-    output,
-    tables::disk::{DISK_VIDEOS, DISKS, DiskVideoRow},
-};
+use crate::tables::disk::{DISK_VIDEOS, DISKS, DiskVideoRow};
 
 const LS_AFTER_HELP: &str = "\
 Examples:
@@ -65,7 +62,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
     }
     output::list(&app.style, &DISKS, &rows, None)?;
     if app.style.is_for_people() && !status.disk_survival.is_empty() {
-        app.print_message(&sanitize(&status.disk_survival));
+        app.ui.message(&sanitize(&status.disk_survival));
     }
     Ok(Exit::Ok)
 }

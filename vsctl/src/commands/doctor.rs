@@ -16,16 +16,17 @@ use vs_core::{
 };
 use vs_json::values::{node_name, non_empty};
 use vs_wire::{CheckStatus, v1};
-
-use super::node::find::{NodeArgs, NodeConnection, PING_TIMEOUT, fetch_nodes};
-use crate::{
-    app::{App, now_ms},
+use vsctl_base::{calls::fetch_nodes, clock::now_ms};
+use vsctl_terminal::{
+    app::App,
     output::{
         self,
         schema::{Column, Schema, keys, row},
         table::paint,
     },
 };
+
+use super::node::find::{NodeArgs, NodeConnection, PING_TIMEOUT};
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -2,9 +2,8 @@
 
 use clap::Args;
 use vs_core::{error::Exit, text::counted};
-
-use super::node::find::fetch_nodes;
-use crate::{
+use vsctl_base::calls::fetch_nodes;
+use vsctl_terminal::{
     app::App,
     output::{
         self,

@@ -13,6 +13,7 @@ use vs_json::{
     video::VideoRow,
 };
 use vs_wire::v1::{self, Shelf};
+use vsctl_terminal::{app::App, output};
 
 use super::{
     access::{lists::list_item, seen_by},
@@ -20,8 +21,7 @@ use super::{
     widening::asking_if_wider,
 };
 use crate::{
-    app::App,
-    completion, output,
+    completion,
     tables::{
         library::{FOLDER_VIEWERS, FOLDERS, RENAMED_FOLDERS},
         video::VIDEOS,
@@ -148,7 +148,7 @@ async fn ls(path: &str, is_recursive: bool, app: &App) -> anyhow::Result<()> {
 
     output::list(&app.style, &FOLDERS, &rows, None)?;
     if rows.is_empty() && app.style.is_plain() {
-        app.print_message("no folders here; `vsctl ls --folder PATH` lists videos");
+        app.ui.message("no folders here; `vsctl ls --folder PATH` lists videos");
     }
     Ok(())
 }
@@ -156,12 +156,12 @@ async fn ls(path: &str, is_recursive: bool, app: &App) -> anyhow::Result<()> {
 async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     RENAMED_FOLDERS.check(&app.style)?;
     let request = v1::RenameFolderRequest { from, to, may_widen: false, dry_run: app.dry_run };
-    if app.asks() {
+    if app.ui.asks() {
         let plan = v1::RenameFolderRequest { may_widen: true, dry_run: true, ..request.clone() };
         let left = app.query_long_running(plan, rpc!(library.rename_folder)).await?.left;
         if left > 0 {
             let videos = counted(left, "video");
-            app.confirm(&format!(
+            app.ui.confirm(&format!(
                 "the folder would be split in two, since {videos} of other accounts would stay; go on?"
             ))
             .await?;
@@ -176,10 +176,10 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
 
     let videos = counted(renamed.moved, "video");
     let what = sanitize(&format!("{} to {}, with {videos}", request.from, request.to));
-    app.print_change(&format!("rename {what}"), &format!("renamed {what}"));
+    app.report_change(&format!("rename {what}"), &format!("renamed {what}"));
     if renamed.left > 0 {
         let left = counted(renamed.left, "video");
-        app.print_message(&format!("! left in the old folder: {left} of other accounts"));
+        app.ui.message(&format!("! left in the old folder: {left} of other accounts"));
     }
     seen_by::print_for_folder(&request.to, app).await;
     output::data(&app.style, &RENAMED_FOLDERS, &RenamedFolderRow::new(&request.to, &renamed))
@@ -204,10 +204,10 @@ async fn set_viewers(args: ViewersArgs, app: &App) -> anyhow::Result<()> {
 
     let what =
         sanitize(&format!("the viewers of {} ({})", args.path, counted(effect.videos, "video")));
-    app.print_change(&format!("set {what}"), &format!("set {what}"));
+    app.report_change(&format!("set {what}"), &format!("set {what}"));
     seen_by::print_for_folder(&args.path, app).await;
     for warning in effect.warnings.iter().chain(effect.shortfall.iter().map(|it| &it.what)) {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
     output::data(&app.style, &FOLDER_VIEWERS, &FolderViewersRow::new(&args.path, &effect))
 }
@@ -218,7 +218,7 @@ async fn confirm_shortfall(
     path: &str,
     app: &App,
 ) -> Result<(), Failure> {
-    let asked = app.confirm(&sanitize(&format!("{}; go on?", shortfall.what))).await;
+    let asked = app.ui.confirm(&sanitize(&format!("{}; go on?", shortfall.what))).await;
     asked.map_err(|failure| match &shortfall.move_to {
         Some(to) => failure.hint(sanitize(&format!(
             "it works outside that folder: add `--yes`, and then run `vsctl folder rename {} {}`",
@@ -246,7 +246,7 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
     .await?;
 
     for video in &moved.videos {
-        app.print_change(
+        app.report_change(
             &sanitize(&format!("move {} to {typed}", video.title)),
             &sanitize(&format!("moved {} to {}", video.title, video.folder())),
         );

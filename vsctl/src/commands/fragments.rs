@@ -6,8 +6,7 @@ use vs_core::{
     media::index::PAGE_SEGMENTS,
 };
 use vs_wire::v1;
-
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,

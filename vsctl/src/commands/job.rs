@@ -22,16 +22,18 @@ use vs_wire::{
     JobStatus,
     v1::{self, JobAction},
 };
-
-use crate::{
+use vsctl_base::ui::ProgressTask;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::{self, number, text},
-        progress::ProgressTask,
         style::Style,
     },
+};
+
+use crate::{
+    completion,
     tables::{
         job::{JOB_EVENTS, JOBS, JobEventRow, show_progress},
         maintenance::show_rate,
@@ -226,7 +228,7 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
         jobs.iter().filter(|job| args.all || !is_finished(job)).map(JobRow::new).collect();
     output::list(&app.style, &JOBS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
-        app.print_message("no unfinished jobs");
+        app.ui.message("no unfinished jobs");
     }
     Ok(Exit::Ok)
 }
@@ -235,7 +237,7 @@ async fn show(job: JobId, app: &App) -> anyhow::Result<Exit> {
     let job = fetch_job(job, app).await?;
     output::item(&app.style, &JOBS, &JobRow::new(&job), render_text)?;
     for reason in &job.waiting {
-        app.print_message(&format!("! waiting: {}", sanitize(reason)));
+        app.ui.message(&format!("! waiting: {}", sanitize(reason)));
     }
     Ok(Exit::Ok)
 }
@@ -299,7 +301,7 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
         }
         _ => ("resume", format!("{id} goes on\n  watch it: vsctl job watch {id}")),
     };
-    app.print_change(&format!("{plan} {id}, which is {} now", sanitize(&job.state)), &done);
+    app.report_change(&format!("{plan} {id}, which is {} now", sanitize(&job.state)), &done);
     output::data(&app.style, &JOBS, &JobRow::new(&job))?;
     Ok(Exit::Ok)
 }
@@ -317,15 +319,16 @@ pub(crate) fn is_finished(job: &v1::Job) -> bool {
 
 /// Waits until a job has ended or is paused.
 pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failure> {
-    app.set_interrupt_message(Some(format!("interrupted; the job goes on: vsctl job watch {id}")));
-    let reporter = app.progress_reporter();
+    app.ui
+        .set_interrupt_message(Some(format!("interrupted; the job goes on: vsctl job watch {id}")));
+    let reporter = app.ui.progress_reporter();
     let task = reporter.task(&id.to_string());
 
     let mut blockers = Blockers::default();
     let job = loop {
         let job = fetch_job(id, app).await?;
         for line in blockers.lasting(&job.waiting, Instant::now()) {
-            task.suspend(|| app.print_message(&format!("! waiting: {}", sanitize(line))));
+            task.suspend(&|| app.ui.message(&format!("! waiting: {}", sanitize(line))));
         }
 
         show_job_progress(&task, id, &job);
@@ -336,7 +339,7 @@ pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failur
         tokio::time::sleep(POLL_INTERVAL).await;
     };
 
-    app.set_interrupt_message(None);
+    app.ui.set_interrupt_message(None);
     Ok(job)
 }
 
@@ -402,7 +405,7 @@ pub(crate) fn exit_code(job: &v1::Job, app: &App) -> Result<Exit, Failure> {
         JobStatus::Paused => Err(conflict().hint(format!("resume it: `vsctl job resume {id}`"))),
         JobStatus::Cancelled => Err(conflict().hint(format!("restart it: `vsctl job retry {id}`"))),
         _ => {
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "{id} failed: {}\n  see its events: vsctl job logs {id}",
                 sanitize(&job.what)
             ));

@@ -2,8 +2,7 @@
 
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 /// Runs `show` with the consistency that was asked for. Without a quorum, a terminal gets a stale view before the error.
 /// Scripts get only the error, and the exit code is the same for both.

@@ -9,17 +9,18 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
-
-use super::{access::login::identity, names::find_video};
-use crate::{
+use vsctl_base::calls::identity;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         schema::{Schema, keys, row},
     },
     vsplay,
 };
+
+use super::names::find_video;
+use crate::completion;
 
 const OPEN_AFTER_HELP: &str = "\
 Examples:
@@ -58,7 +59,7 @@ static PAGE: Schema = Schema { id: "url", keys: keys::<PageRow>, columns: &[] };
 /// Replaces this process by `vsplay`, which so gets the terminal and its signals.
 pub(crate) fn play(args: PlayArgs, app: &App) -> anyhow::Result<Exit> {
     if app.dry_run {
-        app.print_plan("plan: start vsplay");
+        app.ui.plan("plan: start vsplay");
         return Ok(Exit::Ok);
     }
 

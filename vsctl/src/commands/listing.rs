@@ -3,8 +3,7 @@
 use vs_client::rpc;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 /// Up to `count` entries from `offset` on, in as many calls as that takes.
 pub(super) async fn browse(
@@ -29,22 +28,6 @@ pub(super) async fn browse(
         all.entries.extend(page.entries);
         if all.next_offset(offset).is_none() || all.entries.len() >= count as usize {
             app.print_staleness(page.age_ms);
-            return Ok(all);
-        }
-    }
-}
-
-/// Where the videos that the caller sees were downloaded from, or else the purged ones.
-pub(super) async fn sources(purged: bool, app: &App) -> Result<Vec<v1::VideoSource>, Failure> {
-    let mut all = Vec::new();
-    let mut page_token = String::new();
-    loop {
-        let page = app
-            .query(v1::ListSourcesRequest { purged, page_token }, rpc!(library.list_sources))
-            .await?;
-        all.extend(page.items);
-        page_token = page.next_page_token;
-        if page_token.is_empty() {
             return Ok(all);
         }
     }

@@ -14,11 +14,9 @@ use vs_core::{
 };
 use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
-
-use super::node::find::{PING_TIMEOUT, fetch_nodes, find_member};
-use crate::{
+use vsctl_base::calls::fetch_nodes;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         schema::{Column, Schema, keys, row},
@@ -26,6 +24,9 @@ use crate::{
         table::paint,
     },
 };
+
+use super::node::find::{PING_TIMEOUT, find_member};
+use crate::completion;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How often `logs --follow` looks for nodes that have joined, moved or left.
@@ -249,7 +250,7 @@ async fn tail(
                 {
                     return Err(failure.into());
                 }
-                Err(failure) if !was_silent => app.print_message(&format!(
+                Err(failure) if !was_silent => app.ui.message(&format!(
                     "! {}: {}",
                     source.node.map_or("events".to_owned(), node_name),
                     failure.what

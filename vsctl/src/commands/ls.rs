@@ -8,10 +8,9 @@ use std::{
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::{cli::OutputFormat, rpc};
+use vs_client::cli::OutputFormat;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::PAGE_ITEMS_MAX,
     text::sanitize,
 };
 use vs_json::{
@@ -21,12 +20,15 @@ use vs_json::{
     video::VideoRow,
 };
 use vs_wire::v1;
+use vsctl_base::calls::fetch_page;
+use vsctl_terminal::{
+    app::App,
+    output::{self, style::CLEAR},
+};
 
 use super::listing::browse;
 use crate::{
-    app::App,
     completion,
-    output::{self, style::CLEAR},
     tables::{library::EPISODES, video::VIDEOS},
 };
 
@@ -137,19 +139,19 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
         && app.style.is_document()
         && word.contains(',')
     {
-        app.print_message("no video has that word; to choose keys, use `--columns id,title`");
+        app.ui.message("no video has that word; to choose keys, use `--columns id,title`");
     }
 
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
         if let Some(account) = account {
-            app.print_message(&format!("{} sees no such video", sanitize(account)));
+            app.ui.message(&format!("{} sees no such video", sanitize(account)));
         } else if args.words.is_empty() && !args.folder.is_empty() {
-            app.print_message("no video is in this folder; see `vsctl folder ls`");
+            app.ui.message("no video is in this folder; see `vsctl folder ls`");
         } else if args.words.is_empty() {
-            app.print_message("no videos yet; upload one: `vsctl upload FILE`");
+            app.ui.message("no videos yet; upload one: `vsctl upload FILE`");
         } else {
-            app.print_message("no video has all these words; other lists go like `vsctl node ls`");
+            app.ui.message("no video has all these words; other lists go like `vsctl node ls`");
         }
     }
     Ok(Exit::Ok)
@@ -203,17 +205,6 @@ async fn watch(query: &Query, account: Option<&str>, app: &App) -> anyhow::Resul
     }
 }
 
-async fn fetch_page(
-    request: v1::ListVideosRequest,
-    app: &App,
-) -> Result<v1::ListVideosResponse, Failure> {
-    app.query(
-        v1::ListVideosRequest { consistency: app.consistency(), ..request },
-        rpc!(meta.list_videos),
-    )
-    .await
-}
-
 /// A page of what this account sees, or else the caller.
 async fn fetch_page_as(
     request: v1::ListVideosRequest,
@@ -232,18 +223,4 @@ async fn fetch_page_as(
         return Err(Failure::new(ErrorCode::NotSupported, what).hint("upgrade its vsd"));
     }
     Ok(page)
-}
-
-/// Every video that matches, newest first.
-pub(crate) async fn all_videos(filter: &Filter, app: &App) -> Result<Vec<v1::Video>, Failure> {
-    let mut videos = Vec::new();
-    let mut token = String::new();
-    loop {
-        let page = fetch_page(filter.request(PAGE_ITEMS_MAX, token), app).await?;
-        videos.extend(page.items.into_iter().filter(|video| filter.matches(video)));
-        token = page.next_page_token;
-        if token.is_empty() {
-            return Ok(videos);
-        }
-    }
 }

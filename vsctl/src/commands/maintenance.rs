@@ -14,17 +14,18 @@ use vs_core::{
     unit::{human_bytes, human_duration},
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
+use vsctl_base::{calls::fetch_tiers, ui::ProgressTask};
+use vsctl_terminal::{
+    app::App,
+    output::{self, human, schema::Schema},
+};
 
 use super::{
     node::find::{NodeArgs, NodeConnection},
     tier,
 };
-use crate::{
-    app::App,
-    output::{self, human, progress::ProgressTask, schema::Schema},
-    tables::maintenance::{
-        COMPACTION_CANDIDATES, COMPACTIONS, CompactionCandidateRow, CompactionRow, SCRUBS, ScrubRow,
-    },
+use crate::tables::maintenance::{
+    COMPACTION_CANDIDATES, COMPACTIONS, CompactionCandidateRow, CompactionRow, SCRUBS, ScrubRow,
 };
 
 const SCRUB_AFTER_HELP: &str = "\
@@ -186,7 +187,7 @@ pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Ex
 
 /// All tiers, unless a node is named.
 async fn tiers_meant(args: &NodeArgs, app: &App) -> Result<Vec<v1::Tier>, Failure> {
-    if args.node.is_some() { Ok(Vec::new()) } else { tier::scrub::fetch_tiers(app).await }
+    if args.node.is_some() { Ok(Vec::new()) } else { fetch_tiers(app).await }
 }
 
 /// Runs a subcommand of `vsctl compact`.
@@ -282,7 +283,7 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
             }
             Err(failure) if node.node.is_some() => return Err(failure.into()),
             Err(failure) => {
-                app.print_message(&format!("node skipped: {failure}"));
+                app.ui.message(&format!("node skipped: {failure}"));
                 exit = Exit::Partial;
             }
         }
@@ -291,7 +292,7 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
     output::list(&app.style, job.schema(), &rows, None)?;
     if app.style.format == OutputFormat::Table {
         for note in &notes {
-            app.print_message(note);
+            app.ui.message(note);
         }
     }
     Ok(exit)
@@ -344,7 +345,7 @@ async fn send_action(
     if app.dry_run {
         print_dry_run(job, action, &answer, at, app)?;
     } else {
-        app.print_message(&action_message(job, action, answer.changed, at.node));
+        app.ui.message(&action_message(job, action, answer.changed, at.node));
     }
     Ok(answer.items)
 }
@@ -398,7 +399,7 @@ fn print_dry_run(
                 let seconds = Duration::from_secs(status.bytes_total.div_ceil(rate.max(1)));
                 let about = human_duration(seconds);
                 let rate = human_bytes(rate);
-                app.print_plan(&format!(
+                app.ui.plan(&format!(
                     "plan: check {chunks} chunks, {size}, on {node} {dir} at {rate}/s: about \
                      {about}"
                 ));
@@ -415,12 +416,12 @@ fn print_dry_run(
                 let freed = human::bytes(&app.style, plan.free_bytes);
                 let dir = DirId(plan.dir);
                 let superblock = plan.superblock;
-                app.print_plan(&format!(
+                app.ui.plan(&format!(
                     "plan: superblock {superblock} of {node} {dir}: move {moved}, free {freed}"
                 ));
             }
             if answer.plan.is_empty() {
-                app.print_plan(&format!("plan: no superblock of {node} has enough garbage"));
+                app.ui.plan(&format!("plan: no superblock of {node} has enough garbage"));
             }
         }
         (_, action) => {
@@ -429,7 +430,7 @@ fn print_dry_run(
                 CareAction::Resume => "resume",
                 _ => "stop",
             };
-            app.print_plan(&format!("plan: {act} the {} of {node}", job.noun()));
+            app.ui.plan(&format!("plan: {act} the {} of {node}", job.noun()));
         }
     }
     Ok(())
@@ -443,11 +444,11 @@ async fn wait_until_done(
     app: &App,
 ) -> anyhow::Result<Vec<v1::CareStatus>> {
     let node = at.node;
-    app.set_interrupt_message(Some(format!(
+    app.ui.set_interrupt_message(Some(format!(
         "interrupted; the scrub goes on: vsctl scrub status --node {node}"
     )));
 
-    let reporter = app.progress_reporter();
+    let reporter = app.ui.progress_reporter();
     let tasks: Vec<ProgressTask> = started
         .iter()
         .map(|status| {
@@ -484,7 +485,7 @@ async fn wait_until_done(
     };
     drop(tasks);
     drop(reporter);
-    app.set_interrupt_message(None);
+    app.ui.set_interrupt_message(None);
 
     if items.iter().any(|status| status.last.as_ref().is_some_and(|last| !last.whole)) {
         return Err(Failure::new(ErrorCode::Conflict, format!("the scrub of {node} was stopped"))

@@ -14,16 +14,16 @@ use vs_core::{
 };
 use vs_json::video::MarkRow;
 use vs_wire::v1;
-
-use crate::{
-    app::{App, millis},
-    completion,
+use vsctl_base::clock::millis;
+use vsctl_terminal::{
+    app::App,
     output::{
         self,
         schema::{Schema, keys, row},
     },
-    tables::library::MARKS,
 };
+
+use crate::{completion, tables::library::MARKS};
 
 const MARK_AFTER_HELP: &str = "\
 Examples:
@@ -97,7 +97,7 @@ pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
 
     match args.kind {
         None if marks.is_empty() && app.style.is_plain() => {
-            app.print_message(&format!("{title} has no marks"))
+            app.ui.message(&format!("{title} has no marks"))
         }
         None => {}
         Some(kind) if args.rm => {
@@ -110,19 +110,19 @@ pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
             }
             store(&marks, &video, app).await?;
             let what = format!("the marks of the kind {kind} from {title}");
-            app.print_change(&format!("remove {what}"), &format!("removed {what}"));
+            app.report_change(&format!("remove {what}"), &format!("removed {what}"));
         }
         Some(kind) => {
             let new = new_mark(kind, &args, video.duration_ms)?;
             let before = std::mem::take(&mut marks);
             marks = with_mark(before.clone(), new);
             store(&marks, &video, app).await?;
-            app.print_change(
+            app.report_change(
                 &format!("mark the {new} in {title}"),
                 &format!("marked the {new} in {title}"),
             );
             for replaced in before.iter().filter(|old| !marks.contains(old)) {
-                app.print_message(&format!("! it takes the place of the {replaced}"));
+                app.ui.message(&format!("! it takes the place of the {replaced}"));
             }
         }
     }
@@ -180,7 +180,7 @@ pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
     let row = SkipsRow::new(&chosen.clone().unwrap_or_else(|| stored.into()));
     let kinds = if row.kinds.is_empty() { "nothing".to_owned() } else { row.kinds.join(", ") };
     if chosen.is_some() {
-        app.print_change(
+        app.report_change(
             &format!("have your players skip {kinds}"),
             &format!("your players skip {kinds} by themselves"),
         );

@@ -12,17 +12,17 @@ use vs_core::{
     unit::human_duration,
 };
 use vs_wire::v1::{self, NodeChange, NodeWish, PlannedNode};
-
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
         human::{self, group_digits},
         style::Style,
     },
-    tables::plan::{
-        PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow, planned_virtual_nodes,
-    },
+};
+
+use crate::tables::plan::{
+    PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow, planned_virtual_nodes,
 };
 
 /// Changes of nodes, and what they would move.
@@ -126,18 +126,18 @@ impl RebalancePlan {
         if app.dry_run {
             self.print(app, app.style.format == OutputFormat::Wide, |style| self.summary(style))?;
         } else {
-            app.print_message(&self.summary(&app.style));
+            app.ui.message(&self.summary(&app.style));
             self.print_eta(app);
         }
         for why in &self.answer.why {
-            app.print_message(&format!("warning: {}", sanitize(why)));
+            app.ui.message(&format!("warning: {}", sanitize(why)));
         }
         Ok(())
     }
 
     fn print_eta(&self, app: &App) {
         if let Some(ms) = self.answer.eta_ms.filter(|ms| *ms > 0) {
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "  takes about {} at the configured rate",
                 human_duration(Duration::from_millis(ms))
             ));
@@ -228,7 +228,7 @@ fn weight_of(node: &PlannedNode) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::output::style::test_style;
+    use vsctl_terminal::testing::test_style;
 
     fn node(id: u64, chunks_in: u64, chunks_out: u64) -> PlannedNode {
         PlannedNode {

@@ -6,8 +6,7 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1;
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 /// How many titles a question names.
 const TITLES_MAX: usize = 5;
@@ -43,7 +42,7 @@ pub(super) async fn match_name(word: &str, app: &App) -> Result<NameMatch, Failu
 /// Asks a person whether to go on if only some of the names are videos. That is often a title without its quotes, of
 /// which one word names another video.
 pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Result<(), Failure> {
-    if typed.len() < 2 || !app.asks() {
+    if typed.len() < 2 || !app.ui.asks() {
         return Ok(());
     }
 
@@ -65,6 +64,6 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
     } else {
         counted(titles.len(), "other video")
     };
-    let confirmed = app.confirm(&format!("{problems}go on with {others}?")).await;
+    let confirmed = app.ui.confirm(&format!("{problems}go on with {others}?")).await;
     confirmed.map_err(|failure| failure.hint("put a title that has spaces in quotes"))
 }

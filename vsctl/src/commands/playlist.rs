@@ -10,6 +10,11 @@ use vs_core::{
 };
 use vs_json::{library::PlaylistRow, video::VideoRow};
 use vs_wire::v1::{self, Shelf, change_playlist_request::Change, edit_playlist::Audience};
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
+    app::App,
+    output::{self, human},
+};
 
 use super::{
     access::lists::list_item,
@@ -17,13 +22,8 @@ use super::{
     playlist_videos::{VIDEOS_PER_CALL, add_videos, change, find_videos, resolve_all},
 };
 use crate::{
-    app::App,
     completion,
-    output::{self, human},
-    tables::{
-        library::{EPISODES, PLAYLISTS},
-        video::short_id,
-    },
+    tables::library::{EPISODES, PLAYLISTS},
 };
 
 const AFTER_HELP: &str = "\
@@ -230,7 +230,7 @@ async fn show(name: &str, app: &App) -> anyhow::Result<Exit> {
         } else {
             format!(", {}", human::length(playlist.duration_ms))
         };
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "{} has {}{length}",
             sanitize(&playlist.name),
             counted(playlist.videos, "video")
@@ -261,7 +261,7 @@ async fn create(
     let count = if app.dry_run { videos.len() as u64 } else { playlist.videos };
     let what =
         format!("the playlist {}, with {}", sanitize(&playlist.name), counted(count, "video"));
-    app.print_change(&format!("make {what}"), &format!("made {what}"));
+    app.report_change(&format!("make {what}"), &format!("made {what}"));
     Ok(playlist)
 }
 
@@ -272,9 +272,9 @@ async fn add(args: PlaceArgs, app: &App) -> Result<v1::Playlist, Failure> {
     let what = format!("{} to {}", counted(added.changed, "video"), sanitize(&playlist.name));
     let is_short = added.changed < args.videos.ids.len() as u64;
     let others = if is_short { "; those that it has keep their places" } else { "" };
-    app.print_change(&format!("add {what}{others}"), &format!("added {what}{others}"));
+    app.report_change(&format!("add {what}{others}"), &format!("added {what}{others}"));
     if added.links > 0 && added.changed > 0 {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "  it is shared by {}: vsctl share ls",
             counted(added.links, "link")
         ));
@@ -288,7 +288,7 @@ async fn mv(args: PlaceArgs, app: &App) -> Result<v1::Playlist, Failure> {
     let playlist = moved.playlist.unwrap_or_default();
 
     let what = format!("{} in {}", counted(moved.changed, "video"), sanitize(&playlist.name));
-    app.print_change(&format!("move {what}"), &format!("moved {what}"));
+    app.report_change(&format!("move {what}"), &format!("moved {what}"));
     Ok(playlist)
 }
 
@@ -312,7 +312,7 @@ async fn rm(args: VideosArgs, app: &App) -> Result<v1::Playlist, Failure> {
             .hint(format!("vsctl playlist show {}", short_id(&playlist.id))));
     }
     let what = format!("{} out of {}", counted(removed, "video"), sanitize(&playlist.name));
-    app.print_change(&format!("take {what}"), &format!("took {what}"));
+    app.report_change(&format!("take {what}"), &format!("took {what}"));
     Ok(playlist)
 }
 
@@ -330,9 +330,9 @@ async fn set(
     let playlist = edited.playlist.unwrap_or_default();
 
     let what = format!("the playlist {}", sanitize(&playlist.name));
-    app.print_change(&format!("change {what}"), &format!("changed {what}"));
+    app.report_change(&format!("change {what}"), &format!("changed {what}"));
     if edited.links > 0 && viewers.chosen().is_some() {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "! it is still shared by {}: vsctl share ls",
             counted(edited.links, "link")
         ));
@@ -357,10 +357,10 @@ async fn delete(name: &str, app: &App) -> Result<v1::Playlist, Failure> {
     let what =
         format!("the playlist {} ({}){links}", sanitize(&playlist.name), short_id(&playlist.id));
     if !app.dry_run {
-        app.confirm(&format!("delete {what}? Its videos stay in the library")).await?;
+        app.ui.confirm(&format!("delete {what}? Its videos stay in the library")).await?;
         change(&playlist.id, deletion, app).await?;
     }
-    app.print_change(&format!("delete {what}"), &format!("deleted {what}"));
+    app.report_change(&format!("delete {what}"), &format!("deleted {what}"));
     Ok(playlist)
 }
 

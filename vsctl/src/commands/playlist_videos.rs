@@ -3,9 +3,9 @@
 use vs_client::rpc;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, change_playlist_request::Change};
+use vsctl_terminal::app::App;
 
 use super::{names::find_video, widening::asking_if_wider};
-use crate::app::App;
 
 /// As many videos as one call names.
 pub(super) const VIDEOS_PER_CALL: usize = PAGE_ITEMS_MAX as usize;

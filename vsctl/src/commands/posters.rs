@@ -5,8 +5,9 @@ use vs_client::connect::chunk::ChunkClient;
 use vs_core::error::{ErrorCode, Failure};
 use vs_json::video::VideoRow;
 use vs_wire::v1;
+use vsctl_terminal::{app::App, output};
 
-use crate::{app::App, output, tables::video::VIDEOS};
+use crate::tables::video::VIDEOS;
 
 const PPM_HEADER: &[u8] = b"P6\n32 18\n255\n";
 const COLUMNS: usize = 32;

@@ -10,19 +10,19 @@ use vs_core::{
 };
 use vs_json::cluster::RebalanceRow;
 use vs_wire::v1::{self, RebalanceAction};
-
-use super::move_plan::RebalancePlan;
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
         human::{group_digits, number, text},
         style::Style,
     },
-    tables::{
-        job::{REBALANCE, current_work_lines},
-        plan::REBALANCE_PLAN,
-    },
+};
+
+use super::move_plan::RebalancePlan;
+use crate::tables::{
+    job::{REBALANCE, current_work_lines},
+    plan::REBALANCE_PLAN,
 };
 
 const AFTER_HELP: &str = "\
@@ -159,7 +159,7 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
         return Ok(Exit::Ok);
     }
 
-    app.print_message(match action {
+    app.ui.message(match action {
         RebalanceAction::Pause => "✓ the move is paused\n  resume it: vsctl rebalance resume",
         RebalanceAction::Resume => "✓ the move goes on\n  watch it: vsctl rebalance status",
         RebalanceAction::Stop => {
@@ -176,7 +176,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::style::test_style;
+    use vsctl_terminal::testing::test_style;
 
     fn render(status: &v1::RebalanceStatusResponse) -> String {
         render_text(

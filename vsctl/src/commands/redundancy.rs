@@ -14,17 +14,20 @@ use vs_core::{
 };
 use vs_json::video::RedundancyRow;
 use vs_wire::v1;
-
-use super::{names::confirm_unless_all_found, upload::options::Redundancy};
-use crate::{
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
     app::{App, exit_for_batch},
-    completion,
     output::{self, human},
+};
+use vsctl_transfer::upload::options::Redundancy;
+
+use super::names::confirm_unless_all_found;
+use crate::{
+    completion,
     tables::{
         redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES},
         scheme::with_replicas,
         tier::requests,
-        video::short_id,
     },
 };
 
@@ -197,12 +200,12 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
         let planned = app.query(dry_run, set).await?;
         if !planned.shared_with.is_empty() {
             let others = sanitize(&planned.shared_with.join(", "));
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "! this also changes what has the same bytes as {}: {others}",
                 sanitize(&planned.title)
             ));
-            if app.can_prompt && !app.dry_run {
-                app.confirm("change them all?").await?;
+            if app.ui.can_prompt() && !app.dry_run {
+                app.ui.confirm("change them all?").await?;
             }
         }
 
@@ -214,7 +217,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
         if info.scheme != info.wanted {
             done += &format!("\n  progress: vsctl show {}", short_id(&info.video));
         }
-        app.print_change(&change_message(&info, "becomes"), &done);
+        app.report_change(&change_message(&info, "becomes"), &done);
         Ok(info)
     })
     .await
@@ -290,7 +293,7 @@ async fn recommend(app: &App) -> anyhow::Result<Exit> {
     let now = items.iter().map(|info| info.physical_bytes).sum::<u64>();
     let target = items.iter().map(|info| info.wanted_bytes).sum::<u64>();
     if app.style.format == OutputFormat::Table {
-        app.print_message(&match (rows.len(), now.checked_sub(target)) {
+        app.ui.message(&match (rows.len(), now.checked_sub(target)) {
             (0, _) => "every video has its target redundancy".to_owned(),
             (_, Some(less)) => {
                 format!("saves about {} of disk space", human::bytes(&app.style, less))

@@ -7,16 +7,16 @@ use vs_client::rpc;
 use vs_core::{error::Exit, text::sanitize};
 use vs_json::cluster::RepairRow;
 use vs_wire::v1::{self, RepairAction};
-
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
         human::{self, number, text},
         style::Style,
     },
-    tables::job::{REPAIR, current_work_lines},
 };
+
+use crate::tables::job::{REPAIR, current_work_lines};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -132,7 +132,7 @@ async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
             ("check all chunks for repair", "checking all chunks\n  watch it: vsctl repair status")
         }
     };
-    app.print_change(&format!("{plan}; it is {} now", sanitize(&answer.state)), done);
+    app.report_change(&format!("{plan}; it is {} now", sanitize(&answer.state)), done);
     output::data(&app.style, &REPAIR, &RepairRow::new(&answer))?;
     Ok(Exit::Ok)
 }
@@ -142,7 +142,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::style::test_style;
+    use vsctl_terminal::testing::test_style;
 
     fn render(status: &v1::RepairStatusResponse) -> String {
         render_text(

@@ -13,26 +13,24 @@ use vs_core::{
 };
 use vs_json::clips::ReplacementRow;
 use vs_wire::v1;
-
-use super::{
-    access::login::identity,
-    clip::print_former,
+use vsctl_base::{
+    calls::{find_cluster, identity},
+    text::short_id,
+};
+use vsctl_terminal::{app::App, output};
+use vsctl_transfer::{
+    scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
-        files::Input,
-        find_cluster,
         limits::RateLimiter,
         one_file::{TransferOptions, upload_file},
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        sidecars::find::SidecarFinder,
         source::FileSource,
         turn::Turn,
     },
 };
-use crate::{
-    app::App,
-    completion, output,
-    tables::{clip::REPLACEMENTS, video::short_id},
-};
+
+use super::clip::print_former;
+use crate::{completion, tables::clip::REPLACEMENTS};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -87,12 +85,12 @@ pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> any
         };
     }
 
-    app.print_change(
+    app.report_change(
         &format!("give {named} the file {file_name}, and put its former file into the trash"),
         &format!("{named} has the file {file_name} now"),
     );
     for notice in &replacement.notices {
-        app.print_message(&format!("note: {}", sanitize(notice)));
+        app.ui.message(&format!("note: {}", sanitize(notice)));
     }
     if !replacement.former.is_empty() {
         print_former("the former file", &replacement.former, app).await;
@@ -115,14 +113,14 @@ async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<St
         encoding: None,
     };
     let sidecars = SidecarFinder::default().find(&file);
-    let reporter = app.progress_reporter();
+    let reporter = app.ui.progress_reporter();
     let outcome =
         upload_file(&Input::File(file, sidecars), &Turn::first(true), &transfer, &reporter, app)
             .await;
     drop(reporter);
 
     for warning in &outcome.warnings {
-        app.print_message(&sanitize(&format!("! {}: {warning}", outcome.path)));
+        app.ui.message(&sanitize(&format!("! {}: {warning}", outcome.path)));
     }
     let source = outcome.session.map(|session| session.video).unwrap_or_default();
     match outcome.failure {

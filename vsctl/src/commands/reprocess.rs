@@ -9,17 +9,17 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::{JobStatus, v1};
-
-use super::{job, names::confirm_unless_all_found};
-use crate::{
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
     app::{App, exit_for_batch},
-    completion,
     output::{
         self,
         schema::{Column, Schema, keys, row},
     },
-    tables::video::short_id,
 };
+
+use super::{job, names::confirm_unless_all_found};
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -87,8 +87,8 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
 
     let job = opened.job.map(JobId);
     match job {
-        None => app.print_plan(&format!("plan: make the tracks of {named} anew")),
-        Some(job) if !waits => app.print_message(&format!(
+        None => app.ui.plan(&format!("plan: make the tracks of {named} anew")),
+        Some(job) if !waits => app.ui.message(&format!(
             "making the tracks of {named} anew\n  watch it: vsctl job watch {job}"
         )),
         Some(job) => {
@@ -100,7 +100,7 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
                 failure.why.extend(ended.log.last().map(|line| line.text.clone()));
                 return Err(failure);
             }
-            app.print_message(&format!("✓ made the tracks of {named} anew"));
+            app.ui.message(&format!("✓ made the tracks of {named} anew"));
         }
     }
     Ok(ReprocessRow::new(&video, job))

@@ -4,13 +4,10 @@ use clap::Subcommand;
 use vs_core::error::Exit;
 use vs_json::{library::SeriesRow, video::VideoRow};
 use vs_wire::v1::Shelf;
+use vsctl_terminal::{app::App, output};
 
 use super::listing::browse;
-use crate::{
-    app::App,
-    output,
-    tables::library::{EPISODES, SERIES},
-};
+use crate::tables::library::{EPISODES, SERIES};
 
 const AFTER_HELP: &str = "\
 Examples:

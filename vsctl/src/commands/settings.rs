@@ -2,17 +2,20 @@
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     unit::{parse_duration, parse_rate},
 };
 use vs_wire::v1;
+use vsctl_base::{
+    calls::{fetch_settings, set_setting},
+    clock::millis,
+};
+use vsctl_terminal::{app::App, output};
 
 use super::tier::policy;
 use crate::{
-    app::{App, millis},
-    completion, output,
+    completion,
     tables::setting::{
         BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, choices, quantity,
     },
@@ -98,13 +101,13 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         SettingsCommand::Set(SetArgs { name, value }) => {
             let number = parse_value(&value, &find(&name, app).await?)?;
             let effect = policy::effect_of(&name, number, app).await?;
-            let setting = set(name, Some(number), app).await?;
+            let setting = set_setting(name, Some(number), app).await?;
             if let Some(effect) = effect {
-                app.print_message(&effect);
+                app.ui.message(&effect);
             }
             setting
         }
-        SettingsCommand::Reset(args) => set(args.name, None, app).await?,
+        SettingsCommand::Reset(args) => set_setting(args.name, None, app).await?,
     };
 
     let row = SettingRow::new(&setting);
@@ -112,12 +115,6 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         output::table(style, &SETTINGS, std::slice::from_ref(&row))
     })?;
     Ok(Exit::Ok)
-}
-
-/// All settings of the cluster.
-pub(super) async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>> {
-    let request = v1::ListSettingsRequest { consistency: app.consistency() };
-    Ok(app.query(request, rpc!(admin.list_settings)).await?.items)
 }
 
 async fn find(name: &str, app: &App) -> anyhow::Result<v1::Setting> {
@@ -170,20 +167,6 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
     let range =
         format!("{name} must lie between {} and {}", quantity(*min, unit), quantity(*max, unit));
     Err(invalid(range, &quantity(number.clamp(*min, *max), unit)))
-}
-
-/// Changes a setting, or resets it to its default if `value` is `None`.
-pub(super) async fn set(
-    name: String,
-    value: Option<u64>,
-    app: &App,
-) -> anyhow::Result<v1::Setting> {
-    let request = v1::SetSettingRequest { name, value, dry_run: app.dry_run };
-    let setting = app.mutate(request, rpc!(admin.set_setting)).await?;
-    if app.dry_run {
-        app.print_plan(&format!("plan: set {} as follows", setting.name));
-    }
-    Ok(setting)
 }
 
 #[cfg(test)]

@@ -6,21 +6,22 @@ use clap::Subcommand;
 use clap_complete::ArgValueCompleter;
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_json::video::tag_text;
-
-use super::{
-    ls::{self, LsArgs},
-    names::{NameMatch, match_name},
-    playlist_videos::find_videos,
-    video::{self, EditArgs, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
-};
-use crate::{
+use vsctl_base::calls::all_videos;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         schema::{Column, Schema, keys, row},
     },
 };
+
+use super::{
+    ls::LsArgs,
+    names::{NameMatch, match_name},
+    playlist_videos::find_videos,
+    video::{self, EditArgs, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
+};
+use crate::completion;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Shortcut {
@@ -193,7 +194,7 @@ async fn list_tags(names: &[String], app: &App) -> anyhow::Result<Exit> {
     TAGS.check(&app.style)?;
     let mut counts = BTreeMap::new();
     let videos = if names.is_empty() {
-        ls::all_videos(&Default::default(), app).await?
+        all_videos(&Default::default(), app).await?
     } else {
         find_videos(names, app).await?
     };

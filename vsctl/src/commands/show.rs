@@ -13,21 +13,24 @@ use vs_core::{
 };
 use vs_json::{values::non_empty, video::VideoDetailRow};
 use vs_wire::v1;
-
-use super::fragments;
-use crate::{
+use vsctl_base::text::truncation_note;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::{self, number, text},
         schema::{Schema, keys},
         style::Style,
     },
+};
+
+use super::fragments;
+use crate::{
+    completion,
     tables::{
         library::show_progress,
         scheme::scheme_text,
-        video::{VIDEOS, show_tags, track_details, truncation_note},
+        video::{VIDEOS, show_tags, track_details},
     },
 };
 
@@ -331,7 +334,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{style::test_style, tests::assert_keys};
+    use vsctl_terminal::testing::{assert_keys, test_style};
 
     #[test]
     fn shows_all_video_details() {

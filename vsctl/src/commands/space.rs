@@ -16,8 +16,7 @@ use vs_json::{
     values::{Timestamp, non_empty},
 };
 use vs_wire::v1::{self, ShrinkState};
-
-use crate::{
+use vsctl_terminal::{
     app::App,
     output::{
         self,
@@ -25,8 +24,9 @@ use crate::{
         schema::{Schema, keys, row},
         style::Style,
     },
-    tables::tier::{TierSpaceRow, requests},
 };
+
+use crate::tables::tier::{TierSpaceRow, requests};
 
 /// With fewer nodes than this, each has a copy of everything.
 const REPLICAS: usize = 3;

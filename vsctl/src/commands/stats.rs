@@ -10,15 +10,15 @@ use vs_core::{
 };
 use vs_json::views::{DAYS_SHOWN, DayRow, ViewTotals, date_of, last_days};
 use vs_wire::v1;
-
-use crate::{
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         schema::{Column, Schema, keys},
     },
 };
+
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -18,13 +18,8 @@ use vs_json::{
     video::status_names,
 };
 use vs_wire::v1;
-
-use super::{
-    last_known::or_last_known,
-    node::find::rows_with_latency,
-    space::{SpaceRow, space_lines},
-};
-use crate::{
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
     app::App,
     output::{
         self,
@@ -32,11 +27,14 @@ use crate::{
         schema::{Schema, keys, row},
         style::Style,
     },
-    tables::{
-        node::{NODES, age_of_figures},
-        video::short_id,
-    },
 };
+
+use super::{
+    last_known::or_last_known,
+    node::find::rows_with_latency,
+    space::{SpaceRow, space_lines},
+};
+use crate::tables::node::{NODES, age_of_figures};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -195,7 +193,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::style::test_style;
+    use vsctl_terminal::testing::test_style;
 
     #[test]
     fn renders_the_status_screen() {

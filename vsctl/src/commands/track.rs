@@ -17,18 +17,18 @@ use vs_core::{
 };
 use vs_json::{values::non_empty, video::TrackRow};
 use vs_wire::v1;
-
-use super::{job, upload::sidecars::read::read_sidecar};
-use crate::{
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::{self, number},
         schema::{Column, Schema, keys, row},
     },
-    tables::video::track_details,
 };
+use vsctl_transfer::scan::sidecars::read::read_sidecar;
+
+use super::job;
+use crate::{completion, tables::video::track_details};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -191,11 +191,11 @@ async fn add(
             .hint("give subtitles (.srt, .vtt, .ass) or a poster, and a language such as `de`")
     })?;
     if let Some(notice) = sidecar.as_ref().and_then(|read| read.notice.as_ref()) {
-        app.print_message(&sanitize(&format!("note: {what}: {notice}")));
+        app.ui.message(&sanitize(&format!("note: {what}: {notice}")));
     }
     let has_no_language = sidecar.as_ref().is_some_and(|read| read.message.language.is_empty());
     if has_no_language && is_text_subtitles(Path::new(&what)) {
-        app.print_message(&sanitize(&format!("note: {what} names no language; see --language")));
+        app.ui.message(&sanitize(&format!("note: {what} names no language; see --language")));
     }
 
     let nothing = if sidecar.is_some() {
@@ -214,7 +214,7 @@ async fn add(
     };
     let added = app.mutate(request, rpc!(meta.add_track)).await?;
     for warning in &added.warnings {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
 
     let names = added.tracks.join(", ");
@@ -226,11 +226,11 @@ async fn add(
 
     match job {
         _ if exit != Exit::Ok => {}
-        _ if names.is_empty() => app.print_message(&format!("nothing to add: the video {nothing}")),
+        _ if names.is_empty() => app.ui.message(&format!("nothing to add: the video {nothing}")),
         Some(job) if !wait => {
-            app.print_message(&format!("making {names}\n  watch it: vsctl job watch {job}"))
+            app.ui.message(&format!("making {names}\n  watch it: vsctl job watch {job}"))
         }
-        _ => app.print_change(&format!("add {names}"), &format!("added {names}")),
+        _ => app.report_change(&format!("add {names}"), &format!("added {names}")),
     }
     output::data(&app.style, &CHANGES, &ChangeRow::new(added.tracks, job)).map(|()| exit)
 }
@@ -248,10 +248,11 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
             let gain = if is_hidden { ", although that frees nothing" } else { "" };
-            app.confirm(&format!(
-                "remove track {track} for good, from all videos of this file{gain}?"
-            ))
-            .await?;
+            app.ui
+                .confirm(&format!(
+                    "remove track {track} for good, from all videos of this file{gain}?"
+                ))
+                .await?;
         }
         app.mutate(v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
     }
@@ -266,7 +267,7 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     } else {
         String::new()
     };
-    app.print_change(
+    app.report_change(
         &format!("remove {track}{hidden_note}"),
         &format!("removed {track}{hidden_note}{undo}"),
     );

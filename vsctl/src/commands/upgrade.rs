@@ -4,14 +4,11 @@
 use clap::Subcommand;
 use serde_json::{Map, Value};
 use vs_client::rpc;
-use vs_core::{
-    error::{Exit, Failure},
-    limit::FIRST_HELD_VERSION,
-};
+use vs_core::{error::Exit, limit::FIRST_HELD_VERSION};
 use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
-
-use crate::{
+use vsctl_base::calls::fetch_upgrade;
+use vsctl_terminal::{
     app::App,
     output::{
         self, human,
@@ -66,11 +63,6 @@ fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
     sorted.into_iter().map(|(node, version)| (node_name(*node), (*version).into())).collect()
 }
 
-/// The cluster version, and the version that each node can run.
-pub(super) async fn fetch_upgrade(app: &App) -> Result<v1::UpgradeStatus, Failure> {
-    app.query(v1::GetUpgradeRequest {}, rpc!(operations.get_upgrade)).await
-}
-
 /// Runs a subcommand of `vsctl cluster upgrade`.
 pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Exit> {
     UPGRADE.check(&app.style)?;
@@ -82,9 +74,9 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
             newest(&status)
         );
         if app.dry_run {
-            app.print_plan(&format!("plan: {change}"));
+            app.ui.plan(&format!("plan: {change}"));
         } else {
-            app.confirm(&format!("{change}?")).await?;
+            app.ui.confirm(&format!("{change}?")).await?;
             status = app.query(v1::GetUpgradeRequest {}, rpc!(operations.finish_upgrade)).await?;
         }
     }

@@ -14,9 +14,14 @@ use vs_core::{
 };
 use vs_json::{filter::parse_time_ms, video::VideoRow};
 use vs_wire::v1;
+use vsctl_base::{calls::identity, text::short_id};
+use vsctl_terminal::{
+    app::{App, exit_for_batch},
+    output::{self, human},
+};
 
 use super::{
-    access::{login, owner, seen_by, viewers},
+    access::{owner, seen_by, viewers},
     ls, marks,
     names::confirm_unless_all_found,
     replace, reprocess, show,
@@ -24,12 +29,7 @@ use super::{
     stats,
     widening::asking_if_wider,
 };
-use crate::{
-    app::{App, exit_for_batch},
-    completion,
-    output::{self, human},
-    tables::video::{VIDEOS, short_id},
-};
+use crate::{completion, tables::video::VIDEOS};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -275,7 +275,7 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             short_id(&video.id),
             video.revision
         );
-        app.print_change(&format!("change {edited}"), &format!("changed {edited}"));
+        app.report_change(&format!("change {edited}"), &format!("changed {edited}"));
         if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
             seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
         }
@@ -304,7 +304,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&video, app, |size, _| {
             format!("{size} of disk space come back then{sooner}")
         });
-        app.print_change(
+        app.report_change(
             &format!("move {title} ({id}) to the trash"),
             &format!("{title} is in the trash{expiry}{space}\n  undo: vsctl video restore {id}"),
         );
@@ -318,7 +318,7 @@ async fn may_purge(video: &v1::Video, app: &App) -> bool {
     if video.owner.is_empty() {
         return true;
     }
-    let identity = login::identity(app).await;
+    let identity = identity(app).await;
     let is_editors = |token: &v1::TokenInfo| token.scopes.iter().any(|scope| scope == "edit");
 
     let token = identity.ok().and_then(|identity| identity.token);
@@ -330,7 +330,7 @@ async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
         let video = app.mutate(request, rpc!(meta.restore_video)).await?;
         let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
-        app.print_change(&format!("restore {restored}"), &format!("restored {restored}"));
+        app.report_change(&format!("restore {restored}"), &format!("restored {restored}"));
         Ok(video)
     })
     .await
@@ -343,11 +343,11 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
         if app.dry_run {
-            app.print_plan(&format!("plan: purge {named} for good"));
+            app.ui.plan(&format!("plan: purge {named} for good"));
             return Ok(planned);
         }
 
-        app.confirm(&format!("purge {named} for good?")).await?;
+        app.ui.confirm(&format!("purge {named} for good?")).await?;
         // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false };
         let purged = app.mutate(request, call).await?;
@@ -355,7 +355,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&purged, app, |size, delay| {
             format!("{size} of disk space come back {delay}")
         });
-        app.print_message(&format!("✓ purged {named}{space}"));
+        app.ui.message(&format!("✓ purged {named}{space}"));
         Ok(purged)
     })
     .await
@@ -437,7 +437,7 @@ async fn mark_watched(args: WatchedArgs, app: &App) -> anyhow::Result<Exit> {
             sanitize(&video.title),
             if watched { "watched" } else { "not watched" }
         );
-        app.print_change(&format!("mark {what}"), &format!("marked {what}"));
+        app.report_change(&format!("mark {what}"), &format!("marked {what}"));
         Ok(video)
     })
     .await

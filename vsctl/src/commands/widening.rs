@@ -4,8 +4,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::sanitize,
 };
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 /// Makes a change. If more people would then see a video, it asks, and then calls
 /// `change` again with `true`.
@@ -19,9 +18,9 @@ pub(super) async fn asking_if_wider<T>(
     };
 
     if app.dry_run {
-        app.print_message(&format!("! {consequence}"));
+        app.ui.message(&format!("! {consequence}"));
     } else {
-        app.confirm(&format!("{consequence}; go on?")).await?;
+        app.ui.confirm(&format!("{consequence}; go on?")).await?;
     }
     Box::pin(change(true)).await
 }

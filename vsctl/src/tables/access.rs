@@ -3,11 +3,11 @@
 use serde_json::Value;
 use vs_json::{
     access::{AccountRow, GroupRow},
-    values::{Timestamp, node_name, non_empty, timestamp},
+    values::{Timestamp, non_empty, timestamp},
 };
 use vs_wire::v1;
-
-use crate::output::{
+use vsctl_base::audit::AuditRow;
+use vsctl_terminal::output::{
     human::{self, comma_separated},
     schema::{Column, Schema, keys, row},
     style::Style,
@@ -97,21 +97,6 @@ pub(crate) static TOKENS: Schema = Schema {
         Column::time("created_at", "CREATED").wide(),
     ],
 };
-
-row! {
-    /// An entry of the audit log.
-    pub(crate) struct AuditRow(entry: &v1::AuditEntry) {
-        at: Option<Timestamp> = timestamp(entry.at_ms),
-        user: Option<String> = non_empty(&entry.who),
-        token: Option<String> = non_empty(&entry.token),
-        from: String = entry.from.clone(),
-        node: String = node_name(entry.node),
-        action: String = entry.action.clone(),
-        subject: Option<String> = non_empty(&entry.subject),
-        outcome: String = entry.outcome.clone(),
-        count: u64 = entry.count,
-    }
-}
 
 pub(crate) static AUDIT: Schema = Schema {
     id: "at",

@@ -5,8 +5,8 @@ use vs_client::{cli::OutputFormat, read::video::TrackChunk};
 use vs_core::id::{DirId, NodeId};
 use vs_json::values::non_empty;
 use vs_wire::v1::{self, ChunkState};
-
-use crate::output::{
+use vsctl_base::text::hash_text;
+use vsctl_terminal::output::{
     human::text,
     schema::{Column, Schema, keys, row},
     style::Style,
@@ -30,11 +30,6 @@ row! {
 
 fn is_there(chunk: &v1::ChunkInfo) -> bool {
     chunk.state() != ChunkState::Missing
-}
-
-/// A hash from the wire in hexadecimal; empty if it is invalid.
-pub(crate) fn hash_text(bytes: &[u8]) -> String {
-    vs_wire::hash_from_wire(bytes).map_or_else(|_| String::new(), |hash| hash.to_string())
 }
 
 fn state_name(state: ChunkState) -> &'static str {
@@ -120,10 +115,7 @@ mod tests {
     use vs_core::{hash::Hash, manifest::ChunkRef};
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     #[test]
     fn missing_chunks_have_no_disk_location() {

@@ -1,8 +1,7 @@
 //! Clips, and videos that have got another file.
 
 use vs_json::clips::{ClipRow, ReplacementRow};
-
-use crate::output::schema::{Column, Schema, keys};
+use vsctl_terminal::output::schema::{Column, Schema, keys};
 
 pub(crate) static CLIPS: Schema = Schema {
     id: "video_id",

@@ -7,8 +7,7 @@ use vs_json::{
     values::{node_name, non_empty},
 };
 use vs_wire::{MemberStatus, v1};
-
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, comma_separated, text},
     schema::{Column, Schema, keys, row},
     style::Style,

@@ -2,8 +2,7 @@
 
 use vs_json::disks::DiskRow;
 use vs_wire::v1;
-
-use crate::output::schema::{Column, Schema, keys, row};
+use vsctl_terminal::output::schema::{Column, Schema, keys, row};
 
 pub(crate) static DISKS: Schema = Schema {
     id: "path",

@@ -8,8 +8,7 @@ use vs_core::{
 };
 use vs_json::values::{Timestamp, non_empty, timestamp};
 use vs_wire::v1::{self, SinkState};
-
-use crate::output::{
+use vsctl_terminal::output::{
     human::comma_separated,
     schema::{Column, Schema, keys, keys_and, row},
 };

@@ -10,13 +10,13 @@ use vs_json::{
     values::Timestamp,
 };
 use vs_wire::v1;
-
-use super::maintenance::show_rate;
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, number, text, timestamp},
     schema::{Column, Schema, keys, keys_and, row},
     style::Style,
 };
+
+use super::maintenance::show_rate;
 
 pub(crate) static JOBS: Schema = Schema {
     id: "id",
@@ -102,10 +102,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     #[test]
     fn jobs_show_progress() {

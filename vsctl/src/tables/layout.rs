@@ -9,15 +9,15 @@ use vs_core::{
 };
 use vs_json::values::{share, weight};
 use vs_wire::v1;
+use vsctl_terminal::output::{
+    human::{self, text},
+    schema::{Column, Schema, keys, row},
+    style::Style,
+};
 
 use super::{
     chunk::{SHORT_HASH_CHARS, show_hash},
     node::show_disk,
-};
-use crate::output::{
-    human::{self, text},
-    schema::{Column, Schema, keys, row},
-    style::Style,
 };
 
 row! {
@@ -281,10 +281,7 @@ mod tests {
     use vs_core::layout::DesiredState;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     fn two_nodes() -> Layout {
         let node = |id| LayoutNode {

@@ -6,13 +6,13 @@ use vs_json::{
     library::{FolderRow, FolderViewersRow, PlaylistRow, RenamedFolderRow, SeriesRow},
     video::{MarkRow, VideoRow},
 };
-
-use super::video::show_id;
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, comma_separated, number},
     schema::{Column, Schema, keys},
     style::Style,
 };
+
+use super::video::show_id;
 
 pub(crate) static FOLDERS: Schema = Schema {
     id: "path",

@@ -5,9 +5,8 @@ use vs_core::unit::format_length;
 use vs_json::live::{
     ChannelRow, ChatRules, KeyedChannelRow, KeyedStreamRow, MessageRow, StreamRow,
 };
-
-use super::video::short_id;
-use crate::output::{
+use vsctl_base::text::short_id;
+use vsctl_terminal::output::{
     human::{number, text},
     schema::{Column, Schema, keys},
     style::Style,

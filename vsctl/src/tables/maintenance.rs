@@ -4,8 +4,7 @@ use serde_json::Value;
 use vs_core::id::{DirId, NodeId};
 use vs_json::values::Timestamp;
 use vs_wire::v1::{self, CareState};
-
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, number, timestamp},
     schema::{Column, Schema, keys, row},
     style::Style,
@@ -173,10 +172,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     fn running() -> v1::CareStatus {
         let run = |ended_at_ms| v1::CareRun {

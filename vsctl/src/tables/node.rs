@@ -9,8 +9,7 @@ use vs_json::{
     values::{Timestamp, node_name},
 };
 use vs_wire::v1;
-
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, comma_separated, number, text, timestamp},
     schema::{Column, Schema, keys, keys_and, row},
     style::Style,
@@ -190,10 +189,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     #[test]
     fn rows_have_the_keys_of_their_kind() {

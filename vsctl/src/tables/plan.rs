@@ -4,13 +4,13 @@ use serde_json::Value;
 use vs_core::placement::virtual_nodes;
 use vs_json::values::{node_name, weight};
 use vs_wire::v1::{self, NodeWish};
-
-use super::node::show_disk;
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, group_digits, number},
     schema::{Column, Schema, keys, row},
     style::Style,
 };
+
+use super::node::show_disk;
 
 row! {
     /// What a new layout would move, and whether the disks have room for it.
@@ -112,10 +112,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     #[test]
     fn plan_shows_data_in_and_out_per_node() {

@@ -3,13 +3,13 @@
 use serde_json::Value;
 use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
 use vs_json::{values::share, video::RedundancyRow};
-
-use super::{scheme::scheme_text, video::show_id};
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, text},
     schema::{Column, Schema, keys, row},
     style::Style,
 };
+
+use super::{scheme::scheme_text, video::show_id};
 
 pub(crate) static REDUNDANCIES: Schema = Schema {
     id: "id",
@@ -116,10 +116,7 @@ mod tests {
     use vs_wire::scheme_to_wire;
 
     use super::*;
-    use crate::output::{
-        style::test_style,
-        tests::{assert_keys, rendered},
-    };
+    use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     const ERASURE: Scheme = Scheme::Erasure { data: 3, parity: 2 };
 

@@ -5,7 +5,7 @@ use serde_json::Value;
 /// Returns the scheme of a row, and says so if the video has only one of the replicas that it names.
 pub(crate) fn scheme_text(row: &Value) -> String {
     let bytes = |key: &str| row[key].as_u64().unwrap_or(0);
-    let scheme = row["scheme"].as_str().unwrap_or(crate::output::human::NOTHING);
+    let scheme = row["scheme"].as_str().unwrap_or(vsctl_terminal::output::human::NOTHING);
     with_replicas(scheme, bytes("logical_bytes"), bytes("physical_bytes"))
 }
 

@@ -9,15 +9,15 @@ use vs_json::{
     video::VideoRow,
 };
 use vs_wire::v1::{self, IndexState};
+use vsctl_terminal::output::{
+    human::NOTHING,
+    schema::{Column, Schema, keys, row},
+    style::Style,
+};
 
 use super::{
     scheme::scheme_text,
     video::{show_id, show_status, show_tags},
-};
-use crate::output::{
-    human::NOTHING,
-    schema::{Column, Schema, keys, row},
-    style::Style,
 };
 
 #[derive(Debug, Default, Serialize)]

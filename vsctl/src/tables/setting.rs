@@ -5,8 +5,7 @@ use serde::Serialize;
 use serde_json::Value;
 use vs_core::unit::human_bytes;
 use vs_wire::v1;
-
-use crate::output::{
+use vsctl_terminal::output::{
     human::{self, text},
     schema::{Column, Schema},
 };
@@ -114,7 +113,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use super::*;
-    use crate::output::{style::test_style, tests::rendered};
+    use vsctl_terminal::testing::{rendered, test_style};
 
     #[test]
     fn values_are_shown_in_the_unit_they_are_set_in() {

@@ -2,8 +2,7 @@
 
 use vs_json::values::{Timestamp, node_name, non_empty, timestamp};
 use vs_wire::v1;
-
-use crate::output::schema::{Column, Schema, keys, row};
+use vsctl_terminal::output::schema::{Column, Schema, keys, row};
 
 row! {
     pub(crate) struct TierRow(tier: &v1::Tier, bucket: &v1::BucketInfo, snapshots: &v1::TierSnapshots) {

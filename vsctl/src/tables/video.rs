@@ -4,23 +4,14 @@ use serde_json::Value;
 use vs_client::cli::OutputFormat;
 use vs_core::text::sanitize;
 use vs_json::video::{SessionRow, VideoRow, tag_text};
-
-use super::scheme::scheme_text;
-use crate::output::{
+use vsctl_base::text::short_id;
+use vsctl_terminal::output::{
     human::{self, number, text},
     schema::{Column, Schema, keys},
     style::Style,
 };
 
-/// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
-const SHORT_ID_CHARS: usize = 8;
-
-/// The warning for a file that ends earlier than its header says.
-pub(crate) fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
-    let missing = human::length(missing_ms);
-    let announced = human::length(duration_ms + missing_ms);
-    (missing_ms > 0).then(|| format!("the file is cut off: {missing} of {announced} are missing"))
-}
+use super::scheme::scheme_text;
 
 pub(crate) static VIDEOS: Schema = Schema {
     id: "id",
@@ -72,11 +63,6 @@ pub(crate) fn show_id(row: &Value, style: &Style) -> String {
     if style.format == OutputFormat::Wide { id } else { short_id(&id) }
 }
 
-/// The first characters of an id, as tables and messages show it.
-pub(crate) fn short_id(id: &str) -> String {
-    id.chars().take(SHORT_ID_CHARS).collect()
-}
-
 pub(crate) static SESSIONS: Schema = Schema {
     id: "id",
     keys: keys::<SessionRow>,
@@ -106,7 +92,7 @@ mod tests {
     use vs_wire::v1::{self, VideoStatus};
 
     use super::*;
-    use crate::output::{style::test_style, tests::rendered};
+    use vsctl_terminal::testing::{rendered, test_style};
 
     fn videos() -> Vec<VideoRow> {
         let scheme =

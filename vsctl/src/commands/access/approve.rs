@@ -6,9 +6,9 @@ use clap::Args;
 use vs_core::{error::Exit, text::sanitize, unit::human_ago};
 use vs_json::values::{Timestamp, timestamp};
 use vs_wire::v1;
-
-use crate::{
-    app::{App, now_ms},
+use vsctl_base::clock::now_ms;
+use vsctl_terminal::{
+    app::App,
     output::{
         self,
         schema::{Schema, keys, row},
@@ -67,13 +67,13 @@ pub(super) async fn run(
     let account = sanitize(&approval.account);
 
     if !app.dry_run {
-        app.confirm(&format!("{device} asked {asked}. Log it in as {account}?")).await?;
+        app.ui.confirm(&format!("{device} asked {asked}. Log it in as {account}?")).await?;
         let request = v1::ApproveLoginRequest { dry_run: false, ..request };
         approval = app.call_node("ApproveLogin", client.access().approve_login(request)).await?;
     }
 
     let undo = format!("to end that: vsctl token revoke {}", sanitize(&approval.token));
-    app.print_change(
+    app.report_change(
         &format!("log in {device} as {account}"),
         &format!("logged in {device} as {account}\n  {undo}"),
     );

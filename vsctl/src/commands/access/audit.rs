@@ -7,12 +7,10 @@ use vs_client::{cli::flags::positive_duration, rpc};
 use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX};
 use vs_json::values::non_empty;
 use vs_wire::v1;
+use vsctl_base::{audit::AuditRow, clock::millis};
+use vsctl_terminal::{app::App, output};
 
-use crate::{
-    app::{App, millis},
-    output,
-    tables::access::{AUDIT, AuditRow},
-};
+use crate::tables::access::AUDIT;
 
 const AFTER_HELP: &str = "\
 Examples:

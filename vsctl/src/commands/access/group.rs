@@ -8,9 +8,10 @@ use vs_core::{
 };
 use vs_json::access::GroupRow;
 use vs_wire::v1;
+use vsctl_terminal::{app::App, output};
 
 use super::lists::list_item;
-use crate::{app::App, output, tables::access::GROUPS};
+use crate::tables::access::GROUPS;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -98,7 +99,7 @@ pub(crate) async fn run(command: GroupCommand, app: &App) -> anyhow::Result<Exit
 
     let name = sanitize(&format!("group:{}", group.name));
     let members = counted(group.members.len(), "member");
-    app.print_change(&format!("{verb} {name}"), &format!("{done} {name}, with {members}"));
+    app.report_change(&format!("{verb} {name}"), &format!("{done} {name}, with {members}"));
     output::data(&app.style, &GROUPS, &GroupRow::new(&group))?;
     Ok(Exit::Ok)
 }
@@ -126,10 +127,11 @@ async fn remove(name: String, app: &App) -> Result<v1::Group, Failure> {
     if !app.dry_run {
         let name = sanitize(&group.name);
         let until = if name.starts_with("sso:") { " until they log in again" } else { "" };
-        app.confirm(&format!(
-            "remove group:{name}? Its members lose what is shared with it{until}"
-        ))
-        .await?;
+        app.ui
+            .confirm(&format!(
+                "remove group:{name}? Its members lose what is shared with it{until}"
+            ))
+            .await?;
         app.mutate(v1::GroupRequest { dry_run: false, ..request }, remove).await?;
     }
     Ok(group)

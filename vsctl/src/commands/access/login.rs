@@ -20,15 +20,15 @@ use vs_core::{
     token::{Secret, Token},
 };
 use vs_wire::{TokenKind, v1};
+use vsctl_base::calls::identity;
+use vsctl_terminal::{app::App, output};
 
 use super::{
     approve::{self, ApproveArgs},
     prompt,
 };
 use crate::{
-    app::App,
     commands::config_file::ConfigFile,
-    output,
     tables::access::{TOKENS, TokenRow},
 };
 
@@ -95,7 +95,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     let (name, known) =
         context_for(args.name.as_deref(), &addrs, &ConfigFile::open()?.config()?, app)?;
     if app.dry_run {
-        app.print_plan(&format!(
+        app.ui.plan(&format!(
             "plan: log in at {}, and keep the token in context {name}",
             addrs.join(",")
         ));
@@ -122,7 +122,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         }
     };
     if let Some(before) = known.cluster.filter(|before| *before != token.cluster) {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "! context {name} was of cluster {}, and is now of {}",
             before.short(),
             token.cluster.short()
@@ -146,7 +146,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     let account = &info.account;
     let scopes = info.scopes.join(", ");
     let url = browser_url(identity.web_url, &endpoints);
-    app.print_message(&format!(
+    app.ui.message(&format!(
         "✓ logged in as {account} ({scopes}), in context {name}\n  in a browser: {url}"
     ));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
@@ -157,7 +157,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
 async fn given_or_asked_token(app: &App) -> anyhow::Result<Token> {
     let token = match &app.connection.given_token {
         Some((_, token)) => *token,
-        None if app.can_prompt => prompt::ask("Token", app).await?.parse()?,
+        None if app.ui.can_prompt() => prompt::ask("Token", app).await?.parse()?,
         None => read_token(Path::new("-"))?,
     };
     Ok(token)
@@ -190,12 +190,6 @@ async fn with_password(
     Ok((token_of(&identity, secret)?, identity))
 }
 
-/// Asks for the cluster's id, authority and stage of TLS, and for the details of the caller's
-/// token.
-pub(crate) async fn identity(app: &App) -> Result<v1::Identity, Failure> {
-    app.query(v1::GetIdentityRequest {}, rpc!(access.get_identity)).await
-}
-
 /// The token of a secret in this cluster. Fails if the cluster has no authority yet.
 pub(super) fn token_of(identity: &v1::Identity, secret: Secret) -> Result<Token, Failure> {
     let no_accounts = || {
@@ -216,7 +210,7 @@ pub(crate) async fn confirm_authority(addrs: &[String], app: &App) -> Result<Has
         Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", addrs.join(",")))
     })??;
 
-    app.confirm(&format!(
+    app.ui.confirm(&format!(
         "trust the authority {authority}? `vsctl context ls -o wide` of an admin shows the right \
          one."
     ))
@@ -308,7 +302,7 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
     let Some((name, _)) =
         app.connection.login_context().filter(|(_, context)| context.token.is_some())
     else {
-        app.print_message("not logged in");
+        app.ui.message("not logged in");
         return Ok(Exit::Ok);
     };
     if app.connection.given_token.is_some() {
@@ -326,18 +320,18 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
 
         match end_session(app).await {
             Ok(None) => {}
-            Ok(Some(id)) => app.print_message(&format!(
+            Ok(Some(id)) => app.ui.message(&format!(
                 "! the token stays valid for others who have it: `vsctl token revoke {id}`"
             )),
             // The server no longer accepts the token, so there is nothing to end.
             Err(failure) if failure.code == ErrorCode::Unauthenticated => {}
             Err(failure) => {
-                app.print_message(&format!("! the server still knows the token: {}", failure.what))
+                app.ui.message(&format!("! the server still knows the token: {}", failure.what))
             }
         }
     }
 
-    app.print_change(&format!("log out of {name}"), &format!("logged out of {name}"));
+    app.report_change(&format!("log out of {name}"), &format!("logged out of {name}"));
     Ok(Exit::Ok)
 }
 

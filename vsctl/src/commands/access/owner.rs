@@ -5,8 +5,9 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{error::Exit, text::sanitize};
 use vs_wire::v1;
+use vsctl_terminal::app::App;
 
-use crate::{app::App, completion};
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -35,9 +36,9 @@ pub(crate) async fn run(args: OwnerArgs, app: &App) -> anyhow::Result<Exit> {
         app.mutate(request, rpc!(access.set_owner)).await?;
 
     let what = sanitize(&format!("{title} to {}", args.name));
-    app.print_change(&format!("give {what}"), &format!("gave {what}"));
+    app.report_change(&format!("give {what}"), &format!("gave {what}"));
     for warning in warnings {
-        app.print_message(&format!("! {}", sanitize(&warning)));
+        app.ui.message(&format!("! {}", sanitize(&warning)));
     }
     Ok(Exit::Ok)
 }

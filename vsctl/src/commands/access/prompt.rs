@@ -5,8 +5,7 @@ use std::io::{self, BufRead, Read};
 
 use nix::sys::termios::{SetArg, Termios, tcgetattr, tcsetattr};
 use vs_core::error::{ErrorCode, Failure};
-
-use crate::app::App;
+use vsctl_terminal::app::App;
 
 const LINE_BYTES_MAX: u64 = 8 << 10;
 
@@ -34,7 +33,7 @@ async fn read(
 
 /// Asks for a secret on the terminal, without echo.
 pub(super) async fn ask(what: &'static str, app: &App) -> Result<String, Failure> {
-    if !app.can_prompt {
+    if !app.ui.can_prompt() {
         return Err(Failure::new(ErrorCode::Invalid, "there is no terminal to ask on")
             .hint("pipe the password in, and add `--password-stdin`"));
     }

@@ -10,9 +10,11 @@ use vs_core::{
 };
 use vs_json::values::node_name;
 use vs_wire::v1;
+use vsctl_base::calls::identity;
+use vsctl_terminal::app::App;
 
-use super::login::{context_for, identity, save_login, token_of, with_members};
-use crate::{app::App, commands::config_file::ConfigFile};
+use super::login::{context_for, save_login, token_of, with_members};
+use crate::commands::config_file::ConfigFile;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -41,7 +43,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
 
     let before = identity(app).await?;
     if before.tls == "required" {
-        app.print_message("this library requires TLS and a log-in already");
+        app.ui.message("this library requires TLS and a log-in already");
         return Ok(Exit::Ok);
     }
 
@@ -51,10 +53,10 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
         "require TLS and a log-in of every client"
     };
     if app.dry_run {
-        app.print_plan(&format!("plan: {change}"));
+        app.ui.plan(&format!("plan: {change}"));
         return Ok(Exit::Ok);
     }
-    app.confirm(&format!("{change}, for good?")).await?;
+    app.ui.confirm(&format!("{change}, for good?")).await?;
 
     // The new token will be the only way in, so make sure first that the file for it can be
     // written.
@@ -72,7 +74,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
         app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));
     }
 
-    app.set_interrupt_message(Some(
+    app.ui.set_interrupt_message(Some(
         "interrupted; the cluster goes on, and the same command waits for it".to_owned(),
     ));
     let goals: &[&str] = if prepare { &["dialing", "required"] } else { &["required"] };
@@ -83,7 +85,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     } else {
         "TLS and a log-in are required"
     };
-    app.print_message(&format!(
+    app.ui.message(&format!(
         "✓ {state}\n  you are logged in, in context {context}\n  add people: vsctl user add NAME \
          --password"
     ));
@@ -92,7 +94,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
 
 /// Waits until the cluster is in one of these stages of TLS, and every node has reached it.
 async fn wait_for_stage(goals: &[&str], addrs: &[String], app: &App) -> Result<(), Failure> {
-    let reporter = app.progress_reporter();
+    let reporter = app.ui.progress_reporter();
     let task = reporter.task("TLS");
     task.start_stage("waiting", "nodes", 0, 0, "");
 

@@ -3,16 +3,13 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Failure},
-    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize},
 };
 use vs_wire::v1;
-
-use crate::app::App;
+use vsctl_base::calls::{fetch_audiences, is_of_earlier_release};
+use vsctl_terminal::app::App;
 
 const LINES_MAX: usize = 10;
 
@@ -35,33 +32,11 @@ async fn print(requests: Vec<v1::GetAudiencesRequest>, app: &App) {
     if app.dry_run || app.style.quiet {
         return;
     }
-    match fetch(requests, app).await {
-        Ok(audiences) => lines(&audiences).iter().for_each(|line| app.print_message(line)),
+    match fetch_audiences(requests, app).await {
+        Ok(audiences) => lines(&audiences).iter().for_each(|line| app.ui.message(line)),
         Err(failure) if is_of_earlier_release(&failure) => {}
-        Err(failure) => app.print_message(&format!("! cannot say who sees it: {}", failure.what)),
+        Err(failure) => app.ui.message(&format!("! cannot say who sees it: {}", failure.what)),
     }
-}
-
-/// Whether a call has failed because the node does not know it. Without a rule for the call, a node
-/// with accounts refuses it.
-pub(crate) fn is_of_earlier_release(failure: &Failure) -> bool {
-    matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound | ErrorCode::Denied)
-}
-
-/// The sum of the answers to these requests.
-pub(crate) async fn fetch(
-    requests: Vec<v1::GetAudiencesRequest>,
-    app: &App,
-) -> Result<v1::GetAudiencesResponse, Failure> {
-    let mut all = v1::GetAudiencesResponse::default();
-    for request in requests {
-        let page = app.query(request, rpc!(library.get_audiences)).await?;
-        all.placements.extend(page.placements);
-        all.further_videos += page.further_videos;
-        all.accounts.extend(page.accounts);
-        all.has_links |= page.has_links;
-    }
-    Ok(all)
 }
 
 /// One line for each folder at the top and set of people, the one with the most videos first.

@@ -9,10 +9,10 @@ use vs_core::{
     unit::DAY_MS,
 };
 use vs_wire::v1::{self, change_playlist_request::Change, create_token_request::Grant};
+use vsctl_terminal::app::App;
 
 use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
 use crate::{
-    app::App,
     commands::playlist_videos::{add_videos, change, find_videos},
     completion,
 };
@@ -95,7 +95,7 @@ async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let request =
         v1::CreatePlaylistRequest::for_selection(first_title, videos.len(), rand::random());
     if app.dry_run {
-        app.print_plan(&format!(
+        app.ui.plan(&format!(
             "plan: make a playlist of {}, and a link to it",
             counted(videos.len(), "video")
         ));
@@ -111,7 +111,7 @@ async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let shared = Box::pin(shared).await;
 
     if shared.is_ok() {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "  the videos are in your new playlist {}",
             sanitize(&playlist.name)
         ));

@@ -18,13 +18,14 @@ use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-
-use super::login::{identity, token_of};
-use crate::{
-    app::{App, millis},
+use vsctl_base::{calls::identity, clock::millis};
+use vsctl_terminal::{
+    app::App,
     output::{self, human, qr},
-    tables::access::{TOKENS, TokenRow},
 };
+
+use super::login::token_of;
+use crate::tables::access::{TOKENS, TokenRow};
 
 /// Make and revoke tokens for programs
 #[derive(Debug, Subcommand)]
@@ -194,20 +195,20 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         format!("expires {}", human::when(&app.style, at_ms))
     });
     let what = format!("{} ({}) that {ends}", noun(&info), info.scopes.join(", "));
-    app.print_change(
+    app.report_change(
         &format!("make a {what}"),
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
 
     for notice in &info.notices {
-        app.print_message(&format!("! {}", sanitize(notice)));
+        app.ui.message(&format!("! {}", sanitize(notice)));
     }
     if let Some(link) = link.filter(|_| !app.dry_run) {
         if !identity.web_warning.is_empty() {
-            app.print_message(&format!("! {}", sanitize(&identity.web_warning)));
+            app.ui.message(&format!("! {}", sanitize(&identity.web_warning)));
         }
         if embed_html.is_none() && app.style.is_plain() && std::io::stderr().is_terminal() {
-            app.print_message(&qr::draw(&link, app.style.color));
+            app.ui.message(&qr::draw(&link, app.style.color));
         }
     }
 
@@ -263,7 +264,7 @@ pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::
     if !info.ended_links.is_empty() {
         what += &format!(", and the links that it made: {}", info.ended_links.join(", "));
     }
-    app.print_change(&format!("revoke {what}"), &format!("revoked {what}"));
+    app.report_change(&format!("revoke {what}"), &format!("revoked {what}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
     Ok(Exit::Ok)
 }

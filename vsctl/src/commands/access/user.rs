@@ -10,18 +10,18 @@ use vs_core::{
 };
 use vs_json::access::AccountRow;
 use vs_wire::v1::{self, create_token_request::Grant};
+use vsctl_base::calls::identity;
+use vsctl_terminal::{
+    app::App,
+    output::{self, human},
+};
 
 use super::{
     lists::list_item,
-    login::identity,
     prompt,
     token::{self, Lifetime},
 };
-use crate::{
-    app::App,
-    output::{self, human},
-    tables::access::ACCOUNTS,
-};
+use crate::tables::access::ACCOUNTS;
 
 const ADD_AFTER_HELP: &str = "\
 Examples:
@@ -189,7 +189,7 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
 
     print_open_links(&account, app);
     for warning in &account.warnings {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
     output::data(&app.style, &ACCOUNTS, &AccountRow::new(&account))?;
     Ok(Exit::Ok)
@@ -216,7 +216,7 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
         } else {
             format!("vsctl user invite {name}, or vsctl token create --user {name}")
         };
-        app.print_message(&format!("  its role is {}; next: {next}", account.role));
+        app.ui.message(&format!("  its role is {}; next: {next}", account.role));
     }
     Ok(account)
 }
@@ -245,13 +245,13 @@ fn print_change(verb: &str, done: &str, account: &v1::Account, app: &App) {
         "" => sanitize(&account.name),
         shown => sanitize(&format!("{} ({shown})", account.name)),
     };
-    app.print_change(&format!("{verb} {name}"), &format!("{done} {name}"));
+    app.report_change(&format!("{verb} {name}"), &format!("{done} {name}"));
 }
 
 fn print_limit(account: &v1::Account, app: &App) {
     let Some(only) = account.only.as_ref().filter(|_| !app.dry_run) else { return };
     let folders: String = only.paths.iter().map(|path| format!("{path}, ")).collect();
-    app.print_message(&sanitize(&format!(
+    app.ui.message(&sanitize(&format!(
         "  it sees only {folders}its own videos and those that name it: vsctl ls --as {}",
         account.name
     )));
@@ -274,13 +274,13 @@ fn print_open_links(account: &v1::Account, app: &App) {
     }
 
     let links = counted(account.open_links.len(), "open link");
-    app.print_message(&format!(
+    app.ui.message(&format!(
         "! {} still has {links}; end one with `vsctl share revoke ID`",
         sanitize(&account.name)
     ));
     for link in &account.open_links {
         let made = human::when(&app.style, link.created_at_ms);
-        app.print_message(&format!("  {}  {}  made {made}", link.id, sanitize(&link.label)));
+        app.ui.message(&format!("  {}  {}  made {made}", link.id, sanitize(&link.label)));
     }
 }
 
@@ -291,7 +291,7 @@ async fn remove(name: String, app: &App) -> Result<v1::Account, Failure> {
     let request = v1::AccountRequest { name, dry_run: true, ..Default::default() };
     let account = app.query(request.clone(), remove).await?;
     if !app.dry_run {
-        app.confirm(&format!("remove {} with its tokens and links?", account.name)).await?;
+        app.ui.confirm(&format!("remove {} with its tokens and links?", account.name)).await?;
         app.mutate(v1::AccountRequest { dry_run: false, ..request }, remove).await?;
     }
     Ok(account)

@@ -9,9 +9,11 @@ use vs_core::{
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
+use vsctl_base::text::short_id;
+use vsctl_terminal::app::App;
 
 use super::{lists::list_item, seen_by, user::require_groups_version};
-use crate::{app::App, completion, tables::video::short_id};
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -73,7 +75,7 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let what = sanitize(&format!("the viewers of {}", video.title));
-    app.print_change(&format!("set {what}"), &format!("set {what}"));
+    app.report_change(&format!("set {what}"), &format!("set {what}"));
     seen_by::print_for_videos(&[video.id], app).await;
     Ok(Exit::Ok)
 }
@@ -93,11 +95,11 @@ async fn settle(
         ..request.clone()
     });
 
-    if let Some(offer) = offer.as_ref().filter(|_| app.asks()) {
+    if let Some(offer) = offer.as_ref().filter(|_| app.ui.asks()) {
         let folder = offer.move_to.as_deref().unwrap_or_default();
         let people = if offer.private { offer.viewers.join(", ") } else { "everyone".to_owned() };
-        app.print_message(&format!("! {what}"));
-        app.confirm(&sanitize(&format!("move it to {folder} instead, for {people}?"))).await?;
+        app.ui.message(&format!("! {what}"));
+        app.ui.confirm(&sanitize(&format!("move it to {folder} instead, for {people}?"))).await?;
         return Ok(offer.clone());
     }
 
@@ -108,9 +110,9 @@ async fn settle(
             }
             None => failure,
         };
-        app.confirm(&format!("{what}; go on?")).await.map_err(refuse)?;
+        app.ui.confirm(&format!("{what}; go on?")).await.map_err(refuse)?;
     }
-    app.print_message(&format!("! {what}"));
+    app.ui.message(&format!("! {what}"));
     Ok(request)
 }
 
@@ -125,21 +127,4 @@ fn command_for(request: &v1::SetViewersRequest) -> String {
         "vsctl video viewers {} {viewers} --move-to={folder}",
         short_id(&request.video)
     ))
-}
-
-/// Makes a video private, with these viewers, or with None shows it to every account. Returns its
-/// title.
-pub(crate) async fn set_viewers(
-    video: String,
-    names: Option<Vec<String>>,
-    app: &App,
-) -> Result<String, Failure> {
-    let request = v1::SetViewersRequest {
-        video,
-        private: names.is_some(),
-        viewers: names.unwrap_or_default(),
-        move_to: None,
-        dry_run: app.dry_run,
-    };
-    Ok(app.mutate(request, rpc!(access.set_viewers)).await?.title)
 }

@@ -5,9 +5,8 @@ use serde_json::Value;
 use vs_core::error::Exit;
 use vs_json::values::{Timestamp, non_empty};
 use vs_wire::v1;
-
-use super::login::identity;
-use crate::{
+use vsctl_base::calls::identity;
+use vsctl_terminal::{
     app::App,
     output::{
         self,

@@ -3,20 +3,16 @@
 use clap::Args;
 use vs_core::error::Exit;
 use vs_json::values::{Timestamp, timestamp};
-
-use super::{
-    contents::{Backup, Record},
-    history::History,
-    medium::place::BackupPlace,
-    runs::Run,
-};
-use crate::{
+use vsctl_backup::format::{contents::Record, history::History, runs::Run};
+use vsctl_terminal::{
     app::App,
     output::{
         self, human,
         schema::{Column, Schema, keys, row},
     },
 };
+
+use super::flags::PlaceArgs;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -30,7 +26,7 @@ Examples:
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
     #[command(flatten)]
-    place: BackupPlace,
+    place: PlaceArgs,
 }
 
 row! {
@@ -62,12 +58,12 @@ static RUNS: Schema = Schema {
 };
 
 /// Runs `vsctl backup ls`.
-pub(super) async fn run(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
+pub(super) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     RUNS.check(&app.style)?;
-    let backup = Backup::open(args.place.open().await?)?;
+    let backup = args.place.open().await?;
     let history = History::read(&backup)?;
     for failure in history.unreadable.values() {
-        app.print_message(&format!("! {}", failure.what));
+        app.ui.message(&format!("! {}", failure.what));
     }
 
     let row_of = |run: &Run| {

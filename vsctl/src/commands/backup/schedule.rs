@@ -11,15 +11,14 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1;
-
-use super::{
-    guards::warn_if_on_own_disk,
+use vsctl_backup::{
+    create::guards::warn_if_on_own_disk,
     medium::{folder::place_of, place::is_in_bucket},
 };
+use vsctl_terminal::{app::App, output};
+
 use crate::{
-    app::App,
     commands::tier::options::NewBucketOptions,
-    output,
     tables::tier::{SCHEDULES, ScheduleRow},
 };
 
@@ -74,7 +73,7 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
         }
         None if args.off => {
             let schedule = set(v1::SetBackupScheduleRequest::default(), app).await?;
-            app.print_change("turn the nightly backup off", "turned the nightly backup off");
+            app.report_change("turn the nightly backup off", "turned the nightly backup off");
             schedule
         }
         None => app.query(v1::GetBackupScheduleRequest {}, rpc!(tiers.get_backup_schedule)).await?,
@@ -86,7 +85,7 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
     let row = schedule.bucket.as_ref().map(|bucket| ScheduleRow::new(&schedule, bucket));
     output::list(&app.style, &SCHEDULES, row.as_slice(), None)?;
     if !schedule.error.is_empty() && app.style.is_for_people() {
-        app.print_message(&sanitize(&format!("! {}", schedule.error)));
+        app.ui.message(&sanitize(&format!("! {}", schedule.error)));
     }
     Ok(Exit::Ok)
 }
@@ -167,7 +166,7 @@ async fn turn_on(
     let minute = request.minute_of_day;
     let nightly = format!("each night at {:02}:{:02} UTC", minute / 60, minute % 60);
     let schedule = set(request, app).await?;
-    app.print_change(
+    app.report_change(
         &format!("back up to {place} now, and {nightly}"),
         &format!(
             "backing up to {place} now, and {nightly}\n  see how it ends: vsctl backup schedule"

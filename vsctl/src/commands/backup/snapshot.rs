@@ -9,15 +9,10 @@ use vs_core::{
     text::shell_quote_path,
 };
 use vs_wire::{failure_from_status, v1};
+use vsctl_terminal::{app::App, output::human};
+use vsctl_transfer::download::sink::file_error;
 
-use crate::{
-    app::App,
-    commands::{
-        download::sink::file_error,
-        node::find::{NodeArgs, NodeConnection},
-    },
-    output::human,
-};
+use crate::commands::node::find::{NodeArgs, NodeConnection};
 
 /// Saves the metadata of a node in a new file. Only its owner may read the file, since it has the
 /// hashes of passwords.
@@ -36,7 +31,7 @@ pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow
         "{path} has the metadata of {node}, {}\n  check it: vsd snapshot info {path}",
         human::bytes(&app.style, bytes)
     );
-    app.print_change(&format!("save the metadata of {node} in {path}"), &done);
+    app.report_change(&format!("save the metadata of {node} in {path}"), &done);
     Ok(Exit::Ok)
 }
 

@@ -10,8 +10,7 @@ use vs_core::{
     error::{Exit, Failure},
     text::counted,
 };
-
-use crate::output;
+use vsctl_terminal::output;
 
 pub(super) fn is_supervised() -> bool {
     env::var_os(SUPERVISOR_VARIABLE).is_some()

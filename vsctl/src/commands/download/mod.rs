@@ -1,14 +1,5 @@
 //! `vsctl download`: one video to a file, or several into a folder.
 
-pub(crate) mod file;
-pub(crate) mod join;
-pub(crate) mod names;
-pub(crate) mod nfo;
-mod recording;
-pub(crate) mod salvage;
-pub(crate) mod sink;
-mod source;
-
 use std::{
     collections::{HashMap, HashSet},
     fs,
@@ -17,11 +8,6 @@ use std::{
     sync::Arc,
 };
 
-use self::{
-    file::{TrackSource, put_in_place},
-    salvage::{SalvagedFile, salvaged_name},
-    source::{Source, with_file_name},
-};
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
 use vs_client::{
@@ -39,20 +25,26 @@ use vs_core::{
     text::{fold, is_same_text, sanitize},
 };
 use vs_wire::v1;
-
-use super::ls::all_videos;
-use crate::{
-    app::{App, command_line_without, exit_for_batch},
-    completion,
+use vsctl_base::{calls::all_videos, text::short_id};
+use vsctl_terminal::{
+    app::{App, exit_for_batch},
     output::{
         self, human,
         schema::{Schema, keys, row},
     },
-    tables::video::short_id,
+    ui::command_line_without,
 };
-use file::{WriteMode, check_free, is_already_downloaded};
-use nfo::NfoFile;
-use sink::file_error;
+use vsctl_transfer::download::{
+    file::{TrackSource, WriteMode, check_free, is_already_downloaded, put_in_place},
+    names,
+    nfo::{self, NfoFile},
+    recording,
+    salvage::{SalvagedFile, salvaged_name},
+    sink::file_error,
+    source::{self, Source, with_file_name},
+};
+
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -257,15 +249,12 @@ async fn salvage_one(
     let partial = salvaged_name(&whole);
     check_free(&partial, args.force)?;
     if app.dry_run {
-        app.print_plan(&sanitize(&format!(
-            "plan: write what can be read to {}",
-            partial.display()
-        )));
+        app.ui.plan(&sanitize(&format!("plan: write what can be read to {}", partial.display())));
         return Ok(Exit::Ok);
     }
 
     let salvaged = {
-        let task = &app.progress_reporter().task(&partial.display().to_string());
+        let task = &app.ui.progress_reporter().task(&partial.display().to_string());
         SalvagedFile::fetch(
             TrackSource { connector: app.connector(), reader, track, task },
             &scratch_folder(dest),
@@ -350,7 +339,7 @@ async fn download_verified(
         let name = human::shell_quote(&track.name);
         let force = if args.force { " --force" } else { "" };
         let again = format!("vsctl download {} {to} --track {name}{force} --resume", manifest.id);
-        app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
+        app.ui.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
 
         let mode = WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" };
         write_file(&reader, &source, &dest, mode, app).await?;
@@ -415,12 +404,12 @@ async fn download_into_folder(
     app: &App,
 ) -> anyhow::Result<Exit> {
     if args.force {
-        app.print_message(
+        app.ui.message(
             "! --force is for one file: in a folder nothing is replaced, and names that meet are \
              numbered",
         );
     }
-    app.set_interrupt_message(Some(format!(
+    app.ui.set_interrupt_message(Some(format!(
         "interrupted; resume with: {}",
         command_line_without("--force")
     )));
@@ -492,7 +481,7 @@ async fn download_by_title(
         let outcome = if is_complete { "was there, verified" } else { "verified" };
         output::write_sentences(&app.style, &summary(&manifest, &row, outcome, app))?;
         if !row.sidecars.is_empty() {
-            app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
+            app.ui.message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
         }
     }
     Ok(row)
@@ -539,11 +528,11 @@ fn write_nfo_files(
     for file in files.into_iter().flatten() {
         let path = file.path.display().to_string();
         if app.dry_run {
-            app.print_plan(&format!("plan: write the details to {}", sanitize(&path)));
+            app.ui.plan(&format!("plan: write the details to {}", sanitize(&path)));
         } else if file.write_new()? {
             written.push(path);
         } else {
-            app.print_message(&sanitize(&format!(
+            app.ui.message(&sanitize(&format!(
                 "! {path} says something else than the library does of {}, and stays as it is",
                 video_file.display()
             )));
@@ -603,11 +592,7 @@ async fn write_file(
         let track = source.track();
         let path = dest.display().to_string();
         let size = human::bytes(&app.style, track.bytes);
-        app.print_plan(&format!(
-            "plan: write {size} of track {} to {}",
-            track.name,
-            sanitize(&path)
-        ));
+        app.ui.plan(&format!("plan: write {size} of track {} to {}", track.name, sanitize(&path)));
         return Ok(());
     }
     source.to_file(reader, dest, mode, app).await

@@ -9,12 +9,9 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1::{self, SinkAction};
+use vsctl_terminal::{app::App, output};
 
-use crate::{
-    app::App,
-    output,
-    tables::events::{NOTIFIERS, NotifierRow},
-};
+use crate::tables::events::{NOTIFIERS, NotifierRow};
 
 const ADD_AFTER_HELP: &str = "\
 Examples:
@@ -113,7 +110,7 @@ pub(crate) async fn run(command: NotifyCommand, app: &App) -> anyhow::Result<Exi
     };
 
     let name = &notifier.name;
-    app.print_change(&format!("{plan} notifier {name}"), &format!("{done} notifier {name}"));
+    app.report_change(&format!("{plan} notifier {name}"), &format!("{done} notifier {name}"));
     output::data(&app.style, &NOTIFIERS, &row_of(&notifier))?;
     Ok(Exit::Ok)
 }

@@ -16,12 +16,13 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1::{self, SinkAction, SinkState};
-
-use crate::{
+use vsctl_base::{calls::fetch_sinks, text::how_to_start};
+use vsctl_terminal::{
     app::App,
     output::{self, human},
-    tables::events::{NEW_SINKS, SINKS, SinkRow},
 };
+
+use crate::tables::events::{NEW_SINKS, SINKS, SinkRow};
 
 const ADD_AFTER_HELP: &str = "\
 Examples:
@@ -172,10 +173,10 @@ pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit>
         }
     };
 
-    app.print_change(&format!("{plan} sink {}", sink.name), &format!("{done} sink {}", sink.name));
+    app.report_change(&format!("{plan} sink {}", sink.name), &format!("{done} sink {}", sink.name));
     if sink.state() == SinkState::Paused && !app.dry_run && app.style.is_for_people() && !is_removal
     {
-        app.print_message(&format!("  it sends nothing until `vsctl sink resume {}`", sink.name));
+        app.ui.message(&format!("  it sends nothing until `vsctl sink resume {}`", sink.name));
     }
     output::data(&app.style, &SINKS, &SinkRow::new(&sink, None))?;
     Ok(Exit::Ok)
@@ -192,7 +193,7 @@ async fn add(mut settings: v1::SinkSettings, app: &App) -> anyhow::Result<Exit> 
     let name = &sink.name;
     let shown = drawn.filter(|_| !app.dry_run);
     let once = if shown.is_some() { "; its signing secret is shown once" } else { "" };
-    app.print_change(
+    app.report_change(
         &format!("add sink {name}"),
         &format!("added sink {name}{once}\n  try it: vsctl sink test {name}"),
     );
@@ -218,34 +219,16 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
         match sink.state() {
             SinkState::Failing => {
                 let began = human::when(&app.style, sink.failing_since_ms);
-                app.print_message(&sanitize(&format!(
+                app.ui.message(&sanitize(&format!(
                     "! {} began to fail {began}: {}",
                     sink.name, sink.error
                 )));
             }
-            SinkState::NeedsSecret => app.print_message(&how_to_start(sink)),
+            SinkState::NeedsSecret => app.ui.message(&how_to_start(sink)),
             SinkState::Ok | SinkState::Paused => {}
         }
     }
     Ok(Exit::Ok)
-}
-
-pub(crate) async fn fetch_sinks(app: &App) -> Result<Vec<v1::Sink>, Failure> {
-    Ok(app.query(v1::ListSinksRequest {}, rpc!(events.list_sinks)).await?.items)
-}
-
-/// What a sink from a backup needs before it delivers.
-pub(crate) fn how_to_start(sink: &v1::Sink) -> String {
-    let name = &sink.name;
-    let resume = format!("`vsctl sink resume {name}`");
-    if !sink.uses_secret {
-        return format!("! sink {name} is paused: {resume}");
-    }
-
-    let url = if sink.url.ends_with("?...") { " --url URL" } else { "" };
-    format!(
-        "! sink {name} needs its secret again: `vsctl sink set {name}{url} --secret-file FILE`, then {resume}"
-    )
 }
 
 async fn confirm_loss(name: &str, app: &App) -> Result<(), Failure> {
@@ -253,11 +236,12 @@ async fn confirm_loss(name: &str, app: &App) -> Result<(), Failure> {
         |sink: &v1::Sink| sink.name == name && sink.lag > 0 && sink.state() != SinkState::Ok;
     match fetch_sinks(app).await?.into_iter().find(is_behind) {
         Some(sink) if !app.dry_run => {
-            app.confirm(&format!(
-                "remove sink {name}, which is {} behind?",
-                counted(sink.lag, "event")
-            ))
-            .await
+            app.ui
+                .confirm(&format!(
+                    "remove sink {name}, which is {} behind?",
+                    counted(sink.lag, "event")
+                ))
+                .await
         }
         _ => Ok(()),
     }

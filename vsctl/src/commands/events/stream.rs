@@ -10,11 +10,10 @@ use vs_core::{
     event_type::TypeFilter,
 };
 use vs_wire::v1;
+use vsctl_terminal::{app::App, output};
 
 use crate::{
-    app::App,
     commands::logs::{self, TailArgs},
-    output,
     tables::events::{EVENTS, EventRow},
 };
 
@@ -100,7 +99,7 @@ impl Reader<'_> {
     async fn next_page(&mut self) -> Result<Vec<EventRow>, Failure> {
         let page = self.app.query(self.request.clone(), rpc!(events.read_events)).await?;
         if page.has_gap {
-            self.app.print_message(&format!(
+            self.app.ui.message(&format!(
                 "! some events after {} were skipped, because they are no longer kept: see \
                  events.keep and events.max in `vsctl settings ls`",
                 self.request.after
@@ -147,7 +146,7 @@ impl Reader<'_> {
                 Ok(rows) => print_more(&rows, self.app)?,
                 Err(failure) if !failure.code.is_retryable() => return Err(failure.into()),
                 Err(failure) if !was_failing => {
-                    self.app.print_message(&format!("! events: {}", failure.what))
+                    self.app.ui.message(&format!("! events: {}", failure.what))
                 }
                 Err(_) => {}
             }

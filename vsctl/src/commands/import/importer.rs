@@ -9,6 +9,19 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1;
+use vsctl_base::ui::{ProgressReporter, ProgressTask};
+use vsctl_terminal::app::App;
+use vsctl_transfer::{
+    scan::{files::Input, sidecars::find::SidecarFinder},
+    upload::{
+        limits::RateLimiter,
+        one_file::{TransferOptions, UploadOutcome, upload_file},
+        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        resume::delete_finished,
+        spelling::existing_spelling,
+        turn::Turn,
+    },
+};
 
 use super::{
     entry::{Entry, Source},
@@ -18,20 +31,6 @@ use super::{
     report::Report,
     work_dir::{Pending, WorkDir},
     yt_dlp::{Message, RunOutcome, YtDlp},
-};
-use crate::{
-    app::App,
-    commands::upload::{
-        files::Input,
-        limits::RateLimiter,
-        one_file::{TransferOptions, UploadOutcome, upload_file},
-        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        resume::delete_finished,
-        sidecars::find::SidecarFinder,
-        spelling::existing_spelling,
-        turn::Turn,
-    },
-    output::progress::{ProgressReporter, ProgressTask},
 };
 
 /// One run of `vsctl import`. What fails for one video or address goes into `report`, and an error ends the run.
@@ -125,14 +124,14 @@ impl Importer<'_> {
 
     fn print_plan(&self, url: &str, new: &[&Entry], all: usize) {
         let doubt = if new.iter().any(|entry| entry.source().is_none()) { "at most " } else { "" };
-        self.app.print_plan(&sanitize(&format!(
+        self.app.ui.plan(&sanitize(&format!(
             "plan: fetch {doubt}{} of {} from {url}",
             new.len(),
             counted(all, "video")
         )));
         for entry in new {
             let doubt = if entry.source().is_none() { " (unless the library has it)" } else { "" };
-            self.app.print_plan(&sanitize(&format!("  {}{doubt}", entry.title.0)));
+            self.app.ui.plan(&sanitize(&format!("  {}{doubt}", entry.title.0)));
         }
     }
 

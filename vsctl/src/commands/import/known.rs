@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use vs_core::{error::Failure, library::folder::FolderPath};
+use vsctl_base::calls::sources;
+use vsctl_terminal::app::App;
 
 use super::{
     entry::{Entry, Source, is_unique},
     notes::Notes,
 };
-use crate::{app::App, commands::listing::sources};
 
 #[derive(Debug, Default)]
 pub(super) struct ImportIndex {

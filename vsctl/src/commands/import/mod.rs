@@ -23,9 +23,9 @@ use std::{ffi::OsString, path::PathBuf};
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
 use vs_core::{error::Exit, library::folder::FolderPath};
+use vsctl_base::calls::find_cluster;
+use vsctl_terminal::app::App;
 
-use super::upload::find_cluster;
-use crate::app::App;
 use importer::Importer;
 use known::ImportIndex;
 use lists::{Subscription, read_archive, read_subscriptions};
@@ -94,7 +94,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
     let work_dir = WorkDir::open(args.work_dir, &cluster, app).await?;
     let known = ImportIndex::fetch(archived, work_dir.read_notes(), args.again, app).await?;
 
-    let progress = app.progress_reporter();
+    let progress = app.ui.progress_reporter();
     let mut importer = Importer {
         app,
         yt_dlp,
@@ -105,7 +105,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
         cluster,
         is_private: args.private,
     };
-    app.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
+    app.ui.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
     let outcome = Box::pin(importer.import_all(&subscriptions)).await;
 
     drop(importer.progress);

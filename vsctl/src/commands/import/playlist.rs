@@ -8,12 +8,10 @@ use std::collections::{BTreeSet, HashSet};
 use vs_client::rpc;
 use vs_core::error::Failure;
 use vs_wire::v1::{self, Shelf};
+use vsctl_terminal::app::App;
 
 use super::entry::WebPlaylist;
-use crate::{
-    app::App,
-    commands::{listing::browse, playlist_videos::add_videos},
-};
+use crate::commands::{listing::browse, playlist_videos::add_videos};
 
 /// Adds those of `videos` that were not `placed` before, and notes them there. Returns the playlist if there are any.
 pub(super) async fn complete(

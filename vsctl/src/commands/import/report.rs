@@ -8,18 +8,19 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1;
-
-use super::{entry::Source, work_dir::Pending, yt_dlp::RunOutcome};
-use crate::{
+use vsctl_terminal::{
     app::App,
-    commands::{
-        access::seen_by,
-        upload::{batch::is_written_at_the_end, one_file::UploadOutcome},
-    },
     output::{
         self,
         schema::{Column, Schema, keys},
     },
+};
+use vsctl_transfer::upload::one_file::UploadOutcome;
+
+use super::{entry::Source, work_dir::Pending, yt_dlp::RunOutcome};
+use crate::commands::{
+    access::seen_by,
+    upload::{batch::is_written_at_the_end, outcome::summary},
 };
 
 /// What has become of one video, or of an address that has failed.
@@ -98,11 +99,11 @@ impl<'a> Report<'a> {
         if status != Status::Failed && self.app.style.is_plain() {
             output::write_sentences(
                 &self.app.style,
-                &format!("{}\n", outcome.summary(&self.app.style)),
+                &format!("{}\n", summary(outcome, &self.app.style)),
             )?;
         }
         for warning in &outcome.warnings {
-            self.app.print_message(&sanitize(&format!("! {title}: {warning}")));
+            self.app.ui.message(&sanitize(&format!("! {title}: {warning}")));
         }
         self.add(ImportRow {
             url: pending.url.clone(),
@@ -142,7 +143,7 @@ impl<'a> Report<'a> {
         match completed {
             Ok(None) => {}
             Ok(Some(v1::Playlist { name, videos, .. })) => {
-                self.app.print_message(&sanitize(&format!(
+                self.app.ui.message(&sanitize(&format!(
                     "✓ the playlist {name} has {}",
                     counted(videos, "video")
                 )));
@@ -195,7 +196,7 @@ impl<'a> Report<'a> {
             } else {
                 format!(", {} failed", reasons.len())
             };
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "{} imported, {} already in the library{failed}",
                 imported.len(),
                 present.len()
@@ -205,16 +206,16 @@ impl<'a> Report<'a> {
         if !left_out.is_empty() {
             let videos = counted(left_out.len(), "video");
             let see = "see `vsctl trash` and `--again`";
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "  left out {videos} that you have trashed, purged or archived; {see}"
             ));
         }
         for warning in &warnings {
-            app.print_message(&sanitize(&format!("! yt-dlp: {warning}")));
+            app.ui.message(&sanitize(&format!("! yt-dlp: {warning}")));
         }
 
         if outcome.is_err() {
-            reasons.iter().for_each(|reason| app.print_message(&sanitize(&format!("! {reason}"))));
+            reasons.iter().for_each(|reason| app.ui.message(&sanitize(&format!("! {reason}"))));
         }
         outcome?;
         if reasons.is_empty() {

@@ -17,9 +17,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     library::folder::FolderPath,
 };
+use vsctl_terminal::app::App;
 
 use super::{entry::Entry, notes::Notes};
-use crate::app::App;
 
 const NOTES: &str = "notes.json";
 const DOWNLOADS: &str = "downloads";
@@ -72,7 +72,7 @@ impl WorkDir {
                 Ok(()) => break,
                 Err(TryLockError::Error(error)) => return Err(failed(error)),
                 Err(TryLockError::WouldBlock) if attempt == 0 => {
-                    app.print_message("waiting for another import to end")
+                    app.ui.message("waiting for another import to end")
                 }
                 Err(TryLockError::WouldBlock) => tokio::time::sleep(LOCK_POLL).await,
             }

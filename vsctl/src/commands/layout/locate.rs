@@ -18,11 +18,11 @@ use vs_core::{
 };
 use vs_json::video::STATUSES;
 use vs_wire::{ChunkCheckResult, v1};
+use vsctl_terminal::{app::App, output};
 
 use crate::{
-    app::App,
     commands::{chunk, node::find::NodeConnection},
-    completion, output,
+    completion,
     tables::layout::{CHUNK_LOCATIONS, ChunkLocation, ChunkLocationRow},
 };
 
@@ -60,7 +60,7 @@ pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNK_LOCATIONS.check(&app.style)?;
 
     let (manifest, hashes) = resolve_target(&args.what, app).await?;
-    app.print_staleness(manifest.age.map(crate::app::millis));
+    app.print_staleness(manifest.age.map(vsctl_base::clock::millis));
     let mut chunks = locate_chunks(&manifest, args, app).await?;
     chunks.retain(|chunk| hashes.as_ref().is_none_or(|hashes| hashes.contains(&chunk.hash)));
     let exit = if args.check { check(manifest.asset, &mut chunks, app).await? } else { Exit::Ok };
@@ -70,7 +70,7 @@ pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
 
     let misplaced = chunks.iter().filter(|chunk| !is_on_expected_nodes(chunk)).count();
     if args.check {
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "{} of {} chunks are on the expected nodes",
             chunks.len() - misplaced,
             chunks.len()
@@ -127,7 +127,7 @@ async fn find_on_all_nodes(
     };
     let found = join_all(nodes.into_iter().map(find)).await;
     for skipped in found.iter().filter_map(|answer| answer.as_ref().err()) {
-        app.print_message(&format!("! {}", sanitize(skipped)));
+        app.ui.message(&format!("! {}", sanitize(skipped)));
     }
 
     let mut held = BTreeMap::<AssetId, HashSet<Hash>>::new();
@@ -179,11 +179,11 @@ async fn locate_chunks(
     }
 
     if args.track.as_ref().and_then(|name| manifest.track(name)).is_some_and(Track::is_derived) {
-        app.print_message("no node stores this original: it is rebuilt from the other tracks");
+        app.ui.message("no node stores this original: it is rebuilt from the other tracks");
     }
 
     if manifest.video.scheme.as_ref().is_some_and(|scheme| !scheme.tier.is_empty()) {
-        app.print_message("chunks that are in a tier are on no node, and are not listed");
+        app.ui.message("chunks that are in a tier are on no node, and are not listed");
     }
 
     let has_handoffs = has_handoffs(manifest, app).await?;
@@ -316,7 +316,7 @@ async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Resul
                 }
             }
             Err(failure) => {
-                app.print_message(&format!("node skipped: {failure}"));
+                app.ui.message(&format!("node skipped: {failure}"));
                 exit = Exit::Partial;
             }
         }

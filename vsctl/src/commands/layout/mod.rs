@@ -12,15 +12,15 @@ use vs_core::{
 };
 use vs_json::values::share;
 use vs_wire::v1;
-
-use super::node::find::fetch_nodes;
-use crate::{
+use vsctl_base::calls::fetch_nodes;
+use vsctl_terminal::{
     app::App,
     output::{self, style::Style},
-    tables::layout::{
-        BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES,
-        NodeBalanceRow, layout_nodes,
-    },
+};
+
+use crate::tables::layout::{
+    BALANCE, BalanceRow, LAYOUT, LAYOUT_NODES, LayoutNodeRow, LayoutRow, NODE_BALANCES,
+    NodeBalanceRow, layout_nodes,
 };
 
 const AFTER_HELP: &str = "\

@@ -10,9 +10,9 @@ use vs_core::{
     id::NodeId,
 };
 use vs_wire::v1::{NodeChange, NodeWish};
+use vsctl_terminal::app::App;
 
 use crate::{
-    app::App,
     commands::{move_plan::RebalancePlan, node::set::parse_weight},
     completion,
     tables::plan::REBALANCE_PLAN,

@@ -9,19 +9,19 @@ use vs_json::{
     values::non_empty,
 };
 use vs_wire::v1::{self, ChannelAction, ChatMode, StreamState};
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
+    app::App,
+    output::{self, style::Style},
+};
 
 use super::{
     sections::{section, where_to_send},
     times::{self, show_grace, show_moment},
 };
 use crate::{
-    app::App,
     completion,
-    output::{self, style::Style},
-    tables::{
-        live::{CHANNELS, KEYED_CHANNELS},
-        video::short_id,
-    },
+    tables::live::{CHANNELS, KEYED_CHANNELS},
 };
 
 const AFTER_HELP: &str = "\
@@ -184,7 +184,7 @@ async fn add(args: AddArgs, app: &App) -> anyhow::Result<()> {
     let name = sanitize(&channel.name);
     let done =
         format!("added the channel {name} ({}); its key is shown once", short_id(&channel.id));
-    app.print_change(&format!("add the channel {name}"), &done);
+    app.report_change(&format!("add the channel {name}"), &done);
     print_with_key(&channel, &key, app)
 }
 
@@ -204,7 +204,10 @@ async fn set(args: SetArgs, app: &App) -> anyhow::Result<()> {
     let channel = app.mutate(request, rpc!(live.control_channel)).await?;
 
     let name = sanitize(&channel.name);
-    app.print_change(&format!("change the channel {name}"), &format!("changed the channel {name}"));
+    app.report_change(
+        &format!("change the channel {name}"),
+        &format!("changed the channel {name}"),
+    );
     output::data(&app.style, &CHANNELS, &ChannelRow::new(&channel))
 }
 
@@ -215,7 +218,7 @@ async fn rotate_key(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
     let channel = app.mutate_long_running(request, rpc!(live.control_channel)).await?;
 
     let name = sanitize(&channel.name);
-    app.print_change(
+    app.report_change(
         &format!("give {name} a new key"),
         &format!("{name} has a new key, which is shown once"),
     );
@@ -229,12 +232,12 @@ async fn remove(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
     let ending = if is_live { ", and end its live stream" } else { "" };
     let plan = format!("remove the channel {name} with its key and its links{ending}");
     if !app.dry_run {
-        app.confirm(&format!("{plan}?")).await?;
+        app.ui.confirm(&format!("{plan}?")).await?;
     }
 
     let request = request_for(channel, ChannelAction::Remove, app);
     let removed = app.mutate_long_running(request, rpc!(live.control_channel)).await?;
-    app.print_change(&plan, &format!("removed the channel {name}; its videos stay"));
+    app.report_change(&plan, &format!("removed the channel {name}; its videos stay"));
     output::data(&app.style, &CHANNELS, &ChannelRow::new(&removed))
 }
 
@@ -256,7 +259,7 @@ fn print_with_key(channel: &v1::Channel, key: &Secret, app: &App) -> anyhow::Res
         return output::data(&app.style, &CHANNELS, &ChannelRow::new(channel));
     }
     for warning in &channel.warnings {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
 
     let row = KeyedChannelRow::new(channel, key);

@@ -5,17 +5,17 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::{
-    error::{Exit, Failure},
-    text::sanitize,
-    unit::parse_position,
-};
+use vs_core::{error::Exit, text::sanitize, unit::parse_position};
 use vs_json::live::{ChatRules, MessageRow};
 use vs_wire::v1::{self, ChatMode, moderate_chat_request::Action};
+use vsctl_base::{
+    calls::{change_chat, fetch_chat},
+    clock::millis,
+};
+use vsctl_terminal::{app::App, output};
 
 use crate::{
-    app::{App, millis},
-    completion, output,
+    completion,
     tables::live::{CHAT_RULES, MESSAGES},
 };
 
@@ -109,7 +109,7 @@ pub(crate) async fn run(command: ChatCommand, app: &App) -> anyhow::Result<Exit>
             };
             let message = app.mutate(request, rpc!(live.post_message)).await?;
 
-            app.print_change("post the message", &format!("posted message {}", message.number));
+            app.report_change("post the message", &format!("posted message {}", message.number));
             output::data(&app.style, &MESSAGES, &MessageRow::new(&message))?;
         }
         ChatCommand::Rm { video, number } => moderate(video, Action::Delete(number), app).await?,
@@ -137,27 +137,12 @@ async fn ls(video: &str, app: &App) -> anyhow::Result<()> {
     )?;
 
     if chat.mode() == ChatMode::Off {
-        app.print_message("! messages are turned off");
+        app.ui.message("! messages are turned off");
     }
     if !chat.muted.is_empty() {
-        app.print_message(&sanitize(&format!("muted: {}", chat.muted.join(", "))));
+        app.ui.message(&sanitize(&format!("muted: {}", chat.muted.join(", "))));
     }
     Ok(())
-}
-
-/// With all its messages.
-pub(crate) async fn fetch_chat(video: String, app: &App) -> Result<v1::Chat, Failure> {
-    let mut messages = Vec::<v1::ChatMessage>::new();
-    loop {
-        let after = messages.last().map_or(0, |last| last.number);
-        let request = v1::ReadChatRequest { video: video.clone(), after, viewer: None };
-        let mut page = app.query(request, rpc!(live.read_chat)).await?;
-
-        messages.append(&mut page.messages);
-        if !page.has_more {
-            return Ok(v1::Chat { messages, ..page });
-        }
-    }
 }
 
 async fn moderate(VideoName { video }: VideoName, action: Action, app: &App) -> anyhow::Result<()> {
@@ -170,15 +155,6 @@ async fn moderate(VideoName { video }: VideoName, action: Action, app: &App) -> 
     };
 
     let chat = change_chat(app.resolve_video(&video).await?, action, app).await?;
-    app.print_change(&format!("{verb} {object}"), &format!("{verb}d {object}"));
+    app.report_change(&format!("{verb} {object}"), &format!("{verb}d {object}"));
     output::data(&app.style, &CHAT_RULES, &ChatRules::new(&chat))
-}
-
-pub(crate) async fn change_chat(
-    video: String,
-    action: Action,
-    app: &App,
-) -> Result<v1::Chat, Failure> {
-    let request = v1::ModerateChatRequest { video, action: Some(action), dry_run: app.dry_run };
-    app.mutate(request, rpc!(live.moderate_chat)).await
 }

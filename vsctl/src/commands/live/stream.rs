@@ -20,6 +20,11 @@ use vs_json::{
     values::{node_name, non_empty},
 };
 use vs_wire::v1::{self, StreamAction, StreamState};
+use vsctl_base::{clock::millis, text::short_id};
+use vsctl_terminal::{
+    app::App,
+    output::{self, human, style::Style},
+};
 
 use super::{
     channel::{self, ChannelCommand},
@@ -27,14 +32,9 @@ use super::{
     times::{self, show_grace, show_moment},
 };
 use crate::{
-    app::{App, millis},
     commands::access::seen_by,
     completion,
-    output::{self, human, style::Style},
-    tables::{
-        live::{KEYED_STREAMS, STREAMS, show_state},
-        video::short_id,
-    },
+    tables::live::{KEYED_STREAMS, STREAMS, show_state},
 };
 
 const CREATE_AFTER_HELP: &str = "\
@@ -184,7 +184,7 @@ pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit>
             let request = v1::ControlStreamRequest { key_sha256: key.hash().0.into(), ..plain };
             let stream = control(request, app).await?;
             let title = sanitize(&stream.title);
-            app.print_change(
+            app.report_change(
                 &format!("give {title} a new key"),
                 &format!("{title} has a new key, which is shown once"),
             );
@@ -258,7 +258,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
     };
     let sending =
         if has_own_key { "its key is shown once" } else { "send it with the key of its channel" };
-    app.print_change(
+    app.report_change(
         &format!("schedule {title}{start}"),
         &format!("scheduled {title} ({id}){start}; {sending}"),
     );
@@ -283,7 +283,7 @@ async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow:
         at_ms => format!("starts {}", show_moment(at_ms, &app.style)),
     };
     let done = format!("{title} {start}, and waits {}", show_grace(stream.grace_ms));
-    app.print_change(&format!("change the times of {title}"), &done);
+    app.report_change(&format!("change the times of {title}"), &done);
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
 }
 
@@ -298,13 +298,13 @@ async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyho
         length.map_or("up to an hour".to_owned(), human_duration),
         sanitize(&stream.title)
     );
-    app.print_change(
+    app.report_change(
         &format!("call {what}"),
         &format!("called {what}; it ends when the publisher connects again"),
     );
     if !stream.reconnecting && !app.dry_run {
         let id = short_id(&stream.video);
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "! what is sent meanwhile is still shown and recorded: stop sending, or end the break with `vsctl live resume {id}`"
         ));
     }
@@ -318,12 +318,12 @@ async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
 
     let title = sanitize(&stream.title);
     if before.on_break {
-        app.print_change(
+        app.report_change(
             &format!("end the break in {title}"),
             &format!("ended the break in {title}"),
         );
     } else {
-        app.print_message(&format!("{title} has no break"));
+        app.ui.message(&format!("{title} has no break"));
     }
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
 }
@@ -331,11 +331,12 @@ async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
 async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Result<()> {
     let title = sanitize(&stream.title);
     if action == StreamAction::Remove && stream.state() == StreamState::Live && !app.dry_run {
-        app.confirm(&format!(
-            "end {title}, which is live with {}?",
-            counted(stream.viewers, "viewer")
-        ))
-        .await?;
+        app.ui
+            .confirm(&format!(
+                "end {title}, which is live with {}?",
+                counted(stream.viewers, "viewer")
+            ))
+            .await?;
     }
     let ended = control(request_for(&stream, action, app), app).await?;
 
@@ -349,7 +350,7 @@ async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Res
     };
     let (plan, done) =
         if action == StreamAction::End { ("end", "ended") } else { ("remove", "removed") };
-    app.print_change(
+    app.report_change(
         &format!("{plan} the stream {title}"),
         &format!("{done} the stream {title}; {recording}"),
     );
@@ -374,7 +375,7 @@ fn print_with_key(stream: &v1::Stream, key: &Secret, app: &App) -> anyhow::Resul
         return output::data(&app.style, &STREAMS, &StreamRow::new(stream));
     }
     for warning in &stream.warnings {
-        app.print_message(&format!("! {}", sanitize(warning)));
+        app.ui.message(&format!("! {}", sanitize(warning)));
     }
 
     let row = KeyedStreamRow::new(stream, key);

@@ -6,11 +6,8 @@ use jiff::{Timestamp, tz::TimeZone};
 use vs_client::cli::flags::positive_duration;
 use vs_core::unit::human_duration;
 use vs_json::live::parse_start;
-
-use crate::{
-    app::{millis, now_ms},
-    output::{human, style::Style},
-};
+use vsctl_base::clock::{millis, now_ms};
+use vsctl_terminal::output::{human, style::Style};
 
 /// Reads a start as a wall time. `none` is 0, as on the wire.
 pub(super) fn start_ms(text: &str) -> Result<u64, String> {

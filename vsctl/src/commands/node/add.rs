@@ -10,28 +10,27 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     state::NodeState,
-    text::sanitize,
+    text::{sanitize, shell_quote},
     unit::human_duration,
 };
 use vs_wire::{
     JobKind, WorkStatus,
     v1::{self, NodeChange},
 };
+use vsctl_base::{calls::fetch_nodes, clock::millis};
+use vsctl_terminal::app::App;
 
 use super::{
     drain::{REBALANCE_HINT, WaitArgs, move_summary, output_schema, write_result},
-    find::fetch_nodes,
     set::parse_weight,
 };
 use crate::{
-    app::{App, millis},
     commands::{
         job::{self, POLL_INTERVAL, update_progress},
         move_plan::RebalancePlan,
         rebalance,
     },
     completion,
-    output::human::shell_quote,
     tables::node::MoveStats,
 };
 
@@ -100,16 +99,16 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     if !args.wait.waits() {
         let message = || format!("✓ {node} is added; its share of the data is moving to it\n");
         write_result(&info, None, &MoveStats::default(), app, message)?;
-        app.print_message(REBALANCE_HINT);
+        app.ui.message(REBALANCE_HINT);
         return Ok(Exit::Ok);
     }
 
-    app.set_interrupt_message(Some(
+    app.ui.set_interrupt_message(Some(
         "interrupted; the move goes on: vsctl rebalance status".to_owned(),
     ));
     let epoch = wait_until_in_layout(&info, changed_at, app).await?;
     wait_until_moved(node, epoch, app).await?;
-    app.set_interrupt_message(None);
+    app.ui.set_interrupt_message(None);
 
     let moved = MoveStats {
         took_ms: millis(began.elapsed()),
@@ -141,7 +140,7 @@ async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Fa
         }
 
         if !is_announced {
-            app.print_message(&format!("waiting for {} to join", sanitize(addr)));
+            app.ui.message(&format!("waiting for {} to join", sanitize(addr)));
             is_announced = true;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -225,7 +224,7 @@ async fn wait_until_in_layout(
         }
 
         if !is_announced {
-            app.print_message(&format!("waiting for a layout with {node}"));
+            app.ui.message(&format!("waiting for a layout with {node}"));
             is_announced = true;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -234,7 +233,7 @@ async fn wait_until_in_layout(
 
 /// Waits until all data is where this layout or a later one has it.
 async fn wait_until_moved(node: NodeId, epoch: u64, app: &App) -> Result<(), Failure> {
-    let reporter = app.progress_reporter();
+    let reporter = app.ui.progress_reporter();
     let task = reporter.task(&node.to_string());
     loop {
         let status = rebalance::fetch_status(app).await?;

@@ -11,24 +11,25 @@ use vs_core::{
     unit::human_duration,
 };
 use vs_wire::v1::{self, NodeWish};
-
-use super::find::fetch_nodes;
-use crate::{
+use vsctl_base::{calls::fetch_nodes, text::short_id};
+use vsctl_terminal::{
     app::App,
-    commands::{
-        job::{exit_code, move_stats, wait_for_job},
-        move_plan::RebalancePlan,
-    },
-    completion,
     output::{
         self,
         human::{self, group_digits},
         schema::Schema,
     },
+};
+
+use crate::{
+    commands::{
+        job::{exit_code, move_stats, wait_for_job},
+        move_plan::RebalancePlan,
+    },
+    completion,
     tables::{
         node::{MoveStats, NODE_MOVES, NodeMoveRow},
         plan::REBALANCE_PLAN,
-        video::short_id,
     },
 };
 
@@ -170,7 +171,7 @@ pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exi
         return write_unmoved(&info, format!("{node} is not draining: nothing to change\n"), app);
     }
     write_unmoved(&info, format!("✓ {node} takes data again\n"), app)?;
-    app.print_message(REBALANCE_HINT);
+    app.ui.message(REBALANCE_HINT);
     Ok(Exit::Ok)
 }
 
@@ -207,7 +208,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 
     let info = expected.node.unwrap_or_default();
     let named = format!("{node} ({})", sanitize(&info.addr));
-    app.confirm(&format!("remove {named} for good?")).await?;
+    app.ui.confirm(&format!("remove {named} for good?")).await?;
 
     // The node may be the only endpoint, and answers no more once it is removed.
     let others = fetch_nodes(app).await?.into_iter().filter(|other| !other.is_removed());
@@ -223,8 +224,8 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     // Without a job, the node was removed at once.
     write_unmoved(&info, format!("✓ removed {named}\n"), app)?;
     if lost {
-        app.print_message("  watch the repair: vsctl repair status");
-        app.print_message(
+        app.ui.message("  watch the repair: vsctl repair status");
+        app.ui.message(
             "  if its disks turn up, take it back with its chunks: run `vsd rejoin` on that \
              machine",
         );
@@ -262,7 +263,7 @@ async fn wait_and_report(
         write_result(info, Some(job), &MoveStats::default(), app, || {
             format!("✓ {node} will be {done} by {job}\n")
         })?;
-        app.print_message(&format!("  watch it: vsctl job watch {job}"));
+        app.ui.message(&format!("  watch it: vsctl job watch {job}"));
         return Ok(Exit::Ok);
     }
 

@@ -5,10 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
-use vs_client::{
-    connect::{Client, chunk::ChunkClient},
-    rpc,
-};
+use vs_client::connect::{Client, chunk::ChunkClient};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -16,11 +13,10 @@ use vs_core::{
 };
 use vs_json::cluster::NodeRow;
 use vs_wire::v1;
+use vsctl_base::{calls::fetch_nodes, clock::millis};
+use vsctl_terminal::app::App;
 
-use crate::{
-    app::{App, millis},
-    completion,
-};
+use crate::completion;
 
 /// How long a node may take to answer a ping.
 pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(2);
@@ -86,12 +82,6 @@ impl NodeConnection {
         let answer = app.call_node("ListNodes", self.client.admin().list_nodes(request)).await?;
         Ok(answer.items.iter().find(|info| info.id == self.node.0).map_or(0, |info| info.chunks))
     }
-}
-
-/// All nodes, by a stale read: addresses rarely change, and are needed without a quorum too.
-pub(crate) async fn fetch_nodes(app: &App) -> Result<Vec<v1::NodeInfo>, Failure> {
-    let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    Ok(app.query(request, rpc!(admin.list_nodes)).await?.items)
 }
 
 /// The node with this id, or a failure that lists all nodes.

@@ -11,11 +11,11 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{error::Exit, id::NodeId};
 use vs_wire::v1;
+use vsctl_terminal::{app::App, output};
 
 use super::{access::token, last_known::or_last_known};
 use crate::{
-    app::App,
-    completion, output,
+    completion,
     tables::node::{NODES, age_of_figures},
 };
 use find::rows_with_latency;
@@ -113,7 +113,7 @@ async fn ls(all: bool, consistency: i32, app: &App) -> anyhow::Result<()> {
     if let Some(ages) =
         age_of_figures(&answer.items, answer.age_ms).filter(|_| app.style.is_for_people())
     {
-        app.print_message(&ages);
+        app.ui.message(&ages);
     }
     Ok(())
 }
@@ -121,7 +121,7 @@ async fn ls(all: bool, consistency: i32, app: &App) -> anyhow::Result<()> {
 async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {
     let request = v1::HideNodeRequest { node: node.0, dry_run: app.dry_run };
     app.query(request, rpc!(operations.hide_node)).await?;
-    app.print_change(
+    app.report_change(
         &format!("hide {node}"),
         &format!("{node} is hidden; `vsctl node ls --all` lists it"),
     );

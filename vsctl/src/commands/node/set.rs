@@ -9,13 +9,15 @@ use vs_core::{
 };
 use vs_json::cluster::NodeRow;
 use vs_wire::v1::{self, NodeChange};
+use vsctl_terminal::{
+    app::App,
+    output::{self, human::text},
+};
 
 use super::drain::REBALANCE_HINT;
 use crate::{
-    app::App,
     commands::move_plan::RebalancePlan,
     completion,
-    output::{self, human::text},
     tables::{node::NODES, plan::REBALANCE_PLAN},
 };
 
@@ -98,7 +100,7 @@ pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
         }
     })?;
     if answer.changed {
-        app.print_message(REBALANCE_HINT);
+        app.ui.message(REBALANCE_HINT);
     }
     Ok(Exit::Ok)
 }

@@ -14,16 +14,19 @@ use vs_core::{
 };
 use vs_json::cluster::MemberRow;
 use vs_wire::v1;
-
-use super::find::{PING_TIMEOUT, fetch_nodes, find_member, find_node, rows_with_latency};
-use crate::{
+use vsctl_base::calls::fetch_nodes;
+use vsctl_terminal::{
     app::App,
-    completion,
     output::{
         self,
         human::{self, comma_separated, text},
         style::Style,
     },
+};
+
+use super::find::{PING_TIMEOUT, find_member, find_node, rows_with_latency};
+use crate::{
+    completion,
     tables::node::{
         NODE_DETAIL, NodeDetailRow, PINGS, PingRow, show_chunks, show_disk, show_latency,
     },

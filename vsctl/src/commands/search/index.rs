@@ -11,13 +11,10 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1::{self, IndexState};
+use vsctl_base::calls::fetch_nodes;
+use vsctl_terminal::{app::App, output};
 
-use crate::{
-    app::App,
-    commands::node::find::fetch_nodes,
-    output,
-    tables::search::{INDEXES, IndexRow},
-};
+use crate::tables::search::{INDEXES, IndexRow};
 
 /// An outside engine refuses requests for a moment while it starts the shards of an index.
 const ENGINE_FAILURE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -60,7 +57,7 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
         } else {
             "building the search index\n  watch it: vsctl search-index status"
         };
-        app.print_change("build the search index again", done);
+        app.report_change("build the search index again", done);
         if app.style.is_for_people() {
             return Ok(Exit::Ok);
         }
@@ -70,7 +67,7 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
     output::list(&app.style, &INDEXES, &Vec::from_iter(indexes.iter().map(IndexRow::new)), None)?;
     if app.style.is_for_people() {
         for index in indexes.iter().filter(|index| !index.error.is_empty()) {
-            app.print_message(&sanitize(&format!("! {}: {}", NodeId(index.node), index.error)));
+            app.ui.message(&sanitize(&format!("! {}: {}", NodeId(index.node), index.error)));
         }
     }
     Ok(Exit::Ok)

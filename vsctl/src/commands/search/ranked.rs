@@ -9,18 +9,15 @@ use vs_core::{
 };
 use vs_json::query::PageToken;
 use vs_wire::v1;
+use vsctl_base::text::short_id;
+use vsctl_terminal::{app::App, output};
 
 use crate::{
-    app::App,
     commands::{
         ls::{self, LsArgs},
         posters,
     },
-    output,
-    tables::{
-        search::{FOUND_VIDEOS, FoundRow},
-        video::short_id,
-    },
+    tables::search::{FOUND_VIDEOS, FoundRow},
 };
 
 pub(crate) const AFTER_HELP: &str = "\
@@ -51,7 +48,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     };
     app.print_staleness(found.age_ms);
     if !found.notice.is_empty() {
-        app.print_message(&format!("! {}", sanitize(&found.notice)));
+        app.ui.message(&format!("! {}", sanitize(&found.notice)));
     }
 
     let next = found.next_offset(offset).map(|next| PageToken::at_offset(next).to_text());
@@ -101,12 +98,12 @@ async fn fetch(
 
 fn print_advice(found: &v1::BrowseResponse, app: &App) {
     let Some(first) = found.videos().next() else {
-        return app.print_message("no video matches; try fewer words, no quotes, or no filter");
+        return app.ui.message("no video matches; try fewer words, no quotes, or no filter");
     };
     // The table may have cut the excerpt short.
     if let Some(moment) = &first.best_moment {
         let short_id = short_id(&first.id);
-        app.print_message(&format!(
+        app.ui.message(&format!(
             "“{}”\n  play it: vsplay {short_id} --start {}",
             sanitize(&moment.excerpt),
             format_length(moment.start_ms / 1_000 * 1_000)

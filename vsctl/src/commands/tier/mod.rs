@@ -2,7 +2,6 @@
 //!
 //! Backups in a bucket share the modules `key_file` and `options`.
 
-pub(super) mod key_file;
 pub(super) mod options;
 pub(super) mod policy;
 pub(super) mod scrub;
@@ -23,18 +22,17 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1;
-
-use self::{
-    key_file::KeyFile,
-    options::{NewBucketOptions, settings_for_nodes},
-    scrub::fetch_tiers,
-    snapshot::SnapshotArgs,
-};
-use crate::{
+use vsctl_base::{calls::fetch_tiers, key_file::KeyFile};
+use vsctl_terminal::{
     app::App,
     output::{self, human},
-    tables::tier::{TIERS, TierRow},
 };
+
+use self::{
+    options::{NewBucketOptions, settings_for_nodes},
+    snapshot::SnapshotArgs,
+};
+use crate::tables::tier::{TIERS, TierRow};
 
 const ADD_AFTER_HELP: &str = "\
 Examples:
@@ -155,7 +153,7 @@ fn list(tiers: &[v1::Tier], app: &App) -> anyhow::Result<Exit> {
 }
 
 fn print_warnings(tier: &v1::Tier, app: &App) {
-    let warn = |text: &str| app.print_message(&sanitize(&format!("! {}: {text}", tier.name)));
+    let warn = |text: &str| app.ui.message(&sanitize(&format!("! {}: {text}", tier.name)));
     if !tier.error.is_empty() {
         warn(&tier.error);
     } else if !tier.scrub_error.is_empty() {
@@ -189,7 +187,7 @@ async fn add(args: AddArgs, app: &App) -> Result<v1::Tier, Failure> {
     let request = v1::TierSettings { dry_run: app.dry_run, ..trial };
     let tier = app.mutate_long_running(request, rpc!(tiers.add_tier)).await?;
     let name = sanitize(&tier.name);
-    app.print_change(
+    app.report_change(
         &format!("add tier {name} in {place}"),
         &format!("added tier {name} in {place}\n  move a video there: vsctl redundancy set ID tier:{name}"),
     );
@@ -273,10 +271,10 @@ async fn confirm_claim(planned: &v1::Tier, app: &App) -> Result<(), Failure> {
     }
 
     if app.dry_run {
-        app.print_plan(&format!("plan: {what}"));
+        app.ui.plan(&format!("plan: {what}"));
         return Ok(());
     }
-    app.confirm(&format!("{what}, for good?")).await
+    app.ui.confirm(&format!("{what}, for good?")).await
 }
 
 async fn give_up(name: String, app: &App) -> Result<v1::Tier, Failure> {
@@ -285,11 +283,11 @@ async fn give_up(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let videos = counted(tier.stored.unwrap_or_default().videos, "video");
 
     if !app.dry_run {
-        app.confirm(&format!("mark {videos} as damaged?")).await?;
+        app.ui.confirm(&format!("mark {videos} as damaged?")).await?;
         let request = v1::TierRequest { dry_run: false, ..trial };
         tier = app.mutate_long_running(request, rpc!(tiers.give_up_tier)).await?;
     }
-    app.print_change(
+    app.report_change(
         &format!("mark {videos} as damaged"),
         &format!("marked {videos} as damaged\n  now restore a backup, or upload the files again"),
     );
@@ -301,12 +299,12 @@ async fn remove(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let tier = app.mutate_long_running(request, rpc!(tiers.remove_tier)).await?;
     print_done("remove", "removed", &tier, app);
     if !tier.error.is_empty() {
-        app.print_message(&sanitize(&format!("! its objects stay in the bucket: {}", tier.error)));
+        app.ui.message(&sanitize(&format!("! its objects stay in the bucket: {}", tier.error)));
     }
     Ok(tier)
 }
 
 fn print_done(verb: &str, past: &str, tier: &v1::Tier, app: &App) {
     let name = sanitize(&tier.name);
-    app.print_change(&format!("{verb} tier {name}"), &format!("{past} tier {name}"));
+    app.report_change(&format!("{verb} tier {name}"), &format!("{past} tier {name}"));
 }

@@ -6,9 +6,8 @@ use clap::Args;
 use vs_client::s3::options::StoreOptions;
 use vs_core::{bucket::Place, error::Failure};
 use vs_wire::v1;
-
-use super::key_file::KeyFile;
-use crate::app::App;
+use vsctl_base::key_file::KeyFile;
+use vsctl_terminal::app::App;
 
 /// The settings for the nodes. They cannot renew temporary credentials, which is worth a warning.
 pub(crate) fn settings_for_nodes(
@@ -17,7 +16,7 @@ pub(crate) fn settings_for_nodes(
 ) -> Result<v1::BucketSettings, Failure> {
     let settings = store.to_wire()?;
     if settings.credentials.as_ref().is_some_and(|credentials| credentials.token.is_some()) {
-        app.print_message(
+        app.ui.message(
             "! these credentials have a session token, so they expire, and the nodes cannot renew \
              them; use credentials without one",
         );

@@ -6,8 +6,9 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1;
+use vsctl_terminal::{app::App, output::human};
 
-use crate::{app::App, output::human, tables::tier::requests};
+use crate::tables::tier::requests;
 
 const SETTINGS: [&str; 3] = ["tier.auto", "tier.after", "tier.full_percent"];
 

@@ -8,20 +8,10 @@ use vs_core::{
     text::{counted, sanitize},
 };
 use vs_wire::v1::{self, scrub_tier_request::Action};
-
-use crate::{app::App, output::human};
+use vsctl_base::calls::fetch_tiers;
+use vsctl_terminal::{app::App, output::human};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-
-/// An earlier release does not know the call, and has no tiers.
-pub(crate) async fn fetch_tiers(app: &App) -> Result<Vec<v1::Tier>, Failure> {
-    match app.query(v1::ListTiersRequest {}, rpc!(tiers.list_tiers)).await {
-        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
-            Ok(Vec::new())
-        }
-        listed => Ok(listed?.items),
-    }
-}
 
 /// A pass that runs goes on, since what it has read was paid for.
 pub(crate) async fn start(tiers: &[v1::Tier], app: &App) -> Result<(), Failure> {
@@ -30,7 +20,7 @@ pub(crate) async fn start(tiers: &[v1::Tier], app: &App) -> Result<(), Failure> 
         control(tier, Action::Start, app).await?;
         let size = human::bytes(&app.style, tier.stored.unwrap_or_default().bytes);
         let what = sanitize(&format!("{size} from tier {}, at tier.scrub_rate", tier.name));
-        app.print_change(&format!("read {what}"), &format!("reading {what}"));
+        app.report_change(&format!("read {what}"), &format!("reading {what}"));
     }
     Ok(())
 }
@@ -67,13 +57,13 @@ pub(crate) fn print_status(tiers: &[v1::Tier], app: &App) {
             v1::Tier { is_scrubbing: true, .. } => "running",
             _ => "idle",
         };
-        app.print_message(&sanitize(&format!("the scrub of tier {} is {state}", tier.name)));
+        app.ui.message(&sanitize(&format!("the scrub of tier {} is {state}", tier.name)));
     }
 }
 
 fn print_done(verb: &str, past: &str, tier: &v1::Tier, app: &App) {
     let what = sanitize(&format!("the scrub of tier {}", tier.name));
-    app.print_change(&format!("{verb} {what}"), &format!("{past} {what}"));
+    app.report_change(&format!("{verb} {what}"), &format!("{past} {what}"));
 }
 
 async fn control(tier: &v1::Tier, action: Action, app: &App) -> Result<v1::Tier, Failure> {
@@ -96,7 +86,7 @@ pub(crate) async fn await_end(tiers: &[v1::Tier], app: &App) -> Result<Vec<v1::T
 
             let error = if tier.error.is_empty() { &tier.scrub_error } else { &tier.error };
             if !error.is_empty() && *error != told_error {
-                app.print_message(&sanitize(&format!("! waiting for tier {}: {error}", tier.name)));
+                app.ui.message(&sanitize(&format!("! waiting for tier {}: {error}", tier.name)));
                 told_error.clone_from(error);
             }
             tokio::time::sleep(POLL_INTERVAL).await;

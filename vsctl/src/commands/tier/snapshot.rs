@@ -10,9 +10,8 @@ use vs_core::{
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
-
-use super::{key_file::KeyFile, scrub::fetch_tiers};
-use crate::app::App;
+use vsctl_base::{calls::fetch_tiers, key_file::KeyFile};
+use vsctl_terminal::app::App;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -52,7 +51,7 @@ pub(super) async fn run(args: SnapshotArgs, app: &App) -> Result<v1::Tier, Failu
     let mut tier = app.query(trial.clone(), rpc!(tiers.snapshot_tier)).await?;
     if let Some(key) = key {
         if !key_id.is_empty() && key.key().id().to_string() != key_id && !app.dry_run {
-            app.confirm(&sanitize(&format!(
+            app.ui.confirm(&sanitize(&format!(
                 "this is not the key {key_id}; use it instead, so that the old one opens no new snapshot?"
             )))
             .await?;
@@ -66,7 +65,7 @@ pub(super) async fn run(args: SnapshotArgs, app: &App) -> Result<v1::Tier, Failu
     }
 
     let name = sanitize(&tier.name);
-    app.print_change(
+    app.report_change(
         &format!("write a snapshot to tier {name}"),
         &format!(
             "wrote a snapshot to tier {name}\n  to recover the library from it: {}",
@@ -89,7 +88,9 @@ fn recovery_command(bucket: &v1::BucketInfo) -> String {
 }
 
 async fn await_written(name: &str, app: &App) -> Result<v1::Tier, Failure> {
-    app.set_interrupt_message(Some("interrupted; the leader still writes the snapshot".to_owned()));
+    app.ui.set_interrupt_message(Some(
+        "interrupted; the leader still writes the snapshot".to_owned(),
+    ));
     loop {
         let tier = find(name, app).await?;
         let snapshots = tier.snapshots.clone().unwrap_or_default();

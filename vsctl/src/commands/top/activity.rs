@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use vs_core::{id::NodeId, unit::human_bytes};
 use vs_wire::v1;
-
-use crate::output::{human::NOTHING, table::shorten};
+use vsctl_terminal::output::{human::NOTHING, table::shorten};
 
 /// The bars of a graph, in eighths of a line.
 pub(super) const BARS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];

@@ -3,7 +3,6 @@
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
-
 use vs_client::{cli::OutputFormat, connect::FailoverClient, rpc};
 use vs_core::{
     error::Failure,
@@ -17,23 +16,26 @@ use vs_json::{
     video::VideoRow,
 };
 use vs_wire::v1;
+use vsctl_base::{clock::now_ms, text::short_id};
+use vsctl_terminal::{
+    app::App,
+    output::{self, human, style::Style},
+};
 
 use super::{
     activity::ActivityHistory,
     screen::{PANES, Pane, Screen},
 };
 use crate::{
-    app::{App, now_ms},
     commands::{
         live::stream::fetch_streams, logs::insert_incidents, node::find::rows_with_latency,
         status::show_quorum,
     },
-    output::{self, human, style::Style},
     tables::{
         cluster::MEMBERS,
         job::JOBS,
         node::{NODES, age_of_figures},
-        video::{VIDEOS, short_id},
+        video::VIDEOS,
     },
 };
 

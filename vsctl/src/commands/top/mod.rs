@@ -18,8 +18,8 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
+use vsctl_terminal::{app::App, output, vsplay};
 
-use crate::{app::App, output, vsplay};
 use activity::ActivityHistory;
 use fetch::fetch;
 use screen::{Focus, PANES, VIDEO_PANE};

@@ -14,9 +14,9 @@ use vs_core::{
     text::{counted, sanitize},
     unit::human_duration,
 };
+use vsctl_terminal::output::{self, table::shorten};
 
 use super::activity::{ActivityHistory, BARS};
-use crate::output::{self, table::shorten};
 
 /// The panes, in the order of the screen and of their keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

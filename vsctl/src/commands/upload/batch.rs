@@ -19,24 +19,28 @@ use vs_core::{
     text::sanitize,
     unit::human_bytes,
 };
-
-use super::{
-    files::{Input, InputResult},
-    one_file::{
-        DUPLICATE, TransferOptions, UPLOAD_OUTCOMES, UploadOutcome, UploadOutcomeRow, upload_file,
-    },
-    options::{Redundancy, VideoOptions},
-    resume::{delete_finished, records_of_other_clusters},
-    skipped::SkippedFiles,
-    source::FileSource,
-    turn::Turn,
-};
-use crate::{
-    app::{App, command_line_without, exit_for_batch},
-    commands::access::seen_by,
+use vsctl_base::text::short_id;
+use vsctl_terminal::{
+    app::{App, exit_for_batch},
     output,
-    tables::video::short_id,
+    ui::command_line_without,
 };
+use vsctl_transfer::{
+    scan::{
+        files::{Input, InputResult},
+        skipped::SkippedFiles,
+    },
+    upload::{
+        one_file::{DUPLICATE, TransferOptions, UploadOutcome, upload_file},
+        options::{Redundancy, VideoOptions},
+        resume::{delete_finished, records_of_other_clusters},
+        source::FileSource,
+        turn::Turn,
+    },
+};
+
+use super::outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary};
+use crate::commands::access::seen_by;
 
 /// Rejects files that cannot be uploaded, before the cluster is asked.
 pub(crate) fn validate_input(input: InputResult) -> InputResult {
@@ -63,7 +67,7 @@ pub(crate) fn print_upload_plan(
         };
         match described {
             Ok(text) => {
-                app.print_plan(&format!(
+                app.ui.plan(&format!(
                     "plan: upload {}, redundancy {}",
                     sanitize(&text),
                     options.redundancy
@@ -122,7 +126,7 @@ impl Batch {
     pub(crate) async fn run(&self, inputs: Vec<InputResult>, app: &App) -> anyhow::Result<Exit> {
         self.check_same_cluster(&inputs, app)?;
 
-        let reporter = app.progress_reporter();
+        let reporter = app.ui.progress_reporter();
         let total = inputs.len();
         let stop = AtomicBool::new(false);
         let upload = async |(input, turn): (InputResult, Turn)| {
@@ -157,7 +161,7 @@ impl Batch {
         let note_progress = |result: &BatchResult| {
             if total > 1 {
                 let summary = self.summary(result, total);
-                app.set_interrupt_message(Some(format!(
+                app.ui.set_interrupt_message(Some(format!(
                     "interrupted; {summary}\nresume with: {again}"
                 )));
             }
@@ -181,7 +185,7 @@ impl Batch {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
         if total > 1 || !self.skipped.is_empty() {
-            app.print_message(&self.summary(&result, total));
+            app.ui.message(&self.summary(&result, total));
         }
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
         seen_by::print_for_videos(&ids, app).await;
@@ -279,10 +283,10 @@ impl Batch {
         }
 
         for warning in &row.warnings {
-            app.print_message(&sanitize(&format!("! {}: {warning}", row.path)));
+            app.ui.message(&sanitize(&format!("! {}: {warning}", row.path)));
         }
         for notice in &row.notices {
-            app.print_message(&sanitize(&format!("note: {notice}")));
+            app.ui.message(&sanitize(&format!("note: {notice}")));
         }
         let redundancy = &self.transfer.options.redundancy;
         if row.deduplicated
@@ -290,7 +294,7 @@ impl Batch {
             && let Some(id) = &row.video_id
         {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
-            app.print_message(&format!(
+            app.ui.message(&format!(
                 "! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"
             ));
         }
@@ -301,12 +305,15 @@ impl Batch {
                 output::append(&app.style, &UPLOAD_OUTCOMES, &[row])
             }
             OutputFormat::Table if app.style.columns.is_empty() && outcome.failure.is_none() => {
-                output::write_sentences(&app.style, &format!("{}\n", outcome.summary(&app.style)))?;
+                output::write_sentences(
+                    &app.style,
+                    &format!("{}\n", summary(outcome, &app.style)),
+                )?;
                 if !row.sidecars.is_empty() {
-                    app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
+                    app.ui.message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
                 }
                 if let Some(id) = row.video_id.filter(|_| row.status == Some("ready")) {
-                    app.print_message(&format!("  play: vsplay {}", short_id(&id)));
+                    app.ui.message(&format!("  play: vsplay {}", short_id(&id)));
                 }
                 Ok(())
             }

@@ -17,14 +17,14 @@ use vs_core::{
     unit::human_bytes,
 };
 use vs_wire::v1;
-
-use super::{
-    discs::dvd::Dvd,
-    files::Input,
-    options::{Redundancy, VideoOptions},
-    source::FileSource,
+use vsctl_terminal::{app::App, output::human};
+use vsctl_transfer::{
+    scan::{discs::dvd::Dvd, files::Input},
+    upload::{
+        options::{Redundancy, VideoOptions},
+        source::FileSource,
+    },
 };
-use crate::{app::App, output::human};
 
 /// The number of files that are probed. The forecast extrapolates from them to the rest.
 const SAMPLE_FILES: usize = 100;
@@ -234,25 +234,21 @@ pub(super) async fn print(
     let additions = sampled.fold(Additions::default(), Additions::plus).scaled_to(file_bytes);
 
     let target = timeout(LIBRARY_TIMEOUT, Target::ask(app)).await.ok().flatten();
-    app.print_plan(&format!(
+    app.ui.plan(&format!(
         "forecast, if the library has none of these {}:",
         counted(files.len(), "file")
     ));
     if target.is_none() {
-        app.print_plan(
-            "  the library does not answer, so this is for one with the default settings",
-        );
+        app.ui.plan("  the library does not answer, so this is for one with the default settings");
     }
     if additions.is_none() {
-        app.print_plan(
-            "  renditions are not counted, because ffprobe is missing or has read no file",
-        );
+        app.ui.plan("  renditions are not counted, because ffprobe is missing or has read no file");
     }
 
     let additions = additions.unwrap_or(Additions { file_bytes, ..Additions::default() });
     let rate = bytes_per_s.unwrap_or(u64::MAX).min(USUAL_BYTES_PER_S);
     for line in lines(additions, &target.unwrap_or(Target::USUAL), &options.redundancy, rate) {
-        app.print_plan(&format!("  {line}"));
+        app.ui.plan(&format!("  {line}"));
     }
 }
 

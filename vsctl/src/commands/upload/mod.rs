@@ -1,34 +1,10 @@
 //! `vsctl upload`: sends files to the cluster, and resumes interrupted uploads.
-//!
-//! Invariants:
-//! - The server's offset counts: after an interruption, sending continues from there.
-//! - An upload is not finished if its file has changed meanwhile.
-//! - The server always gets the length of a file to compare, and the SHA-256 whenever it is known.
 
-mod append;
 pub(crate) mod batch;
-mod beside;
-mod content;
-mod details;
-mod discs;
-mod duplicate;
-pub(crate) mod files;
-mod fill_in;
+pub(crate) mod flags;
 mod forecast;
-pub(crate) mod healable;
-pub(crate) mod limits;
-mod live_photo;
-pub(crate) mod naming;
-pub(crate) mod one_file;
-pub(crate) mod options;
-pub(crate) mod resume;
-pub(crate) mod send;
+pub(crate) mod outcome;
 pub(crate) mod session;
-pub(super) mod sidecars;
-mod skipped;
-pub(crate) mod source;
-pub(crate) mod spelling;
-pub(crate) mod turn;
 mod watch;
 
 use std::{
@@ -40,19 +16,23 @@ use std::{
 
 use clap::{ArgAction, Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{
-    error::{ErrorCode, Exit, Failure},
-    library::folder::{FOLDER_TAG, FolderPath},
+use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_library::folder::{FOLDER_TAG, FolderPath};
+use vsctl_base::calls::find_cluster;
+use vsctl_terminal::app::App;
+use vsctl_transfer::{
+    scan::files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs},
+    upload::{
+        beside,
+        limits::RateLimiter,
+        one_file::TransferOptions,
+        options::{OnDuplicate, Redundancy, VideoOptions},
+        spelling::existing_spelling,
+    },
 };
-use vs_json::values::non_empty;
 
-use crate::{app::App, completion};
+use crate::completion;
 use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
-use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs};
-use limits::RateLimiter;
-use one_file::{TransferOptions, UPLOAD_OUTCOMES};
-use options::{OnDuplicate, Redundancy, TransferArgs, VideoOptions};
-use spelling::existing_spelling;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -124,7 +104,7 @@ pub(crate) struct UploadArgs {
     #[arg(long)]
     no_resume: bool,
     /// Known bytes: skip, new or error
-    #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
+    #[arg(long, value_name = "WHAT", value_parser = flags::on_duplicate_parser(), default_value = "skip")]
     #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
     /// Read known bytes now; replace them if that fails
@@ -168,7 +148,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     };
     let unfinished = found.unfinished_warnings(std::time::Duration::ZERO);
     for warning in unfinished.chain(found.warnings.iter().cloned()) {
-        app.print_message(&format!("! {warning}"));
+        app.ui.message(&format!("! {warning}"));
     }
     let FoundFiles { inputs, skipped, .. } = found;
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
@@ -203,7 +183,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
             beside::base_folder(&inputs, &args.paths, options.private, app).await?;
     }
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
-        app.print_message(
+        app.ui.message(
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the \
              first video",
         );
@@ -261,23 +241,6 @@ impl UploadArgs {
             None => Ok(()),
         }
     }
-}
-
-/// Returns the id of the cluster, or its endpoints if it does not answer. From then on this command
-/// sends to no other cluster, and may use all nodes of this one.
-pub(crate) async fn find_cluster(app: &App) -> Result<String, Failure> {
-    let status = match app.stale_status().await {
-        Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
-        // If the cluster does not answer, the upload itself reports that.
-        status => status.unwrap_or_default(),
-    };
-
-    if let Ok(id) = status.cluster_id.parse() {
-        app.connector().expect_cluster(id);
-    }
-    let nodes = status.nodes.iter().filter(|node| !node.is_removed() && status.nodes.len() > 1);
-    app.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));
-    Ok(non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")))
 }
 
 /// Opens and empties the file before anything is sent, so that a failure is known early and old ids

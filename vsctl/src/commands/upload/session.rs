@@ -15,19 +15,23 @@ use vs_core::{
 };
 use vs_json::{values::non_empty, video::SessionRow};
 use vs_wire::v1;
+use vsctl_base::text::short_id;
+use vsctl_terminal::{app::App, output};
+use vsctl_transfer::{
+    scan::files::{FolderOptions, collect_inputs},
+    upload::{
+        limits::RateLimiter,
+        one_file::TransferOptions,
+        options::{OnDuplicate, Redundancy, VideoOptions},
+    },
+};
 
 use super::{
     batch::{Batch, print_upload_plan},
-    files::{FolderOptions, collect_inputs},
-    limits::RateLimiter,
-    one_file::{TransferOptions, UPLOAD_OUTCOMES},
-    options::{OnDuplicate, Redundancy, TransferArgs, VideoOptions},
+    flags::TransferArgs,
+    outcome::UPLOAD_OUTCOMES,
 };
-use crate::{
-    app::App,
-    completion, output,
-    tables::video::{SESSIONS, short_id},
-};
+use crate::{completion, tables::video::SESSIONS};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -104,7 +108,7 @@ async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     let rows: Vec<_> = join_all(sessions).await.iter().map(SessionRow::new).collect();
     output::list(&app.style, &SESSIONS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
-        app.print_message("no uploads in flight");
+        app.ui.message("no uploads in flight");
     }
     Ok(Exit::Ok)
 }
@@ -169,7 +173,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     if app.dry_run {
         let done = human_bytes(session.durable_offset);
         let id = short_id(&session.upload);
-        app.print_plan(&format!("plan: resume {id} from {done}"));
+        app.ui.plan(&format!("plan: resume {id} from {done}"));
         return print_upload_plan(inputs, &options, app);
     }
 
@@ -232,7 +236,7 @@ async fn cancel(args: CancelArgs, app: &App) -> anyhow::Result<Exit> {
             sanitize(&session.file_name),
             short_id(&session.upload)
         );
-        app.print_change(&format!("cancel {upload}"), &format!("cancelled {upload}"));
+        app.report_change(&format!("cancel {upload}"), &format!("cancelled {upload}"));
     } else {
         output::item(&app.style, &SESSIONS, &SessionRow::new(&session), |_, _| String::new())?;
     }

@@ -7,11 +7,10 @@ use std::{
 };
 
 use vs_core::error::Failure;
-
-use crate::{
-    app::App,
-    commands::upload::{
-        files::Input,
+use vsctl_terminal::app::App;
+use vsctl_transfer::{
+    scan::files::Input,
+    upload::{
         healable::fetch_healable,
         one_file::{TransferOptions, upload_file},
         options::{OnDuplicate, Redundancy},
@@ -70,7 +69,7 @@ pub(super) async fn repair(
         &input,
         &Turn::first(false),
         &transfer,
-        &app.progress_reporter(),
+        &app.ui.progress_reporter(),
         app,
     ))
     .await;

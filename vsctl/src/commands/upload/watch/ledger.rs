@@ -14,8 +14,7 @@ use serde::{Deserialize, Serialize};
 use vs_client::cli::config_file::state_dir;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
-
-use crate::commands::upload::source::FileVersion;
+use vsctl_transfer::upload::source::FileVersion;
 
 /// One state of one file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -29,21 +29,24 @@ use vs_core::{
     text::sanitize,
 };
 use vs_wire::v1;
+use vsctl_terminal::app::App;
+use vsctl_transfer::{
+    scan::{
+        files::{FolderOptions, Input, find_inputs},
+        sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
+    },
+    upload::{
+        fill_in::{fill_in, mark_as_watched},
+        one_file::upload_file,
+        resume::delete_finished,
+        source::{FileSource, is_open_for_writing},
+        turn::Turn,
+    },
+};
 
 use self::healing::Healer;
-use super::{
-    batch::Batch,
-    files::{FolderOptions, Input, find_inputs},
-    fill_in::{fill_in, mark_as_watched},
-    one_file::upload_file,
-    resume::delete_finished,
-    sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
-    source::{FileSource, is_open_for_writing},
-};
-use crate::{
-    app::App,
-    commands::{access::seen_by, upload::turn::Turn},
-};
+use super::batch::Batch;
+use crate::commands::access::seen_by;
 use ledger::{FileState, Ledger, Sent};
 use recovery::RecoveryCheck;
 
@@ -102,8 +105,8 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
         round_began: Instant::now(),
         warnings: HashSet::new(),
     };
-    app.print_message("watching for new videos; Ctrl-C stops");
-    app.set_interrupt_message(Some("stopped watching; the same command goes on".to_owned()));
+    app.ui.message("watching for new videos; Ctrl-C stops");
+    app.ui.set_interrupt_message(Some("stopped watching; the same command goes on".to_owned()));
 
     let mut recovery = RecoveryCheck::default();
     loop {
@@ -144,7 +147,7 @@ impl Watcher<'_> {
             }
         }
         for new in warnings.difference(&self.warnings) {
-            self.app.print_message(&format!("! {}", sanitize(new)));
+            self.app.ui.message(&format!("! {}", sanitize(new)));
         }
         self.warnings = warnings;
         inputs
@@ -209,10 +212,10 @@ impl Watcher<'_> {
             ))
         };
         match healed {
-            Ok(()) => self.app.print_message(&sanitize(&format!(
-                "✓ {}: repaired its damaged video",
-                path.display()
-            ))),
+            Ok(()) => self
+                .app
+                .ui
+                .message(&sanitize(&format!("✓ {}: repaired its damaged video", path.display()))),
             Err(failure) => self.report(path, failure),
         }
     }
@@ -269,7 +272,7 @@ impl Watcher<'_> {
             files.extend(state_of(path).zip(sha256_of(path).await));
         }
 
-        let reporter = self.app.progress_reporter();
+        let reporter = self.app.ui.progress_reporter();
         let outcome =
             upload_file(input, &Turn::first(false), &self.batch.transfer, &reporter, self.app)
                 .await;
@@ -303,10 +306,10 @@ impl Watcher<'_> {
         if !self.ledger.videos_with_content(&sent.sha256).contains(&sent.video) {
             match Box::pin(self.send_companion(video_file, companion, &sent.video)).await {
                 Ok(added) if added.is_empty() => {}
-                Ok(added) => self.app.print_message(&sanitize(&format!(
-                    "✓ {}: added {added}",
-                    video_file.display()
-                ))),
+                Ok(added) => self
+                    .app
+                    .ui
+                    .message(&sanitize(&format!("✓ {}: added {added}", video_file.display()))),
                 // Its video was purged.
                 Err(failure) if failure.code == ErrorCode::NotFound => {}
                 Err(failure) => {
@@ -330,7 +333,7 @@ impl Watcher<'_> {
         let Companion::Track(file) = companion else {
             let (found, warnings) = transfer.options.for_file(video_file, &transfer.roots);
             for warning in warnings {
-                self.app.print_message(&format!("! {}", sanitize(&warning)));
+                self.app.ui.message(&format!("! {}", sanitize(&warning)));
             }
             if found.is_watched {
                 mark_as_watched(video, self.app).await?;
@@ -357,7 +360,7 @@ impl Watcher<'_> {
         };
         let added = self.app.mutate(request, rpc!(meta.add_track)).await?;
         for warning in &added.warnings {
-            self.app.print_message(&format!("! {}", sanitize(warning)));
+            self.app.ui.message(&format!("! {}", sanitize(warning)));
         }
         Ok(added.tracks.join(", "))
     }

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use vs_client::rpc;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, text::counted};
 use vs_wire::v1;
+use vsctl_terminal::app::App;
 
 use super::ledger::Ledger;
-use crate::app::App;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -40,7 +40,7 @@ impl RecoveryCheck {
             let Some(response) = find_lost(uploads, app).await else { return Ok(()) };
             if !response.lost.is_empty() {
                 let videos = counted(response.lost.len(), "video");
-                app.print_message(&format!(
+                app.ui.message(&format!(
                     "! a recovery of the library has lost {videos}; the files that are still \
                      here are sent again"
                 ));

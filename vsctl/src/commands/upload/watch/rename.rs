@@ -12,8 +12,9 @@ use vs_core::{
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
-
-use crate::{app::App, commands::upload::one_file::TransferOptions, tables::video::short_id};
+use vsctl_base::text::short_id;
+use vsctl_terminal::app::App;
+use vsctl_transfer::upload::one_file::TransferOptions;
 
 /// Changes the video whose file was at `from`, and is now at `to`.
 pub(super) async fn follow(
@@ -66,7 +67,7 @@ pub(super) async fn follow(
     let changed = match change(with_move).await {
         Err(failure) if failure.code == ErrorCode::NotConfirmed => {
             let path = shell_quote(if folder.is_top() { "/" } else { folder.as_str() });
-            app.print_message(&sanitize(&format!(
+            app.ui.message(&sanitize(&format!(
                 "! {}: its video stays in its folder, since more people would see it in the new one; \
                  to move it all the same: vsctl mv {} {path}",
                 to.display(),
@@ -79,7 +80,7 @@ pub(super) async fn follow(
 
     if changed.title != video.title || changed.folder() != video.folder() {
         let place = changed.folder();
-        app.print_message(&sanitize(&format!(
+        app.ui.message(&sanitize(&format!(
             "✓ {}: it is now {} in {place}",
             to.display(),
             changed.title

@@ -1,0 +1,558 @@
+//! Copies single videos into a backup: their files first, and then their records.
+
+use std::{
+    collections::{BTreeSet, HashSet},
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use vs_client::{
+    read::{reader::VideoReader, video::VideoManifest},
+    rpc,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+    media::rendition::Rendition,
+    text::sanitize,
+};
+use vs_wire::v1;
+use vsctl_base::context::Context;
+use vsctl_transfer::download::{file::TrackSource, names::paths_by_title};
+
+use super::{media_centre, salvage::Salvager};
+use crate::{
+    added_tracks::AddedTracks,
+    format::{
+        chat::SavedChat,
+        contents::{Backup, OwnSettings, Record, SavedDay, SavedSource, TrackFile, lower_case},
+        history::History,
+        last_run::MissingVideo,
+    },
+    report::{Outcome, Report, Status},
+    restore::sidecars,
+    tables::access,
+};
+
+#[derive(Debug)]
+pub(crate) struct Copier<'a> {
+    context: &'a Context,
+    pub backup: Backup,
+    pub history: History,
+    /// The time that this run is known by.
+    pub(crate) run_ms: u64,
+    /// The videos whose files this run reads, even if they have the right size.
+    to_read: BTreeSet<VideoId>,
+    /// Whether that holds for new videos too, whose files an earlier run may have left.
+    reads_all: bool,
+    /// The videos that were copied without a failure.
+    copied: BTreeSet<VideoId>,
+    /// The paths of the files of all runs, in lower case.
+    taken: HashSet<String>,
+}
+
+/// One video on its way into the backup.
+struct VideoCopy {
+    reader: Arc<VideoReader>,
+    added: AddedTracks,
+    detail: v1::VideoDetail,
+    /// The video's backup record, to which files are added as they are copied.
+    record: Record,
+    known_files: Vec<TrackFile>,
+    bytes: u64,
+    /// Why the first of its tracks that is damaged cannot be read.
+    failure: Option<Failure>,
+}
+
+impl VideoCopy {
+    /// Keeps the files that the library has lost in a repair, so that a restore finds them.
+    fn keep_lost_files(&mut self) {
+        let lost = self.known_files.iter().filter(|file| self.added.is_lost(&file.sha256));
+        self.record.files.extend(lost.cloned());
+    }
+
+    /// Keeps the video and audio of the earlier record if only that has all of them, since it can
+    /// still repair the video. What it had before it was trimmed cannot.
+    fn keep_whole_media(&mut self, earlier: &Record) {
+        let is_same_content = earlier.own.facts.replaced_ms == self.record.own.facts.replaced_ms;
+        if is_same_content && earlier.has_all_media() && !self.record.has_all_media() {
+            self.record.keep_media_of(earlier);
+        }
+    }
+}
+
+/// The tracks that are copied. Video and audio are only if there is no original to make them from,
+/// and a rendition only if its source is gone.
+fn needed_tracks(manifest: &VideoManifest, has_original: bool) -> Vec<&Track> {
+    let is_needed = |track: &&Track| match track.kind {
+        TrackKind::Original => has_original,
+        TrackKind::Video | TrackKind::Audio => {
+            !has_original && !Rendition::can_be_remade(track, &manifest.tracks)
+        }
+        _ => true,
+    };
+    let mut tracks: Vec<_> = manifest.tracks.iter().filter(is_needed).collect();
+
+    // A restore joins the audio in this order, so a rendition takes the place of its source.
+    if tracks.iter().any(|track| Rendition::from_name(&track.name).is_some()) {
+        let audio_name =
+            |track: &Track| (track.kind == TrackKind::Audio).then(|| track.name.clone());
+        tracks.sort_by_key(|track| (!track.kind.is_audio_or_video(), audio_name(track)));
+    }
+    tracks
+}
+
+/// A rendition for each of these tracks that has one. It is all that is left of a damaged source.
+fn stand_ins<'a>(manifest: &'a VideoManifest, unsaved: &[String]) -> Vec<&'a Track> {
+    let is_made_of = |track: &Track, name: &str| match Rendition::from_name(&track.name) {
+        Some(Rendition::Aac { source }) => source == name,
+        Some(_) => name == "v0",
+        None => false,
+    };
+    unsaved
+        .iter()
+        .filter_map(|name| manifest.tracks.iter().find(|track| is_made_of(track, name)))
+        .collect()
+}
+
+/// The paths that a track may get with `--as-files`. Subtitles and posters are named after the first
+/// file of their video, so that players find them.
+fn names_by_title(
+    manifest: &VideoManifest,
+    track: &Track,
+    record: &Record,
+) -> Box<dyn Iterator<Item = PathBuf> + Send> {
+    let is_beside = matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster);
+    match record.files.first().filter(|first| is_beside && first.is_named_by_title()) {
+        Some(first) => Box::new(paths_beside(&first.path, track)),
+        None => Box::new(paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, track)),
+    }
+}
+
+impl<'a> Copier<'a> {
+    pub(crate) fn new(
+        backup: Backup,
+        history: History,
+        to_read: BTreeSet<VideoId>,
+        reads_all: bool,
+        context: &'a Context,
+    ) -> Self {
+        let used = history.used_files(&backup);
+        let relative = used.iter().filter_map(|path| path.strip_prefix(&backup.root).ok());
+        let taken = relative.map(lower_case).collect();
+        let run_ms = history.runs.next_time_ms(context.began_at_ms);
+        Self {
+            context,
+            backup,
+            history,
+            run_ms,
+            to_read,
+            reads_all,
+            copied: BTreeSet::new(),
+            taken,
+        }
+    }
+
+    /// A full disk or a failing store ends the run. After any other failure it goes on with the next
+    /// video. Returns the videos that have failed.
+    pub(crate) async fn copy_videos(
+        &mut self,
+        wanted: Vec<MissingVideo>,
+        report: &mut Report<'_>,
+    ) -> Result<Vec<MissingVideo>, Failure> {
+        let removed_accounts = access::marked_as_removed(&self.backup);
+        let mut failed = Vec::new();
+        for video in wanted {
+            let outcome = match Box::pin(self.copy_video(video.id, &removed_accounts)).await {
+                Err(failure) if self.ends_run(&failure) => return Err(failure),
+                outcome => outcome,
+            };
+            if outcome.is_ok() {
+                self.copied.insert(video.id);
+            } else {
+                failed.push(video.clone());
+            }
+            report.add(video.id, &video.title, outcome);
+        }
+        Ok(failed)
+    }
+
+    fn ends_run(&self, failure: &Failure) -> bool {
+        failure.code == ErrorCode::NoSpace || self.backup.medium.is_outage(failure)
+    }
+
+    /// Reads those files of this run's share that the library could not replace. Returns the videos
+    /// that have a damaged one. `suspects` are those that had one before.
+    pub(crate) async fn read_other_files(
+        &mut self,
+        suspects: &BTreeSet<VideoId>,
+    ) -> Result<BTreeSet<VideoId>, Failure> {
+        let mut damaged = BTreeSet::new();
+        for id in self.to_read.clone() {
+            let Some(record) = self.backup.records.get(&id).cloned() else { continue };
+            let title = sanitize(&record.title);
+            let warn = |text: &str| {
+                self.context.ui.message(&format!("! {title} ({}): {text}", id.short()))
+            };
+
+            for file in self.history.earlier_files(&record) {
+                if self.is_readable(&file).await? {
+                    continue;
+                }
+
+                // One failed read may be the fault of a cable or of permissions.
+                if suspects.contains(&id) {
+                    warn(&format!("the {} of earlier runs is damaged, and is dropped", file.track));
+                    self.history.forget_file(&self.backup, id, &file).await?;
+                } else {
+                    warn(&format!("the {} of earlier runs cannot be read", file.track));
+                    damaged.insert(id);
+                }
+            }
+
+            for file in record.files.iter().filter(|_| !self.copied.contains(&id)) {
+                if !self.is_readable(file).await? && damaged.insert(id) {
+                    warn("a file of it is damaged, and the library cannot replace that");
+                }
+            }
+        }
+        Ok(damaged)
+    }
+
+    /// Whether `file` is intact in the backup. Only an outage that ends the run is returned as an error.
+    async fn is_readable(&self, file: &TrackFile) -> Result<bool, Failure> {
+        match self.backup.is_intact(file).await {
+            Err(failure) if !self.ends_run(&failure) => Ok(false),
+            read => read,
+        }
+    }
+
+    /// Copies the files of a video that the backup does not have, and then writes its record. Of a
+    /// damaged video it saves what can be read, and then fails.
+    async fn copy_video(
+        &mut self,
+        id: VideoId,
+        removed_accounts: &[String],
+    ) -> Result<Outcome, Failure> {
+        let known = self.backup.records.get(&id).cloned();
+        let mut copy = self.begin_copy(id, known.as_ref(), removed_accounts).await?;
+        let manifest = copy.reader.manifest();
+
+        if !self.context.dry_run {
+            self.free_replaced_names(&manifest, &copy).await?;
+        }
+        self.copy_tracks(&mut copy, &manifest).await?;
+
+        copy.keep_lost_files();
+        // This is not `known`, because the files that have given up their names have new paths.
+        if let Some(earlier) = self.backup.records.get(&id) {
+            copy.keep_whole_media(earlier);
+        }
+
+        if !self.context.dry_run {
+            let salvager = Salvager {
+                backup: &self.backup,
+                reader: &copy.reader,
+                retries: self.to_read.contains(&id),
+                context: self.context,
+            };
+            copy.record.salvaged = Box::pin(salvager.save(&copy.record, known.as_ref())).await;
+        }
+
+        let detail = std::mem::take(&mut copy.detail);
+        let outcome = self.write_record(copy, known).await?;
+        if let Some(record) = self.backup.records.get(&id).filter(|_| !self.context.dry_run) {
+            media_centre::write_beside(&self.backup, record, &manifest, &detail).await?;
+        }
+        Ok(outcome)
+    }
+
+    /// Loads the manifest of a video and makes its new record. `known` is its present record.
+    async fn begin_copy(
+        &self,
+        id: VideoId,
+        known: Option<&Record>,
+        removed_accounts: &[String],
+    ) -> Result<VideoCopy, Failure> {
+        let manifest = self.context.load_manifest(&id.to_string()).await?;
+        let request = v1::GetVideoRequest {
+            video: id.to_string(),
+            consistency: self.context.consistency(),
+            with_view_history: true,
+            ..Default::default()
+        };
+        let mut detail = self.context.query(request, rpc!(meta.get_video)).await?;
+
+        let days = detail.view_history.take().unwrap_or_default().days;
+        let mut record = self.describe(&manifest, days).await?;
+        if let Some(known) = known {
+            record.keep_removed_accounts(known, removed_accounts);
+            record.first_run_ms = known.first_run_ms;
+        }
+
+        Ok(VideoCopy {
+            added: AddedTracks::of(&manifest, &detail),
+            detail,
+            reader: Arc::new(VideoReader::new(manifest, self.context.connection.stale.value)),
+            record,
+            known_files: known.map(|known| known.files.clone()).unwrap_or_default(),
+            bytes: 0,
+            failure: None,
+        })
+    }
+
+    /// Copies the tracks that a restore needs.
+    async fn copy_tracks(
+        &mut self,
+        copy: &mut VideoCopy,
+        manifest: &VideoManifest,
+    ) -> Result<(), Failure> {
+        // The original comes first: if it cannot be read, video and audio are needed in its place.
+        let original = manifest.track(ORIGINAL_TRACK);
+        if let Some(original) = original {
+            self.copy_track(copy, original).await?;
+        }
+        let has_saved_original = original.is_some() && copy.record.original().is_some();
+
+        for track in needed_tracks(manifest, has_saved_original) {
+            if track.kind != TrackKind::Original {
+                self.copy_track(copy, track).await?;
+            }
+        }
+
+        if !has_saved_original {
+            for track in stand_ins(manifest, &copy.record.unsaved_tracks) {
+                self.copy_track(copy, track).await?;
+            }
+            describe_without_original(&mut copy.record, manifest);
+        }
+        Ok(())
+    }
+
+    /// The record is written last, when all the files that it names are durable.
+    async fn write_record(
+        &mut self,
+        copy: VideoCopy,
+        known: Option<Record>,
+    ) -> Result<Outcome, Failure> {
+        let VideoCopy { record, bytes, failure, .. } = copy;
+        if record.files.is_empty() && failure.is_none() {
+            return Err(Failure::new(ErrorCode::NotFound, "it has no track yet")
+                .hint(format!("vsctl show {}", record.id.short())));
+        }
+
+        let is_same = known.as_ref().is_some_and(|known| record.is_same_as(known));
+        if !is_same && !self.context.dry_run {
+            self.history.replace(&mut self.backup, record, self.run_ms).await?;
+        }
+        if let Some(failure) = failure {
+            return Err(failure.because("the video is damaged; what can be read of it is saved"));
+        }
+
+        let status = match known {
+            None => Status::Added,
+            Some(_) if is_same && bytes == 0 => Status::Unchanged,
+            Some(_) => Status::Updated,
+        };
+        Ok(Outcome { status, bytes })
+    }
+
+    /// Frees the names of the files whose track the video no longer has, for their successors.
+    async fn free_replaced_names(
+        &mut self,
+        manifest: &VideoManifest,
+        copy: &VideoCopy,
+    ) -> Result<(), Failure> {
+        for old in &copy.known_files {
+            if !sidecars::is_among(old, &manifest.tracks) && !copy.added.is_lost(&old.sha256) {
+                self.history.free_name(&mut self.backup, manifest.id, old).await?;
+                self.taken.remove(&lower_case(&old.path));
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the file of a track to the record, and downloads it unless it is there already.
+    async fn copy_track(&mut self, copy: &mut VideoCopy, track: &Track) -> Result<(), Failure> {
+        let file = self.file_for(copy, track).await?;
+        let is_recorded = copy
+            .known_files
+            .iter()
+            .any(|known| known.path == file.path && known.sha256 == file.sha256);
+
+        let is_damaged = copy.reader.manifest().video.damaged;
+        match self.fetch_file(&copy.reader, track, &file, is_recorded).await {
+            Ok(bytes) => {
+                copy.bytes += bytes;
+                copy.record.files.push(file);
+            }
+            Err(failure) if !is_damaged || self.ends_run(&failure) => return Err(failure),
+            Err(failure) => {
+                copy.failure.get_or_insert(failure);
+                // A file that is damaged here too may be the better of the two.
+                if is_recorded {
+                    copy.record.files.push(file);
+                } else {
+                    copy.record.unsaved_tracks.push(file.track);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes the file of a track, and chooses its path. A file that the backup has already
+    /// keeps its path.
+    async fn file_for(&mut self, copy: &VideoCopy, track: &Track) -> Result<TrackFile, Failure> {
+        let mut file = TrackFile {
+            track: track.name.clone(),
+            kind: track.kind.as_str().to_owned(),
+            language: track.language.clone().unwrap_or_default(),
+            details: track.details.clone(),
+            is_sidecar: copy.added.contains(track),
+            bytes: track.bytes,
+            sha256: track.sha256.to_string(),
+            path: self.backup.path_by_hash(track.sha256),
+        };
+
+        // Episodes share the pictures of their series, so those are named by their hash.
+        let is_of_series = Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series);
+        let alike = || copy.known_files.iter().filter(|old| old.sha256 == file.sha256);
+        let known = alike().find(|old| old.track == file.track).or_else(|| alike().next());
+        if let Some(old) = known {
+            file.path.clone_from(&old.path);
+        } else if self.backup.header.as_files && !is_of_series {
+            let names = names_by_title(&copy.reader.manifest(), track, &copy.record);
+            self.take_free_name(&mut file, names).await?;
+        }
+        Ok(file)
+    }
+
+    /// The record of a video, still without its files.
+    async fn describe(
+        &self,
+        manifest: &VideoManifest,
+        days: Vec<v1::DayViews>,
+    ) -> Result<Record, Failure> {
+        let v1::RedundancyInfo { chosen: redundancy, chosen_tier: tier, .. } =
+            self.chosen_redundancy(&manifest.video).await?;
+        let renditions = manifest
+            .tracks
+            .iter()
+            .map(|track| track.name.clone())
+            .filter(|name| Rendition::from_name(name).is_some())
+            .collect();
+
+        let video = manifest.video.clone();
+        Ok(Record {
+            id: manifest.id,
+            chat: SavedChat::of(&manifest.video, self.context).await?,
+            own: OwnSettings::of(&manifest.video),
+            is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
+            title: video.title,
+            description: video.description,
+            tags: video.tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
+            file_name: video.file_name,
+            created_at_ms: video.created_at_ms,
+            owner: video.owner,
+            viewers: video.private.then_some(video.viewers),
+            redundancy,
+            tier,
+            renditions,
+            files: Vec::new(),
+            is_removed: false,
+            views: video.views,
+            days: days.into_iter().map(SavedDay::from).collect(),
+            viewed_at_ms: video.viewed_at_ms,
+            file_modified_ms: video.file_modified_ms,
+            source: None,
+            unsaved_tracks: Vec::new(),
+            salvaged: Vec::new(),
+            revision: video.revision,
+            first_run_ms: self.run_ms,
+        })
+    }
+
+    /// The redundancy that was chosen for a video. Every release of `vsd` sends `auto`,
+    /// `replicate:N` or `erasure`, which is the form that an upload takes.
+    async fn chosen_redundancy(&self, video: &v1::Video) -> Result<v1::RedundancyInfo, Failure> {
+        let request = v1::ListRedundancyRequest {
+            consistency: self.context.consistency(),
+            video: video.id.clone(),
+            limit: 1,
+            ..Default::default()
+        };
+        let mut answer = self.context.query(request, rpc!(meta.list_redundancy)).await?;
+        Ok(answer.items.pop().unwrap_or_else(|| v1::RedundancyInfo {
+            chosen: "auto".to_owned(),
+            ..Default::default()
+        }))
+    }
+
+    /// Gives the file the first of these paths that no record has, and that is either free on the
+    /// disk or holds these bytes already.
+    async fn take_free_name(
+        &mut self,
+        file: &mut TrackFile,
+        paths: impl Iterator<Item = PathBuf>,
+    ) -> Result<(), Failure> {
+        for path in paths {
+            file.path = path;
+            if self.taken.contains(&lower_case(&file.path)) {
+                continue;
+            }
+            let is_free = !self.backup.medium.exists(&self.backup.root.join(&file.path));
+            if is_free || self.backup.is_intact(file).await? {
+                break;
+            }
+        }
+        self.taken.insert(lower_case(&file.path));
+        Ok(())
+    }
+
+    /// Downloads a track, unless its file is there already. That file is read only if its video is in
+    /// this run's share. Returns the bytes that were copied, or that a dry run would copy.
+    async fn fetch_file(
+        &self,
+        reader: &Arc<VideoReader>,
+        track: &Track,
+        file: &TrackFile,
+        is_recorded: bool,
+    ) -> Result<u64, Failure> {
+        let dest = self.backup.root.join(&file.path);
+        let medium = &self.backup.medium;
+
+        // A file gets its name when it is verified, but an object has it before it is read back.
+        let is_due = self.reads_all || self.to_read.contains(&reader.manifest().id);
+        let is_trusted = !is_due && (is_recorded || !medium.is_bucket());
+        if medium.has_length(&dest, file.bytes)
+            && (is_trusted || self.backup.is_intact(file).await?)
+        {
+            return Ok(0);
+        }
+        if self.context.dry_run {
+            return Ok(file.bytes);
+        }
+
+        let reporter = self.context.ui.progress_reporter();
+        let task = &reporter.task(&reader.manifest().video.title);
+        let connector = self.context.connector();
+        medium.store_track(&dest, TrackSource { connector, reader, track, task }).await?;
+        Ok(file.bytes)
+    }
+}
+
+/// Adds to a record what a restore would otherwise take from the original.
+fn describe_without_original(record: &mut Record, manifest: &VideoManifest) {
+    record.source = Some(SavedSource {
+        chapters: manifest.chapters.iter().map(Into::into).collect(),
+        recorded_at_ms: manifest.video.recorded_at_ms,
+    });
+
+    for file in &mut record.files {
+        file.is_sidecar |= file.kind == TrackKind::Subtitle.as_str();
+    }
+    let files = &record.files;
+    record.renditions.retain(|name| files.iter().all(|file| file.track != *name));
+}

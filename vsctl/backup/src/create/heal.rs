@@ -1,0 +1,62 @@
+//! `backup create --heal`: gives damaged videos their content again. Unlike a restore, it brings back no
+//! video, detail, account or setting.
+
+use std::sync::OnceLock;
+
+use vs_core::{error::Failure, text::sanitize};
+use vsctl_base::context::Context;
+use vsctl_transfer::upload::healable::fetch_healable;
+
+use crate::{
+    format::contents::Backup,
+    restore::restorer::{PresentVideos, Restorer},
+};
+
+/// Heals what the backup can. Returns the failures of single videos, which leave the backup complete.
+pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Failure> {
+    let healable = fetch_healable(context).await?;
+    if !healable.waits_for.is_empty() {
+        context.ui.message(&sanitize(&format!(
+            "! no video is healed while {} is away",
+            healable.waits_for
+        )));
+    }
+    if healable.items.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let restorer = Restorer {
+        backup,
+        cluster: backup.header.cluster.clone(),
+        version: context.status().await?.cluster_version,
+        accounts: None,
+        tiers: Vec::new(),
+        present: PresentVideos::Keep,
+        resumes_uploads: false,
+        may_assign_accounts: false,
+        restored_accounts: &[],
+        last_run: OnceLock::new(),
+        context,
+    };
+
+    let mut failures = Vec::new();
+    for video in &healable.items {
+        let Some(record) = video.id.parse().ok().and_then(|id| backup.records.get(&id)) else {
+            context.ui.message(&sanitize(&format!(
+                "! this backup has no copy of the damaged video {}",
+                video.id
+            )));
+            continue;
+        };
+        let title = sanitize(&record.title);
+        match restorer.heal(record).await {
+            Ok(true) => context.report_change(&format!("heal {title}"), &format!("healed {title}")),
+            Ok(false) => {}
+            Err(failure) => {
+                let what = format!("{title} was not healed: {}", failure.what);
+                failures.push(Failure { what, ..failure });
+            }
+        }
+    }
+    Ok(failures)
+}

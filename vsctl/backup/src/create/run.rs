@@ -1,0 +1,431 @@
+//! Copies what is missing from the backup.
+
+use std::{collections::BTreeSet, time::SystemTime};
+
+use vs_client::{
+    rpc,
+    s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS},
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    text::sanitize,
+};
+use vs_wire::v1;
+use vsctl_base::{
+    calls::{all_videos, fetch_settings, fetch_tiers, find_cluster},
+    clock::millis,
+    context::Context,
+};
+
+use super::{copier::Copier, guards, heal, prune::PrunePlan, salvage};
+use crate::{
+    format::{
+        contents::{Backup, Record},
+        history::History,
+        last_run::{AccessOutcome, LastRun, MissingVideo},
+        reading::Reading,
+        runs::Run,
+    },
+    known::{self, BackupRegistration},
+    medium::{
+        files::Medium,
+        place::{BackupPlace, WriteLock},
+    },
+    report::{Outcome, Report, Status},
+    tables::{access, channels, playlists, sinks, sources, watching},
+};
+
+/// What one run is asked to do.
+#[derive(Debug)]
+pub struct CreateOptions {
+    pub place: BackupPlace,
+    /// Whether the store encrypts with its own keys.
+    pub sse: bool,
+    /// Whether files are named by title.
+    pub as_files: bool,
+    /// Whether every file of the backup is read, and not only this run's share.
+    pub verify: bool,
+    /// Whether damaged videos are first repaired from the backup.
+    pub heal: bool,
+    /// Whether another backup may be begun where one is gone.
+    pub new: bool,
+    pub keep_days: Option<u16>,
+    pub keep_months: Option<u16>,
+}
+
+/// Opens the place of a run, and locks it unless this is a dry run.
+pub async fn open_locked(
+    options: &CreateOptions,
+    context: &Context,
+) -> Result<(Medium, Option<WriteLock>), Failure> {
+    options.place.check(options.sse)?;
+
+    // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
+    fetch_settings(context).await?;
+    if let Some(folder) = options.place.as_folder().filter(|_| !options.new) {
+        guards::check_not_gone(&folder, &BackupRegistration::fetch(&folder.place, context).await?)?;
+    }
+    options.place.open_to_write(options.sse, context).await
+}
+
+/// Without `--stale`, the run has got this far only because there is a quorum.
+async fn has_quorum(context: &Context) -> bool {
+    let linearizable = v1::ListSettingsRequest::default();
+    !context.connection.stale.value
+        || context.query(linearizable, rpc!(admin.list_settings)).await.is_ok()
+}
+
+/// Tells the library that it has a complete backup. If that fails, the backup is still good.
+async fn record_backup(began: SystemTime, context: &Context) {
+    let request = v1::RecordBackupRequest { took_ms: began.elapsed().ok().map(millis) };
+    if let Err(failure) = context.query(request, rpc!(operations.record_backup)).await {
+        context.ui.message(&format!(
+            "! the backup is complete, but `vsctl doctor` will not know: {}",
+            failure.what
+        ));
+    }
+}
+
+/// One run, from its first write to its last.
+#[derive(Debug)]
+pub struct Update<'a> {
+    context: &'a Context,
+    copier: Copier<'a>,
+    reading: Reading,
+    /// What the library knows of the backup, and is to be told.
+    known: v1::KnownBackup,
+    /// Without a quorum the library can be told nothing, and hands out no accounts.
+    has_quorum: bool,
+    began: SystemTime,
+    unhealed: Vec<Failure>,
+    /// The videos of the library, if the list is known to be complete.
+    listed: Option<BTreeSet<VideoId>>,
+    /// The records of the videos that have left the library, as they were before this run.
+    gone: Vec<Record>,
+    has_pruned: bool,
+}
+
+impl<'a> Update<'a> {
+    /// Copies what is new, and marks what has left the library. It deletes nothing.
+    pub async fn run(
+        medium: Medium,
+        options: &CreateOptions,
+        report: &mut Report<'_>,
+        context: &'a Context,
+    ) -> Result<Self, Failure> {
+        let cluster = find_cluster(context).await?;
+        // It is fetched again under the lock, since another run may have ended after the first check.
+        let library = BackupRegistration::fetch(&medium.place, context).await?;
+        let began = SystemTime::now();
+        let videos = all_videos(&Default::default(), context).await?;
+        let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
+        let mut backup =
+            if Backup::exists(&medium) { Backup::open(medium)? } else { Backup::empty(medium) };
+
+        guards::check_claimed(&backup, &cluster, &library)?;
+        guards::check_same_library(&backup, &cluster, &listed, context).await?;
+        guards::check_keeps_list_of_missing(&backup, &cluster, &listed)?;
+        guards::check_restore_finished(&backup, &cluster, &videos, context).await?;
+        guards::check_same_naming(&backup, options.as_files)?;
+
+        backup.header.position = guards::check_not_rolled_back(&backup, &cluster, context).await?;
+        backup.header.cluster = cluster;
+        backup.header.owner = library.incarnation;
+        backup.header.settings = fetch_settings(context)
+            .await?
+            .into_iter()
+            .filter(|setting| setting.is_set)
+            .map(|setting| (setting.name, setting.value))
+            .collect();
+        backup.header.as_files |= options.as_files;
+        let tiers = fetch_tiers(context).await?.into_iter();
+        backup.header.tiers =
+            tiers.map(|tier| (tier.name, tier.bucket.unwrap_or_default().place)).collect();
+
+        let has_quorum = has_quorum(context).await;
+        let unhealed = if options.heal && has_quorum {
+            Box::pin(heal::run(&backup, context)).await?
+        } else {
+            Vec::new()
+        };
+        if !context.dry_run {
+            salvage::remove_unfinished(&backup);
+        }
+
+        let is_on_own_disk = !backup.medium.is_bucket()
+            && guards::warn_if_on_own_disk(&backup.root, context).await?;
+        let mut update = Self::begin(backup, library, has_quorum, options, context)?;
+        update.began = began;
+        update.unhealed = unhealed;
+        update.known.is_on_own_disk = is_on_own_disk;
+        update.copy_library(&videos, report).await.map_err(|failure| match failure.code {
+            ErrorCode::NoSpace => failure.hint("free some space, then run the same command"),
+            _ => failure,
+        })?;
+
+        if context.connection.stale.value {
+            context.ui.message(
+                "! with --stale a node may not list every video, so none counts as removed",
+            );
+        } else {
+            update.mark_removed(listed).await?;
+        }
+        Ok(update)
+    }
+
+    async fn mark_removed(&mut self, listed: BTreeSet<VideoId>) -> Result<(), Failure> {
+        let Copier { backup, history, run_ms, .. } = &mut self.copier;
+        self.gone = backup
+            .records
+            .values()
+            .filter(|record| !listed.contains(&record.id))
+            .cloned()
+            .collect();
+        self.listed = Some(listed);
+        if self.context.dry_run {
+            return Ok(());
+        }
+
+        for record in self.gone.iter().filter(|record| !record.is_removed) {
+            history.replace(backup, Record { is_removed: true, ..record.clone() }, *run_ms).await?;
+        }
+        backup.save_header().await
+    }
+
+    /// Returns what pruning would delete, or `None` if nothing may be.
+    pub fn plan_prune(&self, report: &Report<'_>) -> Option<PrunePlan> {
+        let listed = self.listed.as_ref()?;
+
+        // The files of a video whose copy failed are in no record yet, so they would look unused.
+        if report.has_failures() {
+            self.context.ui.message("! nothing is pruned until every video is copied");
+            return None;
+        }
+
+        let plan = PrunePlan::new(&self.copier.backup, &self.copier.history, listed);
+        if let Some(failure) = &plan.unlisted_files {
+            self.context.ui.message(&format!("! unused files are not pruned: {failure}"));
+        }
+        (!plan.is_empty()).then_some(plan)
+    }
+
+    pub async fn prune(&mut self, plan: &PrunePlan) -> Result<(), Failure> {
+        self.has_pruned = true;
+        if self.context.dry_run {
+            Ok(())
+        } else {
+            plan.run(&mut self.copier.backup, &mut self.copier.history).await
+        }
+    }
+
+    /// Reports the videos that are gone, and tells the library of the run. Returns why videos were not healed.
+    pub async fn finish(self, report: &mut Report<'_>) -> Vec<Failure> {
+        // A video that an earlier run has marked is reported again only when it is deleted.
+        let status = if self.has_pruned { Status::Pruned } else { Status::Removed };
+        for record in self.gone.iter().filter(|record| self.has_pruned || !record.is_removed) {
+            report.add(record.id, &record.title, Ok(Outcome::without_bytes(status)));
+        }
+        if self.context.dry_run {
+            return self.unhealed;
+        }
+
+        if !report.has_failures() {
+            if self.has_quorum {
+                record_backup(self.began, self.context).await;
+            }
+            if let Err(failure) = self.copier.backup.medium.drop_unfinished().await {
+                self.context
+                    .ui
+                    .message(&format!("! unfinished uploads may be left in the bucket: {failure}"));
+            }
+        }
+        self.tell_library().await;
+        self.unhealed
+    }
+
+    /// Decides on the time of the run, and on the videos whose files it reads. Nothing is written.
+    fn begin(
+        backup: Backup,
+        library: BackupRegistration,
+        has_quorum: bool,
+        options: &CreateOptions,
+        context: &'a Context,
+    ) -> Result<Self, Failure> {
+        let mut history = History::read(&backup)?;
+        for failure in history.unreadable.values() {
+            context.ui.message(&format!("! {}; the earlier records in it are lost", failure.what));
+        }
+        let retention = &mut history.runs.retention;
+        retention.days = options.keep_days.unwrap_or(retention.days);
+        retention.months = options.keep_months.unwrap_or(retention.months);
+
+        let now_ms = context.began_at_ms;
+        let last_ms = backup.header.last_run.as_ref().map_or(now_ms, |run| run.began_at_ms);
+        let size_of = |id: &VideoId| backup.records[id].files.iter().map(|file| file.bytes).sum();
+        let sizes: Vec<_> = backup.records.keys().map(|id| (*id, size_of(id))).collect();
+
+        // `verify` may have found damage that it could not note in the backup.
+        let mut reading = Reading::read(&backup);
+        let known = library.backup.unwrap_or_default();
+        let noted = reading.damaged.len() + backup.unreadable.len();
+        let to_read = if options.verify || known.damaged_videos > noted as u64 {
+            reading.end_pass(now_ms);
+            backup.records.keys().copied().collect()
+        } else if context.dry_run {
+            BTreeSet::new()
+        } else {
+            reading.take_share(&sizes, now_ms.saturating_sub(last_ms), now_ms)
+        };
+
+        let known = v1::KnownBackup { place: backup.medium.place.clone(), ..known };
+        Ok(Self {
+            context,
+            copier: Copier::new(backup, history, to_read, options.verify, context),
+            reading,
+            known,
+            has_quorum,
+            began: SystemTime::now(),
+            unhealed: Vec::new(),
+            listed: None,
+            gone: Vec::new(),
+            has_pruned: false,
+        })
+    }
+
+    /// Saves the accounts, and then the videos, oldest first. `videos` is sorted newest first.
+    async fn copy_library(
+        &mut self,
+        videos: &[v1::Video],
+        report: &mut Report<'_>,
+    ) -> Result<(), Failure> {
+        let context = self.context;
+        let wanted = videos_to_copy(videos, context)?;
+
+        // The list of what is missing is written first, since a full disk or a kill leaves no
+        // chance to write it later.
+        let records = &self.copier.backup.records;
+        let mut run = LastRun {
+            began_at_ms: context.began_at_ms,
+            has_ended: false,
+            missing: wanted
+                .iter()
+                .filter(|video| !records.contains_key(&video.id))
+                .cloned()
+                .collect(),
+            access: AccessOutcome::LeftOut,
+        };
+        self.note_run(&run).await?;
+        if !context.dry_run {
+            self.copier.history.save_runs(&self.copier.backup).await?;
+            self.note_in_library(self.known.clone()).await;
+        }
+
+        if self.has_quorum {
+            run.access = access::save(&self.copier.backup, context).await?;
+        }
+        if run.access != AccessOutcome::LeftOut && !context.dry_run {
+            channels::save(&self.copier.backup, context).await?;
+            playlists::save(&self.copier.backup, context).await?;
+            sources::save(&self.copier.backup, context).await?;
+        }
+        self.note_run(&run).await?;
+        if !self.has_quorum {
+            context.ui.message("! without a quorum, only videos, details and settings are saved");
+        } else if run.access == AccessOutcome::LeftOut {
+            context.ui.message(
+                "! accounts and links are not saved: that needs the role admin, and nodes of this \
+                 release",
+            );
+        }
+
+        let failed = self.copier.copy_videos(wanted, report).await?;
+        if context.dry_run {
+            return Ok(());
+        }
+        self.reading.damaged = self.copier.read_other_files(&self.reading.damaged).await?;
+
+        let backup = &self.copier.backup;
+        if run.access != AccessOutcome::LeftOut {
+            watching::save(backup, context).await?;
+            sinks::save(backup, context).await?;
+        }
+        self.reading.save(backup).await?;
+        let is_complete = failed.is_empty();
+        let ended = Run::new(self.copier.run_ms, context.began_at_ms, is_complete);
+        self.copier.history.end_run(backup, ended).await?;
+
+        let has_saved_access = run.access == AccessOutcome::Saved;
+        self.note_run(&LastRun { has_ended: true, missing: failed, ..run }).await?;
+
+        // The audit log is never restored, so the backup is complete without it.
+        if has_saved_access
+            && let Err(failure) = access::save_audit_log(&self.copier.backup, context).await
+        {
+            context.ui.message(&format!("! the audit log is not saved: {failure}"));
+        }
+        Ok(())
+    }
+
+    /// Writes the state of this run into the header.
+    async fn note_run(&mut self, run: &LastRun) -> Result<(), Failure> {
+        let backup = &mut self.copier.backup;
+        backup.header.last_run = Some(run.clone());
+        if self.context.dry_run { Ok(()) } else { backup.save_header().await }
+    }
+
+    /// Tells the library what this run has found, for `vsctl doctor`.
+    async fn tell_library(&self) {
+        let Backup { medium, records, unreadable, .. } = &self.copier.backup;
+        let keeps_versions = medium.keeps_versions().await.unwrap_or(self.known.keeps_versions);
+        if keeps_versions {
+            self.context.ui.message(&format!("! the bucket {KEEPS_VERSIONS}; {EXPIRE_VERSIONS}"));
+        }
+
+        for id in unreadable.keys() {
+            self.context.ui.message(&format!(
+                "! the record of video {} is damaged, and the library cannot replace it; `--prune` deletes it",
+                id.short()
+            ));
+        }
+
+        // A damaged video may have been pruned since it was read.
+        let damaged = self.reading.damaged.iter().filter(|id| records.contains_key(id));
+        let known = v1::KnownBackup {
+            run_at_ms: self.context.began_at_ms,
+            all_read_at_ms: self.reading.all_read_at_ms.max(self.known.all_read_at_ms),
+            damaged_videos: (damaged.count() + unreadable.len()) as u64,
+            keeps_versions,
+            ..self.known.clone()
+        };
+        self.note_in_library(known).await;
+    }
+
+    async fn note_in_library(&self, known: v1::KnownBackup) {
+        if self.has_quorum {
+            known::note(known, self.context).await;
+        }
+    }
+}
+
+/// The videos that have something to copy, oldest first.
+fn videos_to_copy(videos: &[v1::Video], context: &Context) -> Result<Vec<MissingVideo>, Failure> {
+    let mut wanted = Vec::new();
+    for video in videos.iter().rev() {
+        if video.stream() == v1::StreamState::Live {
+            let title = sanitize(&video.title);
+            context.ui.message(&format!("! {title} is live; a backup after its end will have it"));
+        }
+
+        // A stream is copied once it has ended, if anything was sent.
+        if video.status() == v1::VideoStatus::Uploading || video.is_unrecorded_stream() {
+            continue;
+        }
+        let id = video
+            .id
+            .parse()
+            .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
+        wanted.push(MissingVideo { id, title: video.title.clone() });
+    }
+    Ok(wanted)
+}

@@ -1,0 +1,8 @@
+//! The documents of a backup: its header, records and runs.
+
+pub mod chat;
+pub mod contents;
+pub mod history;
+pub mod last_run;
+pub mod reading;
+pub mod runs;

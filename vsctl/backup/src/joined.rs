@@ -1,0 +1,50 @@
+//! The one file that a video of a backup is uploaded from.
+
+use std::path::PathBuf;
+
+use vs_core::error::{ErrorCode, Failure};
+use vsctl_transfer::download::join::{LocalTrack, join_tracks};
+
+use crate::{
+    format::contents::{Backup, Record, TrackFile},
+    medium::{files::damaged_or_missing, scratch::Scratch},
+};
+
+/// A track as a file on this machine, which goes with `scratch` if it comes from a bucket.
+pub(crate) async fn local_track(
+    backup: &Backup,
+    file: &TrackFile,
+    scratch: &mut Scratch,
+) -> Result<PathBuf, Failure> {
+    backup.medium.local_track(&backup.root.join(&file.path), file.content()?, scratch).await
+}
+
+/// Verifies the tracks of a video whose original was not kept, and joins them into one file in
+/// `scratch`. Nothing is encoded.
+pub(crate) async fn join_tracks_of(
+    backup: &Backup,
+    record: &Record,
+    scratch: &mut Scratch,
+) -> Result<PathBuf, Failure> {
+    let mut tracks = Vec::new();
+    for file in record.files.iter().filter(|file| !file.is_sidecar) {
+        // What comes from a bucket is verified as it is fetched.
+        if !backup.medium.is_bucket() && !backup.is_intact(file).await? {
+            return Err(damaged_or_missing(&backup.root.join(&file.path)));
+        }
+        let path = local_track(backup, file, scratch).await?;
+        tracks.push(LocalTrack { path, language: Some(file.language.clone()) });
+    }
+    if tracks.is_empty() {
+        let what = "the backup has neither its video nor its audio";
+        return Err(Failure::new(ErrorCode::Integrity, what)
+            .because("it was damaged when it was first backed up")
+            .hint("`vsctl backup extract` gives its subtitles and its poster"));
+    }
+
+    let joined = scratch.path("joined.mp4")?;
+    join_tracks(&tracks, &joined).await.map_err(|failure| {
+        failure.hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video")
+    })?;
+    Ok(joined)
+}

@@ -1,0 +1,24 @@
+//! A library in a folder or a bucket (`man/guide/operate/backup.md`).
+//!
+//! Invariants:
+//! - A video's record is written once its files are verified and durable, so an interrupted backup
+//!   is smaller, but intact.
+//! - A run notes what it has to copy before it copies anything, so a smaller backup never passes
+//!   for a whole one.
+//! - Only `--prune` deletes a video from a backup.
+
+#![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
+
+pub mod added_tracks;
+pub mod claim;
+pub mod create;
+pub mod extract;
+pub mod format;
+pub mod joined;
+pub mod known;
+pub mod medium;
+pub mod report;
+pub mod restore;
+pub mod selection;
+pub mod tables;
+pub mod verify;

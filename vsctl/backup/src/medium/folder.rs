@@ -1,0 +1,187 @@
+//! The files of a backup on a disk.
+
+use std::{
+    fs::{self, DirBuilder, File, TryLockError},
+    io::{self, ErrorKind, Write},
+    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    path::{Path, PathBuf},
+};
+
+use vs_client::cli::failure_from_chain;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::shell_quote_path,
+};
+use vsctl_base::context::Context;
+use vsctl_transfer::download::{
+    file::{TrackSource, WriteMode, to_file},
+    sink::file_error,
+};
+
+use super::source::OWN;
+
+/// Creates the folders of a backup, and keeps a second `create` out while the returned file is
+/// open.
+pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
+    let own = root.join(OWN);
+    // Only the owner may enter the folders, since a backup has private videos too.
+    let file = DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(own.join("videos"))
+        .and_then(|()| File::create(own.join("lock")))
+        .map_err(|error| file_error(&own, "write", &error))?;
+
+    match file.try_lock() {
+        Err(TryLockError::WouldBlock) => Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("another backup writes to {}", root.display()),
+        )
+        .hint("wait until it ends")),
+        // A file system that cannot lock does not prevent a backup.
+        Err(TryLockError::Error(error)) => {
+            context.ui.message(&format!(
+                "! cannot lock {}: {error}; do not run two backups into it at once",
+                root.display()
+            ));
+            Ok(file)
+        }
+        Ok(()) => Ok(file),
+    }
+}
+
+/// The name of a folder that is the same in whichever way its path is written, and whether or not it
+/// exists.
+pub fn place_of(dir: &Path) -> String {
+    let absolute = std::path::absolute(dir).unwrap_or_else(|_| dir.to_owned());
+    absolute.components().collect::<PathBuf>().to_string_lossy().into_owned()
+}
+
+/// A missing parent may be a disk that is not mounted, so it is not created.
+pub fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
+    let Some(parent) = dir.parent() else { return Ok(()) };
+    if parent.as_os_str().is_empty() || parent.is_dir() {
+        return Ok(());
+    }
+
+    Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", parent.display()))
+        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent))))
+}
+
+/// The paths in a folder. There are none if it does not exist, or is a file such as `.DS_Store`.
+pub(crate) fn entries(dir: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let failed = |error: io::Error| file_error(dir, "list", &error);
+    let listing = match fs::read_dir(dir) {
+        Ok(listing) => listing,
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            return Ok(Vec::new());
+        }
+        Err(error) => return Err(failed(error)),
+    };
+
+    let mut paths = Vec::new();
+    for entry in listing {
+        paths.push(entry.map_err(failed)?.path());
+    }
+    Ok(paths)
+}
+
+pub(crate) fn remove_if_present(path: &Path) -> Result<(), Failure> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(file_error(path, "remove", &error))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Continues what an interrupted run has left of the file.
+pub(crate) async fn store_track(
+    root: &Path,
+    dest: &Path,
+    source: TrackSource<'_>,
+) -> Result<(), Failure> {
+    fs::create_dir_all(dest.parent().unwrap_or(dest))
+        .map_err(|error| file_error(dest, "create", &error))?;
+
+    let part_suffix = format!(".{}.part", source.track.sha256.short());
+    let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
+    to_file(source, dest, mode).await.map_err(|error| {
+        failure_from_chain(error.chain())
+            .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
+    })?;
+    sync_names(root, dest)
+}
+
+pub(crate) fn store_file(root: &Path, dest: &Path, file: &Path) -> Result<(), Failure> {
+    let moved =
+        fs::create_dir_all(dest.parent().unwrap_or(dest)).and_then(|()| fs::rename(file, dest));
+    moved.map_err(|error| file_error(dest, "create", &error))?;
+    sync_names(root, dest)
+}
+
+/// Copies a file and syncs it to disk. A hard link will not do, because the file systems of USB disks often have none.
+pub(crate) fn copy(root: &Path, from: &Path, to: &Path) -> Result<(), Failure> {
+    fs::create_dir_all(to.parent().unwrap_or(to))
+        .and_then(|()| fs::copy(from, to))
+        .and_then(|_| File::open(to)?.sync_all())
+        .map_err(|error| file_error(to, "write", &error))?;
+    sync_names(root, to)
+}
+
+/// Makes the name of a new file durable, with the folders that were made for it.
+fn sync_names(root: &Path, file: &Path) -> Result<(), Failure> {
+    let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(root));
+    folders.try_for_each(|folder| {
+        sync_folder(folder).map_err(|error| file_error(folder, "sync", &error))
+    })
+}
+
+/// Syncs a folder where that is possible. Network shares cannot do it, which is no error.
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    match File::open(folder)?.sync_all() {
+        Err(error) if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {
+            Ok(())
+        }
+        synced => synced,
+    }
+}
+
+/// The permissions of a new file.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum FileMode {
+    /// What the umask allows.
+    Usual = 0o666,
+    OwnerOnly = 0o600,
+}
+
+/// Replaces a file atomically and durably.
+pub(crate) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), Failure> {
+    // Backups of earlier releases do not have all subfolders.
+    if let Some(folder) = path.parent().filter(|folder| !folder.exists()) {
+        fs::create_dir(folder)
+            .and_then(|()| sync_folder(folder.parent().unwrap_or(folder)))
+            .map_err(|error| file_error(folder, "create", &error))?;
+    }
+    write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
+}
+
+/// Where a file is written before it gets its name.
+pub(crate) fn temporary_path(path: &Path) -> PathBuf {
+    path.with_extension("new")
+}
+
+fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
+    // A file that an interrupted run has left is not reused, because it would keep its mode.
+    let new = temporary_path(path);
+    if new.symlink_metadata().is_ok() {
+        fs::remove_file(&new)?;
+    }
+
+    let mut file = File::options().write(true).create_new(true).mode(mode as u32).open(&new)?;
+    file.write_all(text.as_bytes())?;
+    file.sync_all()?;
+
+    fs::rename(new, path)?;
+    sync_folder(path.parent().unwrap_or(path))
+}

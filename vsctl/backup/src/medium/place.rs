@@ -1,0 +1,182 @@
+//! Where a backup is, and how it is opened there.
+
+use std::{fs::File, path::PathBuf};
+
+use vs_client::s3::{backup_marker::BACKUP_HEADER_KEY, bucket::Bucket, options::StoreOptions};
+use vs_core::{
+    bucket::Place,
+    cipher::StorageKey,
+    error::{ErrorCode, Failure},
+    text::shell_quote_path,
+};
+use vsctl_base::{context::Context, key_file::KeyFile};
+
+use super::{bucket::BucketFiles, bucket_lock::BucketLock, files::Medium, folder};
+
+/// Where a backup is, and what opens it.
+#[derive(Debug)]
+pub struct BackupPlace {
+    /// A folder, or `s3://BUCKET/PREFIX`.
+    pub dir: PathBuf,
+    pub store: StoreOptions,
+    pub key_file: Option<PathBuf>,
+}
+
+/// Keeps a second `create` out.
+#[derive(Debug)]
+pub enum WriteLock {
+    Folder(File),
+    Bucket(Box<BucketLock>),
+}
+
+impl WriteLock {
+    pub async fn release(self) {
+        match self {
+            Self::Folder(file) => drop(file),
+            Self::Bucket(lock) => lock.release().await,
+        }
+    }
+}
+
+impl BackupPlace {
+    /// What can be told of the place of a `create` without a request.
+    pub fn check(&self, sse: bool) -> Result<(), Failure> {
+        match self.bucket(sse)? {
+            Some(_) => Ok(()),
+            None => folder::check_parent_exists(&self.dir),
+        }
+    }
+
+    /// The backup, if it is in a folder. Nothing is read or written for this.
+    pub(crate) fn as_folder(&self) -> Option<Medium> {
+        (!is_in_bucket(&self.dir.to_string_lossy())).then(|| self.in_folder())
+    }
+
+    pub async fn open(&self) -> Result<Medium, Failure> {
+        let Some(bucket) = self.bucket(false)? else { return Ok(self.in_folder()) };
+        let key = self.read_key()?;
+        if let Some(marker) = bucket.backup_marker().await? {
+            marker.check_key(id_of(key.as_ref()).as_deref())?;
+        }
+        self.in_bucket(bucket, key).await
+    }
+
+    /// A dry run writes nothing, and takes no lock.
+    pub(crate) async fn open_to_write(
+        &self,
+        sse: bool,
+        context: &Context,
+    ) -> Result<(Medium, Option<WriteLock>), Failure> {
+        let Some(bucket) = self.bucket(sse)? else {
+            let lock = (!context.dry_run).then(|| folder::lock(&self.dir, context)).transpose()?;
+            return Ok((self.in_folder(), lock.map(WriteLock::Folder)));
+        };
+
+        let key = match bucket.backup_marker().await? {
+            Some(marker) => {
+                let key = self.read_key()?;
+                marker.check_key(id_of(key.as_ref()).as_deref())?;
+                key
+            }
+            None => self.begin_in(&bucket, context).await?,
+        };
+        let lock =
+            if context.dry_run { None } else { Some(Box::new(BucketLock::take(&bucket).await?)) };
+        Ok((self.in_bucket(bucket, key).await?, lock.map(WriteLock::Bucket)))
+    }
+
+    /// Makes the prefix that of a new backup, and returns its key.
+    async fn begin_in(
+        &self,
+        bucket: &Bucket,
+        context: &Context,
+    ) -> Result<Option<StorageKey>, Failure> {
+        let key_file = self.key_file.as_deref().map(KeyFile::read_or_draw).transpose()?;
+        let key = key_file.as_ref().map(KeyFile::key);
+        if !self.has_lost_its_marker(bucket, key.clone()).await? {
+            bucket.check_unused().await?;
+        }
+
+        if let Some(file) = &key_file {
+            file.save(&self.dir.to_string_lossy(), context)?;
+        }
+        if !context.dry_run {
+            bucket.put_backup_marker(id_of(key.as_ref())).await?;
+        }
+        Ok(key)
+    }
+
+    /// Whether there is a backup after all, which this key opens.
+    async fn has_lost_its_marker(
+        &self,
+        bucket: &Bucket,
+        key: Option<StorageKey>,
+    ) -> Result<bool, Failure> {
+        if key.is_none() || bucket.find(BACKUP_HEADER_KEY).await?.is_none() {
+            return Ok(false);
+        }
+        let files = BucketFiles::open(&self.dir, bucket.clone(), key).await?;
+        Ok(files.document(&self.dir.join(BACKUP_HEADER_KEY)).is_ok())
+    }
+
+    /// `None` for a folder.
+    fn bucket(&self, sse: bool) -> Result<Option<Bucket>, Failure> {
+        let text = self.dir.to_string_lossy();
+        if is_in_bucket(&text) {
+            return self.store.open(text.parse::<Place>()?, sse).map(Some);
+        }
+        if sse || self.key_file.is_some() || self.store != StoreOptions::default() {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("{text} is a folder, and these options are for a bucket"),
+            )
+            .hint("write s3://BUCKET/PREFIX, or leave them out"));
+        }
+        Ok(None)
+    }
+
+    fn arguments(&self) -> String {
+        let key =
+            self.key_file.as_deref().map(|file| format!("--key-file {}", shell_quote_path(file)));
+        let mut arguments = vec![shell_quote_path(&self.dir)];
+
+        // The files of a nightly run exist only in its own memory.
+        let for_people = |argument: String| match argument.split_once(" /proc/self/fd/") {
+            Some((flag, _)) => format!("{flag} FILE"),
+            None => argument,
+        };
+        arguments.extend(self.store.arguments().chain(key).map(for_people));
+        arguments.join(" ")
+    }
+
+    fn read_key(&self) -> Result<Option<StorageKey>, Failure> {
+        Ok(self.key_file.as_deref().map(KeyFile::read).transpose()?.as_ref().map(KeyFile::key))
+    }
+
+    fn in_folder(&self) -> Medium {
+        Medium {
+            root: self.dir.clone(),
+            arguments: self.arguments(),
+            place: folder::place_of(&self.dir),
+            bucket: None,
+        }
+    }
+
+    async fn in_bucket(&self, bucket: Bucket, key: Option<StorageKey>) -> Result<Medium, Failure> {
+        Ok(Medium {
+            root: self.dir.clone(),
+            arguments: self.arguments(),
+            place: self.dir.to_string_lossy().parse::<Place>()?.to_string(),
+            bucket: Some(BucketFiles::open(&self.dir, bucket, key).await?),
+        })
+    }
+}
+
+/// Whether a place is meant as one in a bucket, even if it is mistyped.
+pub fn is_in_bucket(place: &str) -> bool {
+    place.to_ascii_lowercase().starts_with("s3:/")
+}
+
+fn id_of(key: Option<&StorageKey>) -> Option<String> {
+    key.map(|key| key.id().to_string())
+}

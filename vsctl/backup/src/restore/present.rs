@@ -1,0 +1,204 @@
+//! What a restore does for a video that the library has: it updates its details, adds lost tracks,
+//! and finishes what an earlier restore has begun.
+
+use std::time::Duration;
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
+use vs_json::values::timestamp;
+use vs_wire::v1;
+
+use super::{
+    reset::Reset,
+    restorer::{PresentVideos, Restorer},
+    sidecars,
+};
+use crate::{
+    added_tracks::lost_tracks,
+    format::{contents::Record, history::History, runs::Run},
+};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+impl Restorer<'_> {
+    /// Gives a video the details of its record, if that is asked for. Returns whether it has changed.
+    pub(crate) async fn update_details(
+        &self,
+        record: &Record,
+        video: &v1::Video,
+    ) -> Result<bool, Failure> {
+        if self.present == PresentVideos::Keep {
+            return Ok(false);
+        }
+
+        let reset = self.reset(record, video);
+        self.warn_of_other_owner(record, video);
+
+        // The revision of a video that was edited since the recovery has caught up with its record.
+        let is_record_newer = record.revision > video.revision || record.revision == 0;
+        if self.present == PresentVideos::Reset || is_record_newer {
+            return reset.reset_all().await;
+        }
+
+        if reset.has_other_details() {
+            let last_run = self.last_run()?;
+            self.context.ui.message(&sanitize(&format!(
+                "! {} was edited since the recovery, and keeps its details; for those of the backup: \
+                 `vsctl backup restore {} {} --at {}`",
+                video.title,
+                self.backup.medium.arguments,
+                record.id.short(),
+                timestamp(last_run.date_ms()).map(|at| at.to_string()).unwrap_or_default()
+            )));
+        }
+        let is_narrowed = reset.narrow_viewers().await?;
+        Ok(reset.add_missing().await? || is_narrowed)
+    }
+
+    /// Leaves a video alone that was trimmed or got another file between its record and now. The
+    /// record's files would show its links what was cut away, and its chapters would not fit.
+    pub(crate) async fn keep_other_content(
+        &self,
+        record: &Record,
+        video: &v1::Video,
+        replaced_ms: Option<u64>,
+    ) -> Result<(), Failure> {
+        if self.present == PresentVideos::CatchUp {
+            self.reset(record, video).narrow_viewers().await?;
+        }
+
+        let is_backup_newer = record.own.facts.replaced_ms > replaced_ms;
+        let what = if is_backup_newer {
+            "the backup has it trimmed or with another file, and the library as it was before that"
+        } else {
+            "the backup has it as it was before it was trimmed or got another file"
+        };
+        let id = record.id.short();
+        let run = if self.present == PresentVideos::Reset { " --at TIME" } else { "" };
+        let hint = format!(
+            "for that content: `vsctl backup extract {} {id}{run} --to DIR`, and `vsctl video replace {id} FILE`",
+            self.backup.medium.arguments
+        );
+
+        if video.damaged || self.present == PresentVideos::Reset {
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .because("so the video is not changed")
+                .hint(hint));
+        }
+        if is_backup_newer {
+            self.context.ui.message(&sanitize(&format!("! {}: {what}; {hint}", video.title)));
+        }
+        Ok(())
+    }
+
+    /// The last run of the backup. Its history is read only for the first video that needs this.
+    fn last_run(&self) -> Result<Run, Failure> {
+        if let Some(run) = self.last_run.get() {
+            return Ok(*run);
+        }
+        let run = History::read(self.backup)?.run_until(self.backup, u64::MAX)?;
+        Ok(*self.last_run.get_or_init(|| run))
+    }
+
+    fn reset<'a>(&'a self, record: &'a Record, video: &'a v1::Video) -> Reset<'a> {
+        let known = |names: &Vec<String>| {
+            names.iter().filter(|name| self.has_account(name, record)).cloned().collect()
+        };
+        let viewers = record.viewers.as_ref().map(known);
+        Reset {
+            backup: self.backup,
+            record,
+            video,
+            viewers,
+            version: self.version,
+            context: self.context,
+        }
+    }
+
+    /// A recovery brings back what was deleted after its snapshot, perhaps after it was made private.
+    pub(crate) async fn warn_if_back(&self, removed: &Record) -> Result<(), Failure> {
+        let video = self.find_video(removed).await?;
+        if let Some(video) = video.filter(|video| video.status() != v1::VideoStatus::Trashed) {
+            self.reset(removed, &video).narrow_viewers().await?;
+            self.context.ui.message(&sanitize(&format!(
+                "! {} had left the library, and is back; to remove it again: `vsctl rm {}`",
+                video.title,
+                removed.id.short()
+            )));
+        }
+        Ok(())
+    }
+
+    /// The owner of a video pays for it with their quota, so a restore does not change that.
+    fn warn_of_other_owner(&self, record: &Record, video: &v1::Video) {
+        let Record { id, owner, .. } = record;
+        if !owner.is_empty() && !video.owner.is_empty() && video.owner != *owner {
+            self.context.ui.message(&sanitize(&format!(
+                "! in the backup, {} belongs to {owner}: `vsctl video owner {} {owner}`",
+                video.title,
+                id.short()
+            )));
+        }
+    }
+
+    /// Adds the tracks that could not be read when the video was repaired. Returns whether the
+    /// record has any.
+    pub(crate) async fn add_lost_tracks(
+        &self,
+        record: &Record,
+        detail: &v1::VideoDetail,
+    ) -> Result<bool, Failure> {
+        let lost = lost_tracks(detail);
+        if lost.is_empty() {
+            return Ok(false);
+        }
+        sidecars::add_missing(self.backup, record, |file| lost.contains(&file.sha256), self.context)
+            .await
+    }
+
+    /// Does what an earlier restore of a video may have left undone. A video that somebody has
+    /// edited since is not touched. Returns whether it got tracks, an owner or viewers.
+    pub(crate) async fn finish_earlier_restore(
+        &self,
+        record: &Record,
+        video: &v1::Video,
+    ) -> Result<bool, Failure> {
+        let is_edited = video.revision > 1;
+        if is_edited || self.context.dry_run {
+            return Ok(false);
+        }
+
+        // The date is restored last, so with another date the earlier run may have ended too soon.
+        if video.created_at_ms != record.created_at_ms {
+            self.wait_until_processed(record).await?;
+            self.complete(record).await
+        } else if self.may_assign_accounts {
+            self.assign_accounts(record, video).await
+        } else {
+            Ok(false)
+        }
+    }
+
+    /// A video that was edited, or whose owner was removed, does not get its owner from a restore.
+    pub(crate) fn warn_if_unowned(&self, record: &Record, video: &v1::Video) {
+        let has_account = self.accounts.as_ref().is_some_and(|all| all.contains(&record.owner));
+        if video.owner.is_empty() && has_account && !self.context.dry_run {
+            let Record { id, title, owner, .. } = record;
+            self.context.ui.message(&sanitize(&format!(
+                "! {title} has no owner; if {owner} is who owned it: `vsctl video owner {} {owner}`",
+                id.short()
+            )));
+        }
+    }
+
+    async fn wait_until_processed(&self, record: &Record) -> Result<(), Failure> {
+        while let Some(video) = self.find_video(record).await?
+            && video.status() == v1::VideoStatus::Processing
+        {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,234 @@
+//! Does for one video of a backup whatever its state in the library calls for.
+//!
+//! This file decides what that is. The steps are in [`restore_upload`](crate::restore::upload),
+//! [`restore_details`](crate::restore::details) and [`restore_present`](crate::restore::present).
+
+use std::sync::OnceLock;
+
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::{CHANNELS_VERSION, RECOVERY_VERSION},
+    manifest::ORIGINAL_TRACK,
+    text::sanitize,
+};
+use vs_wire::v1;
+use vsctl_base::context::Context;
+
+use super::reset::{confirm_viewers, is_wider};
+use crate::{
+    format::{
+        contents::{Backup, Record},
+        runs::Run,
+    },
+    report::{Outcome, Status},
+    verify::{check_files, check_whole},
+};
+
+/// From this cluster version on, a library can restore accounts, links, and the dates, views and
+/// owner of a video.
+pub(crate) const DETAILS_VERSION: u32 = 9;
+
+/// What becomes of the details of videos that the library has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PresentVideos {
+    Keep,
+    /// The library was recovered from a state that is older than the backup.
+    CatchUp,
+    /// The user has named them, and a run.
+    Reset,
+}
+
+/// Brings the videos of a backup back into a library.
+pub(crate) struct Restorer<'a> {
+    pub backup: &'a Backup,
+    pub(crate) cluster: String,
+    /// The cluster version of the library.
+    pub(crate) version: u32,
+    /// The names of the library's accounts. None if the library refused to list them.
+    pub accounts: Option<Vec<String>>,
+    /// The names of the library's tiers.
+    pub tiers: Vec<String>,
+    pub(crate) present: PresentVideos,
+    /// Whether an upload goes on that an earlier restore has begun. One that was begun before the old
+    /// nodes of a recovered library were removed would wait for them for ever.
+    pub(crate) resumes_uploads: bool,
+    /// Whether a video that the library has may still be without its owner or a viewer.
+    pub(crate) may_assign_accounts: bool,
+    /// The names that were given with `--account`.
+    pub(crate) restored_accounts: &'a [String],
+    /// The last run of the backup, once it was needed.
+    pub(crate) last_run: OnceLock<Run>,
+    pub(crate) context: &'a Context,
+}
+
+impl Restorer<'_> {
+    pub(crate) async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
+        let Some(detail) = self.find(record).await? else {
+            return self.restore_missing(record).await;
+        };
+        let video = detail.video.clone().unwrap_or_default();
+        if video.status() == v1::VideoStatus::Trashed {
+            return Ok(Outcome::without_bytes(Status::Trashed));
+        }
+
+        let replaced_ms = replaced_ms_of(&video);
+        if replaced_ms != record.own.facts.replaced_ms && self.version >= CHANNELS_VERSION {
+            self.keep_other_content(record, &video, replaced_ms).await?;
+            return Ok(Outcome::without_bytes(Status::Present));
+        }
+
+        if video.damaged {
+            let bytes = self.repair(record, &detail).await?;
+            self.update_details(record, &video).await?;
+            return Ok(Outcome { status: Status::Repaired, bytes });
+        }
+
+        let status = if self.update_details(record, &video).await? {
+            Status::Reset
+        } else if self.add_lost_tracks(record, &detail).await?
+            || self.finish_earlier_restore(record, &video).await?
+        {
+            Status::Completed
+        } else {
+            self.warn_if_unowned(record, &video);
+            Status::Present
+        };
+        Ok(Outcome::without_bytes(status))
+    }
+
+    /// Repairs a video if it is still damaged, and the record has all of its present content. Returns
+    /// whether it has.
+    pub(crate) async fn heal(&self, record: &Record) -> Result<bool, Failure> {
+        let Some(detail) = self.find(record).await? else { return Ok(false) };
+        let video = detail.video.clone().unwrap_or_default();
+        let is_wanted = video.damaged && video.status() != v1::VideoStatus::Trashed;
+        let is_same_content = replaced_ms_of(&video) == record.own.facts.replaced_ms;
+
+        // A repair from a partial record would drop tracks that the library may still get back.
+        let can_heal = is_wanted && is_same_content && check_whole(record).is_ok();
+        if can_heal {
+            self.repair(record, &detail).await?;
+        }
+        Ok(can_heal)
+    }
+
+    async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
+        // An earlier run may be from before the video was made private, or was trimmed.
+        let newest = &self.backup.records[&record.id];
+        if is_wider(record.viewers.as_deref(), newest.viewers.as_deref()) {
+            confirm_viewers(&record.title, record.viewers.as_deref(), self.context).await?;
+        }
+        if record.own.facts.replaced_ms != newest.own.facts.replaced_ms && !self.context.dry_run {
+            let title = &record.title;
+            let question = format!(
+                "bring \"{title}\" back as it was before it was trimmed or replaced, also for its links?"
+            );
+            self.context.ui.confirm(&sanitize(&question)).await?;
+        }
+
+        let bytes = self.check_original(record).await?;
+        if !self.context.dry_run {
+            self.upload_missing(record).await?;
+        }
+        Ok(Outcome { status: Status::Restored, bytes })
+    }
+
+    /// Replaces the content of a damaged video. It keeps all that the library still has of it.
+    async fn repair(&self, record: &Record, detail: &v1::VideoDetail) -> Result<u64, Failure> {
+        if let (Err(failure), false) = (check_whole(record), record.has_all_media()) {
+            let failure = failure.because("so it cannot repair the video");
+            return Err(failure.hint("upload the video's file again"));
+        }
+        if record.original().is_none() && self.version < RECOVERY_VERSION {
+            let what = format!(
+                "without its original it is repaired only from cluster version {RECOVERY_VERSION} on"
+            );
+            return Err(
+                Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade status")
+            );
+        }
+
+        let bytes = self.check_original(record).await?;
+        if !self.context.dry_run {
+            self.upload(record, Some(detail)).await?;
+        }
+        Ok(bytes)
+    }
+
+    /// Verifies the files of a video that has an original, and returns the size of all its files.
+    /// Joined tracks, and what comes from a bucket, are verified as they are read.
+    async fn check_original(&self, record: &Record) -> Result<u64, Failure> {
+        let is_read_later = record.original().is_none() && !self.context.dry_run;
+        if self.backup.medium.is_bucket() || is_read_later {
+            return Ok(record.files.iter().map(|file| file.bytes).sum());
+        }
+        check_files(self.backup, &record.files).await
+    }
+
+    /// Uploads a video that the library does not have, and adds its details.
+    async fn upload_missing(&self, record: &Record) -> Result<(), Failure> {
+        if let Err(failure) = self.upload(record, None).await {
+            // A file that ffmpeg could not read before the backup is expected to fail again.
+            let is_as_before = record.is_unplayable && self.has_unplayable_original(record).await;
+            if !is_as_before {
+                return Err(failure);
+            }
+            self.context.ui.message(&sanitize(&format!(
+                "! {}: its file is back, but {}",
+                record.title, failure.what
+            )));
+        }
+
+        self.complete(record).await?;
+        if let Err(partial) = check_whole(record) {
+            self.context.ui.message(&sanitize(&format!("! {}: {}", record.title, partial.what)));
+        }
+        Ok(())
+    }
+
+    /// The video of a record, if the library has it.
+    async fn find(&self, record: &Record) -> Result<Option<v1::VideoDetail>, Failure> {
+        let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
+        match self.context.query(request, rpc!(meta.get_video)).await {
+            Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
+            found => found.map(Some),
+        }
+    }
+
+    pub(crate) async fn find_video(&self, record: &Record) -> Result<Option<v1::Video>, Failure> {
+        Ok(self.find(record).await?.and_then(|detail| detail.video))
+    }
+
+    /// Whether the library has stored the record's only file as the original of a failed video. It
+    /// does that with a file that ffmpeg cannot read.
+    async fn has_unplayable_original(&self, record: &Record) -> bool {
+        // If there is no manifest, the caller reports why the upload failed.
+        let Ok(manifest) = self.context.load_manifest(&record.id.to_string()).await else {
+            return false;
+        };
+        let [file] = record.files.as_slice() else { return false };
+
+        let original = manifest.track(ORIGINAL_TRACK);
+        let is_stored = original.is_some_and(|track| track.sha256.to_string() == file.sha256);
+        is_stored && manifest.video.status() == v1::VideoStatus::Failed
+    }
+
+    /// Warns if the library has no such account. If accounts cannot be listed, it is assumed to
+    /// exist.
+    pub(crate) fn has_account(&self, name: &String, record: &Record) -> bool {
+        let has = self.accounts.as_ref().is_none_or(|all| all.contains(name));
+        if !has {
+            self.context.ui.message(&sanitize(&format!(
+                "! {}: this library has no account {name}",
+                record.title
+            )));
+        }
+        has
+    }
+}
+
+/// Returns when the video was last trimmed or given another file.
+fn replaced_ms_of(video: &v1::Video) -> Option<u64> {
+    video.settings.as_ref().and_then(|settings| settings.video_facts().replaced_ms)
+}

@@ -1,0 +1,181 @@
+//! Uploads the files of a record, as a new video or to repair a damaged one.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::file_names::portable_name,
+    limit::{CHANNELS_VERSION, KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+};
+use vs_wire::v1;
+use vsctl_transfer::{
+    scan::files::Input,
+    upload::{
+        limits::RateLimiter,
+        one_file::{TransferOptions, upload_file},
+        options::{OnDuplicate, Redundancy, RestoredVideo, VideoOptions, WaitUntil},
+        turn::Turn,
+    },
+};
+
+use super::{
+    restorer::{DETAILS_VERSION, Restorer},
+    sidecars,
+};
+use crate::{
+    added_tracks::lost_tracks,
+    format::contents::{Record, TrackFile},
+    joined::{join_tracks_of, local_track},
+    medium::scratch::Scratch,
+};
+
+impl Restorer<'_> {
+    /// Uploads the original of a video, or its joined tracks if there is none. With `damaged`, that
+    /// repairs the video that the library has.
+    pub(crate) async fn upload(
+        &self,
+        record: &Record,
+        damaged: Option<&v1::VideoDetail>,
+    ) -> Result<(), Failure> {
+        // This folder is deleted when it is dropped, so it has to outlive the upload.
+        let mut scratch = Scratch::default();
+        let path = match record.original() {
+            Some(file) => local_track(self.backup, file, &mut scratch).await?,
+            None => join_tracks_of(self.backup, record, &mut scratch).await?,
+        };
+        let options = match damaged {
+            Some(detail) => self.options_for_repair(record, detail).await?,
+            None => self.options_for_new_video(record).await?,
+        };
+
+        let transfer = TransferOptions {
+            encoding: None,
+            options,
+            wait: WaitUntil::Ready,
+            verifies_duplicates: false,
+            limiter: RateLimiter::new(None),
+            resumable: self.resumes_uploads
+                && record.original().is_some()
+                && !self.backup.medium.is_bucket(),
+            cluster: self.cluster.clone(),
+            roots: Vec::new(),
+            session: None,
+        };
+        let input = Input::File(path, Vec::new());
+        let reporter = self.context.ui.progress_reporter();
+        let uploaded =
+            upload_file(&input, &Turn::first(true), &transfer, &reporter, self.context).await;
+        uploaded.failure.map_or(Ok(()), Err)
+    }
+
+    /// Reads as many of the wanted sidecars as one upload takes.
+    async fn sidecars_for_upload(
+        &self,
+        record: &Record,
+        is_wanted: impl Fn(&TrackFile) -> bool,
+    ) -> Result<Vec<v1::Sidecar>, Failure> {
+        let mut read = Vec::new();
+        let mut bytes = 0;
+        let is_storable =
+            |file: &TrackFile| self.version >= KINDS_VERSION || !sidecars::is_artwork(file);
+        for file in
+            record.files.iter().filter(|it| it.is_sidecar && is_wanted(it) && is_storable(it))
+        {
+            bytes += file.bytes;
+            if read.len() == SIDECARS_MAX || bytes > SIDECAR_BYTES_MAX as u64 {
+                break;
+            }
+            read.push(sidecars::read(self.backup, file).await?);
+        }
+        Ok(read)
+    }
+
+    /// All that an upload can say about the video of a record. `complete` adds the rest.
+    async fn options_for_new_video(&self, record: &Record) -> Result<VideoOptions, Failure> {
+        // The owner comes later, with the details, since a quota must not keep a video from coming
+        // back.
+        let names_owner = self.version < DETAILS_VERSION
+            && !record.owner.is_empty()
+            && self.has_account(&record.owner, record);
+
+        let mut plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
+
+        if self.version < CHANNELS_VERSION {
+            plain.facts = plain.facts.before_channels();
+        }
+        if record.is_recording() {
+            self.keep_joined_file(record, &mut plain);
+        }
+
+        Ok(VideoOptions {
+            redundancy: if self.tiers.contains(&record.tier) {
+                Redundancy::Tier(record.tier.clone())
+            } else {
+                let chosen = record.redundancy.parse();
+                chosen.map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?
+            },
+            on_duplicate: OnDuplicate::New,
+            private: record.viewers.is_some(),
+            restored: RestoredVideo {
+                id: record.id.to_string(),
+                owner: if names_owner { record.owner.clone() } else { String::new() },
+                viewers: record.viewers.clone().unwrap_or_default(),
+                ..plain.restored
+            },
+            ..plain
+        })
+    }
+
+    /// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
+    /// tracks become its original.
+    fn keep_joined_file(&self, record: &Record, options: &mut VideoOptions) {
+        options.keep_original = true;
+        options.restored.file_name = Some(portable_name(&record.title) + ".mp4");
+
+        // That name must not make an episode or a film of it.
+        if self.version >= KINDS_VERSION {
+            options.facts.ignore_new_file_name();
+        }
+    }
+
+    /// The library knows better than the backup what the video has now. So a repair sends only those
+    /// sidecars, in case their tracks are damaged too, and changes no detail.
+    async fn options_for_repair(
+        &self,
+        record: &Record,
+        detail: &v1::VideoDetail,
+    ) -> Result<VideoOptions, Failure> {
+        let tracks = self.context.load_manifest(&record.id.to_string()).await?.tracks;
+        let lost = lost_tracks(detail);
+        let is_own =
+            |file: &TrackFile| sidecars::is_among(file, &tracks) || lost.contains(&file.sha256);
+        let mut options = plain_options(record, self.sidecars_for_upload(record, is_own).await?);
+
+        // Before that version, the library finds the video by the hash of its file.
+        if self.version >= RECOVERY_VERSION {
+            options.on_duplicate = OnDuplicate::Leave;
+            options.restored.repairs = record.id.to_string();
+        }
+        Ok(options)
+    }
+}
+
+/// The options of an upload that say what a record's file is, and nothing else.
+fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
+    VideoOptions {
+        title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
+        facts: record.own.facts.clone(),
+        is_watched: false,
+        base_folder: Default::default(),
+        description: record.description.clone(),
+        tags: record.tags_to_wire(),
+        keep_original: record.original().is_some(),
+        renditions: "none".to_owned(),
+        redundancy: Redundancy::Auto,
+        on_duplicate: OnDuplicate::Skip,
+        private: false,
+        restored: RestoredVideo {
+            file_name: Some(record.file_name.clone()),
+            sidecars,
+            ..RestoredVideo::default()
+        },
+    }
+}

@@ -1,0 +1,145 @@
+//! Which videos of a backup, and from which run, `restore` and `extract` take.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::counted,
+};
+use vs_json::values::timestamp;
+use vsctl_base::context::Context;
+
+use crate::format::{
+    contents::{Backup, Record},
+    history::History,
+    runs::Run,
+};
+
+#[derive(Debug, Default)]
+pub struct Selection {
+    /// Ids, prefixes or titles. None stands for all videos.
+    pub videos: Vec<String>,
+    /// Whether all videos include those that had left the library.
+    pub removed: bool,
+    /// The last run until this time is used, instead of the newest.
+    pub at: Option<u64>,
+}
+
+impl Selection {
+    /// Whether it stands for the whole library as the last run has left it.
+    pub(crate) fn is_whole_backup(&self) -> bool {
+        self.videos.is_empty() && self.at.is_none()
+    }
+
+    /// Applies it to a backup. Fails if that has no run as old as `--at`.
+    pub(crate) fn of<'a>(&'a self, backup: &'a Backup) -> Result<Selected<'a>, Failure> {
+        let earlier = self.at.map(|until_ms| EarlierRun::read(backup, until_ms)).transpose()?;
+        Ok(Selected { selection: self, backup, earlier })
+    }
+}
+
+/// The run that `--at` names, and the history that has its records.
+struct EarlierRun {
+    run: Run,
+    history: History,
+}
+
+impl EarlierRun {
+    fn read(backup: &Backup, until_ms: u64) -> Result<Self, Failure> {
+        let history = History::read(backup)?;
+        Ok(Self { run: history.run_until(backup, until_ms)?, history })
+    }
+}
+
+/// A selection from one backup.
+pub(crate) struct Selected<'a> {
+    selection: &'a Selection,
+    backup: &'a Backup,
+    earlier: Option<EarlierRun>,
+}
+
+impl Selected<'_> {
+    /// The records that are asked for, oldest first. Fails if a name matches none.
+    pub(crate) fn records(&self, context: &Context) -> Result<Vec<Record>, Failure> {
+        let Self { selection, backup, earlier } = self;
+        let mut records = match earlier {
+            Some(EarlierRun { run, history }) => {
+                let at = timestamp(run.date_ms()).map(|at| at.to_string()).unwrap_or_default();
+                context.ui.message(&format!("using the run of {at}"));
+                history.records_of(backup, *run)
+            }
+            None => backup.records.values().cloned().collect(),
+        };
+
+        // A video may be named by the title that it has now, or by the one that it had then.
+        let is_named = |record: &Record, name: &str| {
+            record.is_named(name) || backup.records[&record.id].is_named(name)
+        };
+        for name in &selection.videos {
+            let named: Vec<_> = records.iter().filter(|record| is_named(record, name)).collect();
+            match named.len() {
+                0 => return Err(self.not_found(name, context)),
+                2.. if earlier.is_some() => return Err(ambiguous(name, &named)),
+                _ => {}
+            }
+        }
+
+        if !selection.videos.is_empty() {
+            records.retain(|record| selection.videos.iter().any(|name| is_named(record, name)));
+        } else if !selection.removed {
+            let removed = records.extract_if(.., |record| record.is_removed).count();
+            if removed > 0 {
+                let videos = counted(removed, "video");
+                context.ui.message(&format!(
+                    "! left out: {videos} that had left the library; add `--removed`"
+                ));
+            }
+        }
+        records.sort_by_key(|record| record.created_at_ms);
+        Ok(records)
+    }
+
+    fn not_found(&self, name: &str, context: &Context) -> Failure {
+        let whole = if self.earlier.is_some() { "that run" } else { "the backup" };
+        let mut failure =
+            Failure::new(ErrorCode::NotFound, format!("{whole} has no video `{name}`"));
+        if let Err(incomplete) = self.check_complete(context) {
+            failure = failure.because(incomplete.what);
+        }
+        failure.hint("`vsctl backup verify DIR -o wide` lists them")
+    }
+
+    /// What to fail with at the end, if the backup is not complete. That is only worth a warning if
+    /// it had all the videos that were named.
+    pub(crate) fn incompleteness(&self, context: &Context) -> Option<Failure> {
+        let failure = self.check_complete(context).err()?;
+        if self.selection.videos.is_empty() {
+            return Some(failure);
+        }
+        let place = &self.backup.medium.arguments;
+        context.ui.message(&format!("! {}: see `vsctl backup verify {place}`", failure.what));
+        None
+    }
+
+    /// Fails if videos are missing from the run that is asked for.
+    fn check_complete(&self, context: &Context) -> Result<(), Failure> {
+        let Some(EarlierRun { run, history }) = &self.earlier else {
+            return self.backup.check_complete(context);
+        };
+
+        let what = match history.unreadable_videos().len() {
+            0 if run.is_complete => return Ok(()),
+            0 => "that run could not copy every video".to_owned(),
+            count => format!("the earlier records of {} are damaged", counted(count, "video")),
+        };
+        Err(Failure::new(ErrorCode::Integrity, what)
+            .hint("the last run may have them: leave `--at` out"))
+    }
+}
+
+/// An earlier run changes the videos that are named, so a name has to mean one.
+fn ambiguous(name: &str, named: &[&Record]) -> Failure {
+    let failure = Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one video"));
+    let list = |failure: Failure, record: &&Record| {
+        failure.because(format!("{}  {}", record.id.short(), record.title))
+    };
+    named.iter().fold(failure, list).hint("name it by its id")
+}

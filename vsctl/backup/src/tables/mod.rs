@@ -1,0 +1,8 @@
+//! Saves and restores what a library has besides its videos.
+
+pub mod access;
+pub mod channels;
+pub mod playlists;
+pub mod sinks;
+pub mod sources;
+pub mod watching;

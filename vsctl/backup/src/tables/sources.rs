@@ -1,0 +1,76 @@
+//! Where trashed and purged videos were downloaded from, so that an import into a restored library does
+//! not fetch them again. Only an admin saves or restores this.
+
+use serde::{Deserialize, Serialize};
+use vs_client::rpc;
+use vs_core::{
+    error::Failure,
+    limit::{PAGE_ITEMS_MAX, PLAYLISTS_VERSION},
+};
+use vs_wire::v1;
+use vsctl_base::{calls::sources, context::Context};
+
+use super::access::is_admin;
+use crate::{
+    format::contents::{Backup, read_checked, write_checked},
+    medium::folder::FileMode,
+};
+
+const FILE: &str = "sources.json";
+/// The JSON key of the content in its file.
+const KEY: &str = "sources";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct RemovedSource {
+    source: String,
+    /// The removed video's folder. With `owner` and `private`, it decides for which accounts the source counts as removed.
+    folder: String,
+    owner: String,
+    private: bool,
+}
+
+pub fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
+    let path = backup.own_path(FILE);
+    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+}
+
+pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
+    if context.stale_status().await?.cluster_version < PLAYLISTS_VERSION {
+        return Ok(());
+    }
+
+    let mut removed = sources(false, context).await?;
+    removed.retain(|source| source.video.is_empty());
+    removed.extend(sources(true, context).await?);
+    if removed.is_empty() && !backup.has_own(FILE) {
+        return Ok(());
+    }
+
+    let saved =
+        removed.into_iter().map(|v1::VideoSource { source, folder, owner, private, .. }| {
+            RemovedSource { source, folder, owner, private }
+        });
+    write_checked(backup, &backup.own_path(FILE), KEY, &Vec::from_iter(saved), FileMode::OwnerOnly)
+        .await
+}
+
+pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> {
+    if context.dry_run || !backup.has_own(FILE) || !is_admin(context).await? {
+        return Ok(());
+    }
+
+    context.require_playlists_version("imports").await?;
+    for page in read(backup)?.chunks(PAGE_ITEMS_MAX as usize) {
+        let to_wire = |RemovedSource { source, folder, owner, private }| v1::VideoSource {
+            source,
+            folder,
+            owner,
+            private,
+            ..Default::default()
+        };
+        let request =
+            v1::RestoreSourcesRequest { items: page.iter().cloned().map(to_wire).collect() };
+        context.query(request, rpc!(backup.restore_sources)).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,170 @@
+//! Reads a whole backup. It needs no cluster.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+};
+use vs_wire::v1;
+use vsctl_base::{calls::find_cluster, context::Context};
+
+use crate::{
+    format::{
+        contents::{Backup, Record, TrackFile},
+        history::History,
+        reading::Reading,
+    },
+    known::{self, BackupRegistration},
+    medium::files::damaged_or_missing,
+    report::{Outcome, Report, Status},
+    tables::{
+        access::{SavedAccess, shortfall},
+        channels, playlists, sinks, sources, watching,
+    },
+};
+
+/// How long a library that may not be there is waited for.
+const LIBRARY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Verifies every file. Returns what is damaged or missing, if anything is.
+pub async fn run(
+    backup: &Backup,
+    report: &mut Report<'_>,
+    context: &Context,
+) -> Result<Option<Failure>, Failure> {
+    let history = History::read(backup)?;
+    let damaged_videos = check_videos(backup, &history, report, context).await?;
+    if !context.dry_run {
+        note_result(backup, damaged_videos, context).await;
+    }
+
+    let incomplete = backup.check_complete(context).err();
+    // A file that only another user may read is not damaged.
+    let unreadable = [
+        watching::read(backup).err(),
+        sinks::read(backup).err(),
+        channels::read(backup).err(),
+        playlists::read(backup).err(),
+        sources::read(backup).err(),
+    ];
+    let damaged =
+        unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
+    let access = check_access(backup, context).err().or(damaged);
+    let access = access.or(history.unreadable.into_values().next());
+    let mut failures = report.failures.clone();
+    failures.extend(access);
+    if !backup.has_header {
+        failures.push(Failure::new(
+            ErrorCode::Integrity,
+            "backup.json, which has the settings, is missing",
+        ));
+    }
+
+    // A backup that is incomplete but not damaged has its own error and hint.
+    if failures.is_empty() {
+        return Ok(incomplete);
+    }
+
+    let mut failure = Failure::new(ErrorCode::Integrity, "the backup is damaged");
+    failure.why.extend(failures.into_iter().map(|one| one.what));
+    failure.why.extend(incomplete.into_iter().flat_map(|incomplete| incomplete.why));
+    Ok(Some(failure.hint(format!(
+        "write it again: `vsctl backup create {} --verify`",
+        backup.medium.arguments
+    ))))
+}
+
+/// Reads the files of every video in all runs, and adds the outcomes to the report. Returns the
+/// videos with a damaged file.
+async fn check_videos(
+    backup: &Backup,
+    history: &History,
+    report: &mut Report<'_>,
+    context: &Context,
+) -> Result<BTreeSet<VideoId>, Failure> {
+    let total = backup.records.len() as u64;
+    let reporter = context.ui.progress_reporter();
+    let task = reporter.task("verify");
+    task.start_stage("reading", "videos", 0, total, "videos");
+
+    let mut damaged = BTreeSet::new();
+    for (record, done) in backup.records.values().zip(1..) {
+        let files = [record.files.clone(), history.earlier_files(record)].concat();
+        let checked = match check_files(backup, &files).await {
+            Err(failure) if backup.medium.is_outage(&failure) => return Err(failure),
+            checked => checked,
+        };
+        damaged.extend(checked.is_err().then_some(record.id));
+
+        let whole = checked.and_then(|bytes| check_whole(record).map(|()| bytes));
+        let outcome = whole.map(|bytes| Outcome { status: Status::Intact, bytes });
+        report.add(record.id, &record.title, outcome);
+        task.set(done, total);
+    }
+    drop(task);
+
+    report.add_unreadable(&backup.unreadable);
+    Ok(damaged)
+}
+
+/// Tells the next run which videos to repair, and `vsctl doctor` what was found. A backup is often
+/// verified on a disk that is read-only, or far from its library, so neither has to work.
+async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, context: &Context) {
+    let damaged_videos = (damaged.len() + backup.unreadable.len()) as u64;
+    if !damaged.is_empty() {
+        let mut reading = Reading::read(backup);
+        reading.damaged = damaged;
+        drop(reading.save(backup).await);
+    }
+
+    let tell_library = async {
+        let library = BackupRegistration::fetch(&backup.medium.place, context).await.ok()?;
+        let known = library.backup?;
+        if find_cluster(context).await.ok()? == backup.header.cluster {
+            let all_read_at_ms = context.began_at_ms;
+            known::note(v1::KnownBackup { all_read_at_ms, damaged_videos, ..known }, context).await;
+        }
+        Some(())
+    };
+    drop(tokio::time::timeout(LIBRARY_TIMEOUT, Box::pin(tell_library)).await);
+}
+
+/// Checks the file of accounts and links, and prints what it holds or what is missing from it.
+fn check_access(backup: &Backup, context: &Context) -> Result<(), Failure> {
+    let saved = match SavedAccess::read(backup) {
+        // Only the user who saved the file may read it, so this is no damage.
+        Err(failure) if failure.code == ErrorCode::LocalFile => {
+            context.ui.message(&format!("! accounts and links are not checked: {}", failure.what));
+            return Ok(());
+        }
+        saved => saved?,
+    };
+
+    match (shortfall(backup, saved.as_ref(), context), saved) {
+        (Some(shortfall), _) => context.ui.message(&format!("! {shortfall}")),
+        (None, Some(saved)) => context.ui.message(&format!("✓ {}", saved.summary())),
+        (None, None) => {}
+    }
+    Ok(())
+}
+
+/// Checks files against their SHA-256, and returns their total size.
+pub(crate) async fn check_files(backup: &Backup, files: &[TrackFile]) -> Result<u64, Failure> {
+    for file in files {
+        if !backup.is_intact(file).await? {
+            return Err(damaged_or_missing(&backup.root.join(&file.path)));
+        }
+    }
+    Ok(files.iter().map(|file| file.bytes).sum())
+}
+
+/// Fails if a record does not have all that its video had.
+pub(crate) fn check_whole(record: &Record) -> Result<(), Failure> {
+    let missing = record.missing_tracks();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let what = format!("the backup does not have its {}", missing.join(" and its "));
+    Err(Failure::new(ErrorCode::Integrity, what))
+}

@@ -1,0 +1,306 @@
+//! What an operation is given: calls to the cluster, a deadline, and a way to reach the user.
+
+use std::time::{Duration, Instant};
+
+use futures::future::BoxFuture;
+use tonic::{Response, Status};
+use tracing::{debug, info};
+use vs_client::{
+    cli::{self, ClientConfig},
+    connect::{
+        Client, ClientSession, Connector, FailoverClient,
+        channel::call,
+        failover::{CallOptions, CallResponse},
+        rpc::{AnyResponse, Message, PreparedCall, Rpc},
+    },
+    read::video::VideoManifest,
+    rpc,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+};
+use vs_wire::v1;
+
+use crate::{
+    clock::{millis, now_ms},
+    ui::Ui,
+};
+
+/// Time limit of one call in a command without a deadline.
+const CALL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The connection and the mode of one command.
+#[derive(Debug)]
+pub struct Context {
+    pub connection: ClientConfig,
+    /// Whether changes are only planned.
+    pub dry_run: bool,
+    /// The wall clock when the command began.
+    pub began_at_ms: u64,
+    pub ui: Box<dyn Ui>,
+    deadline: Option<Instant>,
+    cluster: FailoverClient,
+    client_session: ClientSession,
+}
+
+impl Context {
+    /// No connection is made before the first call.
+    pub fn new(
+        connection: ClientConfig,
+        cluster: FailoverClient,
+        deadline: Option<Instant>,
+        dry_run: bool,
+        ui: Box<dyn Ui>,
+    ) -> Self {
+        let client_session = ClientSession::new(cluster.clone());
+        Self { connection, dry_run, began_at_ms: now_ms(), ui, deadline, cluster, client_session }
+    }
+
+    /// When the command must have ended.
+    pub fn deadline(&self) -> Option<Instant> {
+        self.deadline
+    }
+
+    /// Time limit of the next call.
+    pub fn call_timeout(&self) -> Duration {
+        self.deadline
+            .map_or(CALL_TIMEOUT, |deadline| deadline.saturating_duration_since(Instant::now()))
+    }
+
+    /// What every connection of this command is made with.
+    pub fn connector(&self) -> &Connector {
+        &self.connection.connector
+    }
+
+    /// The client that moves on to another node when one does not answer.
+    pub fn cluster(&self) -> &FailoverClient {
+        &self.cluster
+    }
+
+    /// A connection to the node that answers, for requests about that node.
+    pub async fn node_client(&self) -> Result<Client, Failure> {
+        self.cluster.client(self.call_timeout()).await
+    }
+
+    /// This address, and then all other known ones of the cluster.
+    pub fn endpoints_from(&self, first: &str) -> Vec<String> {
+        let others = self.cluster.endpoints().into_iter().filter(|addr| addr != first);
+        std::iter::once(first.to_owned()).chain(others).collect()
+    }
+
+    /// A new connection to the first of these nodes that answers.
+    pub async fn connect_to(&self, endpoints: &[String]) -> Result<Client, Failure> {
+        let started = Instant::now();
+        let client = Client::connect(self.connector(), endpoints, self.call_timeout()).await?;
+        info!(addr = client.addr(), took_ms = millis(started.elapsed()), "connected");
+        Ok(client)
+    }
+
+    /// Waits for the response to one call to one node.
+    pub async fn call_node<T>(
+        &self,
+        name: &'static str,
+        answer: impl Future<Output = Result<Response<T>, Status>>,
+    ) -> Result<T, Failure> {
+        timed(name, call(self.call_timeout(), answer)).await
+    }
+
+    /// Makes a call that changes nothing, on another node if one cannot answer.
+    pub async fn query<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let options = CallOptions::with_timeout(self.call_timeout());
+        self.send_query(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
+    /// Like [`Self::query`], for a call that may keep a node busy for a long time.
+    pub async fn query_long_running<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let options = CallOptions::without_node_timeout(self.call_timeout());
+        self.send_query(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
+    /// Makes a change, which is applied once (CON-3). A dry run changes nothing and needs no
+    /// session.
+    pub async fn mutate<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let options = CallOptions::with_timeout(self.call_timeout());
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
+    /// Like [`Self::mutate`], for a call that may keep a node busy for a long time.
+    pub async fn mutate_long_running<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let options = CallOptions::without_node_timeout(self.call_timeout());
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
+    /// Like [`Self::mutate`], for a call that lasts as long as its data does. Only `--timeout` ends it.
+    pub async fn mutate_until_done<Q: Message, T: Message>(
+        &self,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        let limit = if self.deadline.is_some() { self.call_timeout() } else { Duration::MAX };
+        let options = CallOptions::without_node_timeout(limit);
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
+    }
+
+    /// Makes a change, asking `first` before other nodes. Also returns the connection to the node
+    /// that answered.
+    pub async fn mutate_via<Q: Message, T: Message>(
+        &self,
+        first: &Client,
+        request: Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<CallResponse<T>, Failure> {
+        let options = CallOptions::with_timeout(self.call_timeout()).via(first);
+        let call = rpc.prepare(request);
+        let answer = timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
+        answer.map(CallResponse::downcast)
+    }
+
+    /// The part of a query that is compiled once for all RPCs.
+    #[inline(never)]
+    fn send_query(
+        &self,
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<AnyResponse, Failure>> {
+        Box::pin(async move {
+            let answer = timed(&call.name(), self.cluster.call_with_retry(options, call)).await;
+            answer.map(|answer| answer.value).map_err(with_stale_hint)
+        })
+    }
+
+    /// The part of a change that is compiled once for all RPCs.
+    #[inline(never)]
+    fn send_change(
+        &self,
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<AnyResponse, Failure>> {
+        if self.dry_run {
+            return self.send_query(options, call);
+        }
+        Box::pin(async move {
+            let answer =
+                timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
+            answer.map(|answer| answer.value).map_err(with_stale_hint)
+        })
+    }
+
+    /// Closes the session in the cluster.
+    pub async fn close(&self) {
+        self.client_session.close().await;
+    }
+
+    /// The consistency that reads ask for, as its wire value.
+    pub fn consistency(&self) -> i32 {
+        let stale = self.connection.stale.value;
+        if stale { v1::Consistency::Stale.into() } else { v1::Consistency::Linearizable.into() }
+    }
+
+    /// The name to send to the server for a video that the user named: `@last` becomes an id.
+    pub async fn resolve_video(&self, typed: &str) -> Result<String, Failure> {
+        cli::resolve_video(&self.cluster, typed, self.connection.stale.value, self.call_timeout())
+            .await
+            .map_err(with_stale_hint)
+    }
+
+    /// The manifest of a video, by its id or by what [`Self::resolve_video`] returns.
+    pub async fn load_manifest(&self, video: &str) -> Result<VideoManifest, Failure> {
+        VideoManifest::load_from(
+            &self.cluster,
+            video,
+            self.connection.stale.value,
+            self.call_timeout(),
+        )
+        .await
+    }
+
+    /// What the answering node knows of the cluster.
+    pub async fn status(&self) -> Result<v1::StatusResponse, Failure> {
+        self.status_with(self.consistency()).await
+    }
+
+    /// Whether the cluster has reached [`LIBRARY_VERSION`]. Any account may ask this.
+    pub(crate) async fn has_library_version(&self) -> Result<bool, Failure> {
+        Ok(self.stale_status().await?.cluster_version >= LIBRARY_VERSION)
+    }
+
+    /// Whether the cluster stores kinds, the details of media centres, and artwork.
+    pub async fn has_kinds_version(&self) -> Result<bool, Failure> {
+        Ok(self.stale_status().await?.cluster_version >= KINDS_VERSION)
+    }
+
+    /// Fails before [`CHANNELS_VERSION`]. An earlier release would ignore `what`, and report success.
+    pub async fn require_channels_version(&self, what: &str) -> Result<(), Failure> {
+        self.require_version(CHANNELS_VERSION, what).await
+    }
+
+    /// Fails if the cluster version is below [`PLAYLISTS_VERSION`], which `what` needs.
+    pub async fn require_playlists_version(&self, what: &str) -> Result<(), Failure> {
+        self.require_version(PLAYLISTS_VERSION, what).await
+    }
+
+    async fn require_version(&self, version: u32, what: &str) -> Result<(), Failure> {
+        if self.stale_status().await?.cluster_version >= version {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::NotSupported, format!("this library has no {what} yet"))
+            .because("that begins when the upgrade of all its nodes is finished")
+            .hint("vsctl cluster upgrade status"))
+    }
+
+    /// The status without asking a quorum, for what does not change, such as the id of the cluster.
+    pub async fn stale_status(&self) -> Result<v1::StatusResponse, Failure> {
+        self.status_with(v1::Consistency::Stale.into()).await
+    }
+
+    pub async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
+        let request = v1::StatusRequest { consistency };
+        self.query(request, rpc!(admin.status)).await
+    }
+
+    /// Tells the user what a change has done, or in a dry run what it would do.
+    pub fn report_change(&self, plan: &str, done: &str) {
+        if self.dry_run {
+            self.ui.plan(&format!("plan: {plan}"));
+        } else {
+            self.ui.message(&format!("✓ {done}"));
+        }
+    }
+}
+
+/// Logs the outcome and the duration of a call, for `-vv`.
+async fn timed<T>(
+    name: &str,
+    call: impl Future<Output = Result<T, Failure>>,
+) -> Result<T, Failure> {
+    let started = Instant::now();
+    let result = call.await;
+    let outcome = result.as_ref().map_or_else(|failure| failure.code.name(), |_| "ok");
+    debug!(call = name, took_ms = millis(started.elapsed()), outcome, "answered");
+    result
+}
+
+/// Points to stale reads when there is no quorum.
+fn with_stale_hint(failure: Failure) -> Failure {
+    if failure.code == ErrorCode::NoQuorum && failure.hint.is_none() {
+        return failure.hint("reads still work with --stale; see `vsctl help consistency`");
+    }
+    failure
+}

@@ -1,0 +1,40 @@
+//! Texts that both tables and messages have.
+
+use std::time::Duration;
+
+use vs_core::unit::human_duration;
+use vs_wire::v1;
+
+/// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
+const SHORT_ID_CHARS: usize = 8;
+
+/// The first characters of an id, as tables and messages show it.
+pub fn short_id(id: &str) -> String {
+    id.chars().take(SHORT_ID_CHARS).collect()
+}
+
+/// The warning for a file that ends earlier than its header says.
+pub fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
+    let missing = human_duration(Duration::from_millis(missing_ms));
+    let announced = human_duration(Duration::from_millis(duration_ms + missing_ms));
+    (missing_ms > 0).then(|| format!("the file is cut off: {missing} of {announced} are missing"))
+}
+
+/// A hash from the wire in hexadecimal; empty if it is invalid.
+pub fn hash_text(bytes: &[u8]) -> String {
+    vs_wire::hash_from_wire(bytes).map_or_else(|_| String::new(), |hash| hash.to_string())
+}
+
+/// What a sink from a backup needs before it delivers.
+pub fn how_to_start(sink: &v1::Sink) -> String {
+    let name = &sink.name;
+    let resume = format!("`vsctl sink resume {name}`");
+    if !sink.uses_secret {
+        return format!("! sink {name} is paused: {resume}");
+    }
+
+    let url = if sink.url.ends_with("?...") { " --url URL" } else { "" };
+    format!(
+        "! sink {name} needs its secret again: `vsctl sink set {name}{url} --secret-file FILE`, then {resume}"
+    )
+}

@@ -1,0 +1,237 @@
+//! `vsctl lab consensus`: one chunk's write and one Raft round, from the steps that the nodes have
+//! recorded.
+
+mod steps;
+mod timeline;
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use clap::{Args, ValueEnum};
+use futures::future::join_all;
+use vs_client::connect::Client;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::NodeId,
+};
+use vs_wire::{
+    StepKind,
+    v1::{self, Blow, Step},
+};
+use vsctl_terminal::{app::App, output};
+
+use crate::{
+    clips::TestVideos,
+    cluster::Cluster,
+    site::{Page, Site},
+    upload::{purge_test_video, upload_ready_video},
+};
+use steps::{STEPS, StepRow, Steps, rows};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl lab consensus
+  vsctl lab consensus --scenario node-failure -o json
+  vsctl lab consensus --serve
+
+It uploads a test video, edits it and purges it. Times count from the first
+step of each part.";
+/// The longest that a leader stays dead and that nodes record, if the lab does not end both.
+const LAB_MS_MAX: u32 = 60_000;
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
+/// Followers learn of a commit with the next heartbeat.
+const SETTLE_TIME: Duration = Duration::from_millis(500);
+
+/// Show a chunk's quorum write and a Raft round, step by step
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub struct ConsensusArgs {
+    /// What happens [default: normal, or with --serve each in turn]
+    #[arg(long, value_name = "NAME", value_enum)]
+    scenario: Option<Scenario>,
+    /// Draw the steps in a browser [default: on a free port]
+    #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "0")]
+    serve: Option<u16>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Scenario {
+    /// One edit
+    Normal,
+    /// Three edits at once, through different nodes
+    Concurrent,
+    /// The leader is killed first
+    NodeFailure,
+    /// Two edits at once that expect the same revision
+    Conflict,
+}
+
+/// Plays the scenario while the nodes record their steps, and prints those steps.
+pub(crate) async fn run(
+    ConsensusArgs { scenario, serve }: ConsensusArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
+    STEPS.check(&app.style)?;
+    let cluster = Cluster::find(app, false).await?;
+    cluster.check_size()?;
+    let scenarios = match (scenario, serve) {
+        (None, Some(_)) => Scenario::value_variants().to_vec(),
+        _ => vec![scenario.unwrap_or(Scenario::Normal)],
+    };
+
+    if app.dry_run {
+        app.ui.plan(&format!(
+            "plan: {}upload, edit and purge a test video",
+            if scenarios.contains(&Scenario::NodeFailure) { "kill the leader; " } else { "" }
+        ));
+        return Ok(Exit::Ok);
+    }
+
+    let Some(port) = serve else {
+        output::list(
+            &app.style,
+            &STEPS,
+            &Box::pin(record(scenarios[0], &cluster, app)).await?,
+            None,
+        )?;
+        return Ok(Exit::Ok);
+    };
+
+    let site = Site::bind(port).await?;
+    let mut pages = Vec::new();
+    for scenario in scenarios {
+        let described = scenario.to_possible_value().expect("none is hidden");
+        let name = described.get_name().to_owned();
+        app.ui.message(&format!("recording the scenario {name}"));
+
+        let steps = Box::pin(record(scenario, &cluster, app)).await?;
+        let about = described.get_help().map(ToString::to_string).unwrap_or_default();
+        pages.push(Page { name, content: timeline::draw(&about, &steps) });
+    }
+    site.serve("Consensus, step by step", &pages, app).await
+}
+
+async fn record(scenario: Scenario, cluster: &Cluster, app: &App) -> anyhow::Result<Vec<StepRow>> {
+    let kills = scenario == Scenario::NodeFailure;
+    let _lock = cluster.lock()?;
+    let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
+    cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
+    let leader = cluster
+        .leader()
+        .await
+        .ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
+
+    // A leader that is going to be killed is left out.
+    let mut nodes = Vec::new();
+    let mut endpoints = Vec::new();
+    for (at, member) in cluster.members.iter().enumerate() {
+        if kills && at == leader {
+            continue;
+        }
+        nodes.push((member.id, cluster.client(at).await?));
+        endpoints.push(member.addr.clone());
+    }
+
+    // This call starts the recording.
+    recorded_steps(&nodes, LAB_MS_MAX, app).await?;
+    let mut steps = Steps::new();
+    if kills {
+        steps.push(own_step(StepKind::Kill, cluster.members[leader].id, "kills the leader,"));
+        cluster
+            .inject_process_fault(leader, Blow::Kill, Duration::from_millis(LAB_MS_MAX.into()))
+            .await?;
+    }
+
+    let living = app.for_background(&endpoints);
+    app.ui.set_interrupt_message(Some(
+        "interrupted; its video is left: vsctl ls --filter tag=lab=consensus".to_owned(),
+    ));
+    let played: Result<Steps, Failure> = async {
+        let video =
+            Box::pin(upload_ready_video(clips.next()?, "vsctl lab", "lab=consensus", &living))
+                .await?;
+        let edits = edit(scenario, &video, &nodes, &living).await;
+        tokio::time::sleep(SETTLE_TIME).await;
+        let recorded = recorded_steps(&nodes, 0, app).await;
+        purge_test_video(video, &living).await?;
+        Ok([steps, edits?, recorded?].concat())
+    }
+    .await;
+
+    living.close().await;
+    // The leader comes back even if the scenario has failed.
+    if kills {
+        cluster.inject_process_fault(leader, Blow::Kill, Duration::ZERO).await?;
+        cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
+    }
+    Ok(rows(played?))
+}
+
+/// Fetches the steps that the nodes have recorded, and tells them to record for `for_ms`.
+async fn recorded_steps(
+    nodes: &[(NodeId, Client)],
+    for_ms: u32,
+    app: &App,
+) -> Result<Steps, Failure> {
+    let mut steps = Steps::new();
+    for (id, client) in nodes {
+        let answer = app
+            .call_node(
+                "RecordSteps",
+                client.fault().record_steps(v1::RecordStepsRequest { for_ms }),
+            )
+            .await?;
+        steps.extend(answer.items.into_iter().map(|step| (id.to_string(), step)));
+    }
+    Ok(steps)
+}
+
+/// A step of this client, taken now. Its time is comparable, because the nodes of `vsd dev` have
+/// the clock of this machine.
+fn own_step(kind: StepKind, peer: NodeId, detail: &str) -> (String, Step) {
+    let at_us = UNIX_EPOCH.elapsed().map_or(0, |since| since.as_micros().try_into().unwrap_or(0));
+    let step = Step {
+        at_us,
+        kind: kind.as_str().to_owned(),
+        peer: Some(peer.0),
+        detail: detail.to_owned(),
+        ..Step::default()
+    };
+    ("client".to_owned(), step)
+}
+
+/// Sends the scenario's edits at once, each to another node, and returns the client's steps.
+async fn edit(
+    scenario: Scenario,
+    video: &str,
+    nodes: &[(NodeId, Client)],
+    app: &App,
+) -> Result<Steps, Failure> {
+    let (edits, if_revision) = match scenario {
+        Scenario::Concurrent => (3, 0),
+        Scenario::Conflict => (2, app.load_manifest(video).await?.video.revision),
+        Scenario::Normal | Scenario::NodeFailure => (1, 0),
+    };
+
+    let one = async |(id, client): &(NodeId, Client)| {
+        let request = v1::EditVideoRequest {
+            video: video.to_owned(),
+            description: Some(id.to_string()),
+            if_revision,
+            ..Default::default()
+        };
+        let sent = own_step(StepKind::Request, *id, "sends an edit to");
+        match Box::pin(app.call_node("EditVideo", client.meta().edit_video(request))).await {
+            Ok(_) => Ok([sent, own_step(StepKind::Done, *id, "is told that it is done, by")]),
+            Err(failure) if failure.code.exit_status() == Exit::Conflict => {
+                Ok([sent, own_step(StepKind::Refused, *id, "is told of a conflict, by")])
+            }
+            Err(failure) => Err(failure),
+        }
+    };
+
+    let mut steps = Steps::new();
+    for result in join_all(nodes.iter().take(edits).map(one)).await {
+        steps.extend(result?);
+    }
+    Ok(steps)
+}

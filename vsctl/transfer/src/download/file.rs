@@ -1,0 +1,291 @@
+//! Writes a track to a file or to standard output.
+//!
+//! The bytes go to `DEST.part`, which is renamed to DEST once it has the SHA-256 of the track and is
+//! synced, so DEST is complete or missing. Chunks are hashed only to find a wrong one: after that
+//! check has failed, and in what an interrupted download left. A pipe cannot take bytes back, so
+//! there each chunk is hashed before it is written.
+
+use std::{
+    fs::{self, File, OpenOptions, TryLockError},
+    io::{self, Read},
+    path::Path,
+    sync::Arc,
+    time::{Duration, UNIX_EPOCH},
+};
+
+use bytes::Bytes;
+use futures::{Stream, StreamExt, TryStreamExt, stream};
+use tokio_util::task::AbortOnDropHandle;
+use tracing::debug;
+use vs_client::{
+    connect::{
+        Connector,
+        chunk::{ChunkCheck, ChunkClient},
+    },
+    read::reader::VideoReader,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::{Hash, Hasher},
+    manifest::{ChunkRef, Part, Track},
+};
+use vsctl_base::ui::ProgressTask;
+
+use super::sink::{PartFile, Sink, TrackHasher, file_error};
+
+/// Chunks fetched at the same time.
+const FETCHES: usize = 4;
+
+/// Fails if DEST exists, unless it is a regular file and `force` is set.
+pub fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
+    match fs::metadata(dest) {
+        // Renaming DEST.part would replace a device by a file.
+        Ok(metadata) if !metadata.is_file() => Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("{} is not a regular file", dest.display()),
+        )
+        .hint("write to standard output instead: `vsctl download ID -`")),
+        Ok(_) if !force => Err(exists(dest)),
+        _ => Ok(()),
+    }
+}
+
+/// Whether DEST is a complete download of the track.
+pub async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
+    has_content(dest, track.bytes, track.sha256).await
+}
+
+/// Whether DEST is a regular file of this size and hash. False if it cannot be read.
+pub async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
+    let dest = dest.to_owned();
+    let read = move || -> io::Result<bool> {
+        let mut file = File::open(dest)?;
+        if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
+            return Ok(false);
+        }
+
+        let mut hasher = Hasher::default();
+        let mut buffer = vec![0; 1 << 20];
+        loop {
+            match file.read(&mut buffer)? {
+                0 => return Ok(hasher.finish() == sha256),
+                length => hasher.update(&buffer[..length]),
+            }
+        }
+    };
+    matches!(tokio::task::spawn_blocking(read).await, Ok(Ok(true)))
+}
+
+fn exists(dest: &Path) -> Failure {
+    Failure::new(ErrorCode::Conflict, format!("{} exists", dest.display())).hint(
+        "keep both with `--to FOLDER`, which names files by title; `--force` destroys the one \
+         that exists",
+    )
+}
+
+/// A track in the library, and the task that shows how much of it has been read.
+#[derive(Clone, Copy, Debug)]
+pub struct TrackSource<'a> {
+    pub connector: &'a Connector,
+    pub reader: &'a Arc<VideoReader>,
+    pub track: &'a Track,
+    pub task: &'a ProgressTask,
+}
+
+/// Writes the track to standard output.
+pub async fn to_stdout(source: TrackSource<'_>) -> anyhow::Result<()> {
+    source.download(&mut Sink::Stdout, 0, ChunkCheck::EachChunk).await
+}
+
+/// How [`to_file`] treats files that exist.
+#[derive(Clone, Copy, Debug)]
+pub struct WriteMode<'a> {
+    /// Follows DEST in the name of the incomplete file.
+    pub part_suffix: &'a str,
+    /// Continues an existing `DEST.part`.
+    pub resume: bool,
+    /// Replaces DEST.
+    pub force: bool,
+}
+
+/// Writes the track to `DEST.part`, and renames that to DEST once it is verified and synced.
+pub async fn to_file(
+    source: TrackSource<'_>,
+    dest: &Path,
+    mode: WriteMode<'_>,
+) -> anyhow::Result<()> {
+    let mut part = dest.to_owned();
+    part.as_mut_os_string().push(mode.part_suffix);
+    let fail = |error: io::Error| file_error(&part, "write", &error);
+
+    let file = if mode.resume && !part.is_symlink() {
+        OpenOptions::new()
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .open(&part)
+            .map_err(fail)?
+    } else {
+        // `create_new` does not follow a link that somebody else has put there.
+        let _ = fs::remove_file(&part);
+        OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
+    };
+
+    if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("another download writes {}", part.display()),
+        )
+        .into());
+    }
+
+    let mut file = PartFile::new(file, part.clone());
+    match source.download_to(&mut file, ChunkCheck::WholeTrack).await {
+        Err(error) if is_integrity_failure(&error) => {
+            debug!(%error, "checking each chunk, to find the wrong one");
+            source.download_to(&mut file, ChunkCheck::EachChunk).await?;
+        }
+        ended => ended?,
+    }
+
+    let video = &source.reader.manifest().video;
+    let modified_ms =
+        if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
+    // Some network shares refuse to set the time, which is no reason to fail.
+    let _ = file.file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
+
+    file.sync()?;
+    put_in_place(&part, dest, mode.force)?;
+    Ok(())
+}
+
+/// Renames the finished file, without `force` only if DEST still does not exist.
+pub fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
+    if !force {
+        // Unlike a rename, a link fails if DEST exists.
+        match fs::hard_link(part, dest) {
+            Ok(()) => {
+                let _ = fs::remove_file(part);
+                return Ok(());
+            }
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(exists(dest)),
+            // The file system may have no hard links.
+            Err(_) if dest.exists() => return Err(exists(dest)),
+            Err(_) => {}
+        }
+    }
+    fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
+}
+
+impl TrackSource<'_> {
+    /// Downloads the track into the file, whose bytes are checked and reused.
+    async fn download_to(&self, file: &mut PartFile, check: ChunkCheck) -> anyhow::Result<()> {
+        let kept = file.rewind()?;
+        self.download(&mut Sink::File(file), kept, check).await
+    }
+
+    /// Downloads the track into the sink, whose first `kept` bytes are checked and reused.
+    async fn download(
+        &self,
+        sink: &mut Sink<'_>,
+        kept: u64,
+        check: ChunkCheck,
+    ) -> anyhow::Result<()> {
+        let mut hasher = TrackHasher::start();
+        self.task.start_stage("fetching", &self.track.name, 0, self.track.bytes, "bytes");
+
+        // What the file has is reused up to the first mismatch. Everything after it is fetched.
+        let mut skipping = kept > 0;
+        let init = &self.track.init;
+        if !init.is_empty() {
+            skipping = skipping && sink.skip_if_present(init.len(), &Hash::of(init))?.is_some();
+            if !skipping {
+                sink.write(init)?;
+            }
+            hasher.update(init.clone().into()).await;
+        }
+
+        let chunks = ChunkClient::new(self.connector).with_check(check);
+        for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
+            let part = self.reader.part(&self.track.name, no).await?;
+            let mut missing: Vec<_> = part.chunks().copied().collect();
+            while let Some(chunk) = missing.first().copied().filter(|_| skipping) {
+                match sink.skip_if_present(usize::try_from(chunk.bytes)?, &chunk.hash)? {
+                    Some(bytes) => {
+                        hasher.update(bytes).await;
+                        self.task.set(hasher.bytes, self.track.bytes);
+                        missing.remove(0);
+                    }
+                    None => skipping = false,
+                }
+            }
+
+            let mut fetched = fetch_in_order(self.reader, part, missing, &chunks);
+            while let Some(bytes) = fetched.try_next().await? {
+                hasher.update(bytes.clone()).await;
+                self.task.set(hasher.bytes, self.track.bytes);
+                sink.write(&bytes)?;
+            }
+        }
+
+        if skipping {
+            // The file was complete. No byte has this hash, so anything after its end is cut off.
+            sink.skip_if_present(1, &Hash([0; 32]))?;
+        }
+        let done = hasher.bytes;
+        if done != self.track.bytes || hasher.finish().await? != self.track.sha256 {
+            return Err(Failure::new(
+                ErrorCode::Integrity,
+                format!("track {} is corrupt", self.track.name),
+            )
+            .because(format!("{done} of {} bytes, with another SHA-256", self.track.bytes))
+            .into());
+        }
+        Ok(())
+    }
+}
+
+fn is_integrity_failure(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<Failure>().is_some_and(|failure| failure.code == ErrorCode::Integrity)
+}
+
+/// Fetches several chunks at a time, and yields them in order. Each has a task of its own, so they
+/// are received while the caller hashes and writes an earlier one.
+pub fn fetch_in_order(
+    reader: &Arc<VideoReader>,
+    part: Part,
+    wanted: Vec<ChunkRef>,
+    client: &ChunkClient,
+) -> impl Stream<Item = Result<Bytes, Failure>> {
+    let part = Arc::new(part);
+    let start = move |chunk: ChunkRef| {
+        let reader = reader.clone();
+        let client = client.clone();
+        let part = part.clone();
+        AbortOnDropHandle::new(tokio::spawn(
+            async move { reader.chunk(&client, &part, &chunk).await },
+        ))
+    };
+    let fetched = stream::iter(wanted).map(start).buffered(FETCHES);
+    fetched
+        .map(|ended| ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_are_overwritten_only_with_force() {
+        let dir = tempfile::tempdir().unwrap();
+        let (part, dest) = (dir.path().join("a.part"), dir.path().join("a"));
+        fs::write(&part, "new").unwrap();
+        fs::write(&dest, "old").unwrap();
+        assert_eq!(put_in_place(&part, &dest, false).unwrap_err().code, ErrorCode::Conflict);
+        assert_eq!(fs::read_to_string(&dest).unwrap(), "old");
+        put_in_place(&part, &dest, true).unwrap();
+        assert_eq!(fs::read_to_string(&dest).unwrap(), "new");
+        assert!(!part.exists());
+    }
+}

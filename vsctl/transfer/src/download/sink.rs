@@ -1,0 +1,180 @@
+//! Where the bytes of a download go, and the hash that is taken of them on the way.
+
+use std::{
+    fs::File,
+    io::{self, Read, Seek, Write},
+    path::{Path, PathBuf},
+    thread::{self, JoinHandle},
+};
+
+use bytes::Bytes;
+use tokio::{sync::mpsc, task};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::{Hash, Hasher},
+};
+
+/// After this many bytes the disk is told to write them, so that little is left for the last sync.
+const WRITE_BACK_BYTES: usize = 16 << 20;
+/// Chunks that wait to be hashed.
+const HASH_QUEUE_LENGTH: usize = 4;
+
+pub(crate) enum Sink<'a> {
+    File(&'a mut PartFile),
+    Stdout,
+}
+
+impl Sink<'_> {
+    /// Appends bytes. The error of a closed pipe is passed on unchanged, because it is not
+    /// reported.
+    pub(crate) fn write(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
+        match self {
+            Self::File(file) => Ok(file.write(bytes)?),
+            Self::Stdout => write_to_stdout(bytes),
+        }
+    }
+
+    /// Reads the next bytes if the file has them and they match `hash`. Otherwise cuts off the file
+    /// there.
+    pub(crate) fn skip_if_present(
+        &mut self,
+        bytes: usize,
+        hash: &Hash,
+    ) -> Result<Option<Bytes>, Failure> {
+        let Self::File(PartFile { file, path, .. }) = self else { return Ok(None) };
+        let mut present = vec![0; bytes];
+        let fail = |error: io::Error| file_error(path, "read", &error);
+        let at = file.stream_position().map_err(fail)?;
+        match file.read_exact(&mut present) {
+            Ok(()) if Hash::of(&present) == *hash => return Ok(Some(present.into())),
+            Ok(()) => {}
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
+            Err(error) => return Err(fail(error)),
+        }
+        file.set_len(at).and_then(|()| file.seek(io::SeekFrom::Start(at))).map_err(fail)?;
+        Ok(None)
+    }
+}
+
+/// The incomplete file of a download.
+pub(crate) struct PartFile {
+    pub file: File,
+    path: PathBuf,
+    unsynced_bytes: usize,
+    write_back: Option<JoinHandle<io::Result<()>>>,
+}
+
+impl PartFile {
+    pub(crate) fn new(file: File, path: PathBuf) -> Self {
+        Self { file, path, unsynced_bytes: 0, write_back: None }
+    }
+
+    /// Goes to its beginning, and returns its length.
+    pub(crate) fn rewind(&mut self) -> Result<u64, Failure> {
+        let length = self.file.rewind().and_then(|()| Ok(self.file.metadata()?.len()));
+        length.map_err(|error| self.write_error(&error))
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.file.write_all(bytes).map_err(|error| self.write_error(&error))?;
+        self.unsynced_bytes += bytes.len();
+
+        let is_disk_idle = self.write_back.as_ref().is_none_or(JoinHandle::is_finished);
+        if self.unsynced_bytes >= WRITE_BACK_BYTES && is_disk_idle {
+            self.end_write_back()?;
+            let file = self.file.try_clone().map_err(|error| self.write_error(&error))?;
+            self.write_back = Some(thread::spawn(move || file.sync_data()));
+            self.unsynced_bytes = 0;
+        }
+        Ok(())
+    }
+
+    /// Makes all of it durable.
+    pub(crate) fn sync(&mut self) -> Result<(), Failure> {
+        self.end_write_back()?;
+        self.file.sync_all().map_err(|error| self.write_error(&error))
+    }
+
+    /// The kernel reports a failed write to one sync only, so no result of one may be dropped.
+    fn end_write_back(&mut self) -> Result<(), Failure> {
+        let Some(write_back) = self.write_back.take() else { return Ok(()) };
+        let synced = write_back.join().unwrap_or_else(|_| Err(io::Error::other("syncing failed")));
+        synced.map_err(|error| self.write_error(&error))
+    }
+
+    fn write_error(&self, error: &io::Error) -> Failure {
+        file_error(&self.path, "write", error)
+    }
+}
+
+/// Hashes a track on a thread of its own, since that is the slowest step of a download.
+pub(crate) struct TrackHasher {
+    queue: mpsc::Sender<Bytes>,
+    hash: task::JoinHandle<Hash>,
+    pub bytes: u64,
+}
+
+impl TrackHasher {
+    pub(crate) fn start() -> Self {
+        let (queue, mut queued) = mpsc::channel::<Bytes>(HASH_QUEUE_LENGTH);
+        let hash = task::spawn_blocking(move || {
+            let mut hasher = Hasher::default();
+            while let Some(bytes) = queued.blocking_recv() {
+                hasher.update(&bytes);
+            }
+            hasher.finish()
+        });
+        Self { queue, hash, bytes: 0 }
+    }
+
+    pub(crate) async fn update(&mut self, bytes: Bytes) {
+        self.bytes += bytes.len() as u64;
+        // If the thread has ended, `finish` says so.
+        let _ = self.queue.send(bytes).await;
+    }
+
+    pub(crate) async fn finish(self) -> Result<Hash, Failure> {
+        drop(self.queue);
+        self.hash.await.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))
+    }
+}
+
+/// The failure for a local file. A full disk gets its own code and a hint.
+pub fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
+    let what = format!("cannot {action} {}", path.display());
+    match error.kind() {
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
+            Failure::new(ErrorCode::NoSpace, what)
+                .because(error)
+                .hint("free some space, then run the same command with `--resume`")
+        }
+        _ => Failure::new(ErrorCode::LocalFile, what).because(error),
+    }
+}
+
+pub(crate) fn write_to_stdout(bytes: &[u8]) -> anyhow::Result<()> {
+    let mut stdout = io::stdout().lock();
+    stdout.write_all(bytes)?;
+    Ok(stdout.flush()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn resume_verifies_and_truncates_the_partial_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a.part");
+        fs::write(&path, b"aaabbbXX").unwrap();
+        let file = File::options().read(true).write(true).open(&path).unwrap();
+        let mut file = PartFile::new(file, path.clone());
+        let mut sink = Sink::File(&mut file);
+        assert!(sink.skip_if_present(3, &Hash::of(b"aaa")).unwrap().is_some());
+        assert!(sink.skip_if_present(3, &Hash::of(b"ccc")).unwrap().is_none());
+        sink.write(b"ccc").unwrap();
+        assert_eq!(fs::read(&path).unwrap(), b"aaaccc");
+    }
+}

@@ -1,0 +1,212 @@
+//! Finds the video files of a DVD in a `VIDEO_TS` folder or in an image. `VTS_02_1.VOB` is the first
+//! part of title set 2, and part 0 is its menu.
+
+use std::{cmp::Reverse, collections::BTreeMap, fs, io::Read, path::Path};
+
+use vs_core::error::{ErrorCode, Failure};
+
+use super::{
+    image::{self, ImageError, SECTOR_BYTES},
+    piece::Piece,
+};
+
+/// The first bytes of the index of a title set.
+const INDEX_MAGIC: &[u8; 12] = b"DVDVIDEO-VTS";
+/// Where the index names the sector of its map of the title's units.
+const UNIT_MAP_POINTER: u64 = 0xe4;
+/// The number of sectors of a title that are checked for copy protection.
+const SECTORS_CHECKED: u64 = 64;
+
+#[derive(Debug)]
+pub struct Dvd {
+    /// The parts of the largest title set, in order.
+    pub main_title: Vec<Piece>,
+    /// The parts of each other title set, largest set first.
+    pub(crate) other_titles: Vec<Vec<Piece>>,
+    files: Vec<Piece>,
+}
+
+impl Dvd {
+    /// `None` for a path that is neither such a folder nor an image.
+    pub fn open(path: &Path) -> Result<Option<Self>, Failure> {
+        if path.is_dir() {
+            let files = fs::read_dir(path).and_then(|entries| {
+                entries.map(|entry| Ok(Piece::whole(&entry?.path()))).collect()
+            });
+            let what = format!("cannot list {}", path.display());
+            let files =
+                files.map_err(|why| Failure::new(ErrorCode::LocalFile, what).because(why))?;
+            return Ok(Self::of(files));
+        }
+        if !is_image_name(path) || !path.is_file() {
+            return Ok(None);
+        }
+
+        let Some(files) = image::video_files(path).map_err(|why| refusal(path, why))? else {
+            return Ok(None);
+        };
+        let dvd = Self::of(files).ok_or_else(|| refusal(path, ImageError::NoDvd))?;
+        if dvd.is_scrambled() {
+            return Err(Failure::new(
+                ErrorCode::MediaRejected,
+                format!("{} is copy-protected", path.display()),
+            )
+            .because("its video is scrambled, and would not play")
+            .hint("upload a copy that was made without the protection"));
+        }
+        Ok(Some(dvd))
+    }
+
+    fn of(files: Vec<Piece>) -> Option<Self> {
+        let mut sets: BTreeMap<u8, BTreeMap<u8, Piece>> = BTreeMap::new();
+        for file in &files {
+            if let Some((set, part @ 1..)) = set_and_part(&file.name) {
+                sets.entry(set).or_default().insert(part, file.clone());
+            }
+        }
+
+        let mut sets: Vec<Vec<_>> =
+            sets.into_values().map(|parts| parts.into_values().collect()).collect();
+        sets.sort_by_cached_key(|parts| Reverse(bytes_of(parts)));
+        let mut sets = sets.into_iter();
+        Some(Self { main_title: sets.next()?, other_titles: sets.collect(), files })
+    }
+
+    /// The name of the first part that is missing from the main title.
+    pub(crate) fn missing_part(&self) -> Option<String> {
+        let numbered = self.main_title.iter().filter_map(|part| set_and_part(&part.name));
+        let (expected, (set, _)) =
+            (1_u8..).zip(numbered).find(|(expected, (_, part))| part != expected)?;
+        Some(format!("VTS_{set:02}_{expected}.VOB"))
+    }
+
+    /// Whether the index of the main title, `VTS_02_0.IFO`, names video beyond the end of its parts.
+    /// False without a readable index.
+    pub fn is_cut_off(&self) -> bool {
+        let last_sector = self.index().and_then(last_unit_sector);
+        last_sector.is_some_and(|sector| sector * SECTOR_BYTES >= bytes_of(&self.main_title))
+    }
+
+    fn index(&self) -> Option<&Piece> {
+        let (set, _) = set_and_part(&self.main_title.first()?.name)?;
+        let name = format!("VTS_{set:02}_0.IFO");
+        self.files.iter().find(|file| file.name.eq_ignore_ascii_case(&name))
+    }
+
+    /// Each sector is a pack of MPEG-PS, and two bits of its first packet say whether it is scrambled.
+    fn is_scrambled(&self) -> bool {
+        let Some(part) = self.main_title.first() else { return false };
+        let is_scrambled_video = |head: [u8; 21]| match head {
+            [0, 0, 1, 0xba, .., 0, 0, 1, 0xe0, _, _, flags] => flags & 0x30 != 0,
+            _ => false,
+        };
+        let mut heads = (0..SECTORS_CHECKED).map_while(|nth| bytes_at(part, nth * SECTOR_BYTES));
+        heads.any(is_scrambled_video)
+    }
+}
+
+/// Why no video is read from a file, if it is the image of a disc that is no DVD.
+pub(crate) fn other_disc(path: &Path) -> Option<Failure> {
+    let is_other =
+        is_image_name(path) && matches!(image::video_files(path), Err(ImageError::NoDvd));
+    is_other.then(|| refusal(path, ImageError::NoDvd))
+}
+
+fn is_image_name(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("iso"))
+}
+
+/// Whether the file is a part or a menu of a DVD.
+pub(crate) fn is_disc_file(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    set_and_part(&name).is_some() || name.eq_ignore_ascii_case("VIDEO_TS.VOB")
+}
+
+fn refusal(image: &Path, why: ImageError) -> Failure {
+    let what = format!("no video can be read from {}", image.display());
+    match why {
+        ImageError::NoDvd => Failure::new(ErrorCode::MediaRejected, what)
+            .because("it is not the image of a video DVD")
+            .hint("if it is that of a Blu-ray, mount or unpack it, and upload its folder"),
+        ImageError::Damaged => Failure::new(ErrorCode::MediaRejected, what)
+            .because("it is cut off or damaged")
+            .hint("make the image again, or unpack what is left of it, and upload that folder"),
+        ImageError::Unreadable(error) => Failure::new(ErrorCode::LocalFile, what).because(error),
+    }
+}
+
+fn bytes_of(parts: &[Piece]) -> u64 {
+    parts.iter().flat_map(Piece::bytes).sum()
+}
+
+fn bytes_at<const N: usize>(file: &Piece, offset: u64) -> Option<[u8; N]> {
+    let mut bytes = [0; N];
+    file.reader_at(offset).ok()?.read_exact(&mut bytes).ok().map(|()| bytes)
+}
+
+/// Where the last unit of the title begins. The map has the offset of its own last byte, and then a
+/// sector for each unit.
+fn last_unit_sector(index: &Piece) -> Option<u64> {
+    let number_at =
+        |offset| bytes_at(index, offset).map(|bytes| u64::from(u32::from_be_bytes(bytes)));
+
+    bytes_at(index, 0).filter(|magic| magic == INDEX_MAGIC)?;
+    let map = number_at(UNIT_MAP_POINTER).filter(|sector| *sector > 0)? * SECTOR_BYTES;
+    let last_byte = number_at(map).filter(|offset| *offset >= 7)?;
+    number_at(map + last_byte - 3)
+}
+
+fn set_and_part(name: &str) -> Option<(u8, u8)> {
+    let name = name.to_ascii_uppercase();
+    let (set, part) = name.strip_prefix("VTS_")?.strip_suffix(".VOB")?.split_once('_')?;
+    Some((set.parse().ok()?, part.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{io, process::Command};
+
+    use super::*;
+    use crate::scan::discs::{image::tests::image_of, piece::command_to_print};
+
+    const FILES: [(&str, &str); 4] = [
+        ("VTS_01_1.VOB", "logo"),
+        ("VTS_02_0.VOB", "a long menu"),
+        ("VTS_02_1.VOB", "012"),
+        ("VTS_02_2.VOB", "345"),
+    ];
+
+    #[test]
+    fn an_image_gives_its_largest_title_and_a_command_for_the_others() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("Fern's Hollow.ISO");
+        fs::write(&path, image_of("VIDEO_TS", &FILES)).unwrap();
+
+        let dvd = Dvd::open(&path).unwrap().unwrap();
+        let read = |piece: &Piece| io::read_to_string(piece.reader_at(1).unwrap()).unwrap();
+        assert_eq!(Vec::from_iter(dvd.main_title.iter().map(read)), ["12", "45"]);
+
+        let command = command_to_print(&dvd.other_titles[0]);
+        assert_eq!(Command::new("sh").args(["-c", &command]).output().unwrap().stdout, b"logo");
+    }
+
+    #[test]
+    fn other_images_are_refused_with_a_hint() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("disc.iso");
+        let whole = image_of("VIDEO_TS", &FILES);
+        let mut scrambled = image_of("VIDEO_TS", &[("VTS_01_1.VOB", &"-".repeat(21))]);
+        let pack = scrambled.len() - 2048;
+        scrambled[pack..pack + 4].copy_from_slice(&[0, 0, 1, 0xba]);
+        scrambled[pack + 14..pack + 21].copy_from_slice(&[0, 0, 1, 0xe0, 7, 0xec, 0x91]);
+
+        for bytes in [image_of("BDMV", &FILES), whole[..whole.len() - 2048].to_vec(), scrambled] {
+            fs::write(&path, bytes).unwrap();
+            let failure = Dvd::open(&path).unwrap_err();
+            assert!(failure.what.contains("disc.iso") && failure.hint.is_some(), "{failure}");
+        }
+
+        fs::write(&path, "a video with a wrong name").unwrap();
+        assert!(Dvd::open(&path).unwrap().is_none());
+    }
+}

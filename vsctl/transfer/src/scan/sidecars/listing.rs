@@ -1,0 +1,64 @@
+//! The entries of folders, each of which is listed only once.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    fs, io,
+    path::{Path, PathBuf},
+    rc::Rc,
+};
+
+use vs_core::text::{fold, sanitize};
+
+use crate::scan::content::{is_media_extension, lowercase_extension};
+
+/// The music that media centres play in their menus has this name.
+pub(crate) const THEME_PREFIX: &str = "theme.";
+
+/// The entries of a folder by their folded names.
+pub(crate) type Listing = BTreeMap<String, PathBuf>;
+
+#[derive(Debug, Default)]
+pub(crate) struct Listings {
+    folders: HashMap<PathBuf, Rc<Listing>>,
+    video_counts: HashMap<PathBuf, usize>,
+    /// One for each folder that cannot be listed.
+    pub warnings: Vec<String>,
+}
+
+impl Listings {
+    pub(super) fn of(&mut self, folder: &Path) -> Rc<Listing> {
+        let listing = self.folders.entry(folder.to_owned()).or_insert_with(|| {
+            let listed = read_listing(folder).unwrap_or_else(|error| {
+                // Without the folder there is no video either, and its upload says so.
+                if folder.is_dir() {
+                    self.warnings.push(sanitize(&format!(
+                        "cannot list {}, so no subtitles or posters are taken from it: {error}",
+                        folder.display()
+                    )));
+                }
+                Listing::new()
+            });
+            Rc::new(listed)
+        });
+        listing.clone()
+    }
+
+    pub(crate) fn count_videos(&mut self, folder: &Path) -> usize {
+        let listing = self.of(folder);
+        *self.video_counts.entry(folder.to_owned()).or_insert_with(|| videos(&listing).count())
+    }
+}
+
+/// An empty path is the working directory.
+fn read_listing(folder: &Path) -> io::Result<Listing> {
+    let mut listing = Listing::new();
+    for entry in fs::read_dir(Path::new(".").join(folder))? {
+        let name = entry?.file_name();
+        listing.insert(fold(&name.to_string_lossy()), folder.join(&name));
+    }
+    Ok(listing)
+}
+
+pub(super) fn videos(listing: &Listing) -> impl Iterator<Item = (&String, &PathBuf)> {
+    listing.iter().filter(|(_, path)| is_media_extension(&lowercase_extension(path)))
+}

@@ -1,0 +1,253 @@
+//! What the path of a file and the files beside it say of its video.
+
+use std::path::{Path, PathBuf};
+
+use vs_core::{
+    library::{
+        LIVE_PHOTO_TAG,
+        about::About,
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{
+            Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder,
+            year_in,
+        },
+    },
+    limit::{TAGS_MAX, TITLE_CHARS_MAX},
+    natural::without_case_and_accents,
+};
+use vs_wire::v1;
+
+use super::options::VideoOptions;
+use crate::scan::{
+    discs::bluray::place_of,
+    live_photo::is_half_of_live_photo,
+    naming::{folder_below, folder_on_disk, title_from_path},
+    sidecars::{
+        detail_files::DetailFiles,
+        info_json::{Download, read_info_json},
+        nfo::{Nfo, read_nfo},
+    },
+};
+
+impl VideoOptions {
+    /// Returns the options for one file, with the metadata from its path and its sidecar files added. `roots` are the uploaded
+    /// folders. Also returns warnings.
+    pub fn for_file(&self, path: &Path, roots: &[PathBuf]) -> (Self, Vec<String>) {
+        // A backup says all there is to say.
+        if self.restored.file_name.is_some() {
+            return (self.clone(), Vec::new());
+        }
+
+        let (mut options, warning) = self.for_path(path, roots);
+        let mut warnings = Vec::from_iter(warning);
+        if is_half_of_live_photo(path) {
+            options.add_tag(LIVE_PHOTO_TAG, "");
+        }
+
+        let file_name = path.file_name().unwrap_or_default().to_string_lossy();
+        let files = DetailFiles::of(path);
+        let mut read =
+            |path: Option<PathBuf>| read_nfo(&path?).map_err(|why| warnings.push(why)).ok();
+        options.take_nfos(read(files.nfo), read(files.series_nfo), &file_name);
+        if let Some(whole) = read(files.nfo_of_whole) {
+            options.take_nfo_of_whole(whole, &file_name);
+        }
+
+        match files.info_json.map(|path| read_info_json(&path)) {
+            Some(Ok(download)) => options.take_download(download),
+            Some(Err(warning)) => warnings.push(warning),
+            None => {}
+        }
+        (options, warnings)
+    }
+
+    /// Returns the options for one file, with only the metadata from its path added, and any warning. The file need not exist.
+    pub fn for_path(&self, path: &Path, roots: &[PathBuf]) -> (Self, Option<String>) {
+        let path = place_of(path);
+        let mut options = self.clone();
+        let warning = options.put_into_folder(&folder_below(roots, path).unwrap_or_default());
+
+        let file_name = path.file_name().unwrap_or_default().to_string_lossy();
+        let absolute = std::path::absolute(path).unwrap_or_default();
+        let on_disk = absolute.parent().map(folder_on_disk).unwrap_or_default();
+        options.facts.source_folder = source_folder(&on_disk, &options.folder(), &file_name);
+        options.facts.is_title_set = self.title.is_some();
+        options.title = self.title.clone().or_else(|| title_from_path(path).map(cut_to_fit));
+
+        for (key, id) in database_tags(&on_disk, &file_name) {
+            options.add_tag(&key, &id);
+        }
+        (options, warning)
+    }
+
+    /// Sets the tag of the folder, unless one was given. Returns a warning if that is not `below`.
+    fn put_into_folder(&mut self, below: &str) -> Option<String> {
+        if self.folder_tag().is_some() {
+            return None;
+        }
+
+        // It must stay as far down as it can, since the folders on the way may have viewers.
+        let whole = self.base_folder.join(below);
+        let mut folder = whole.clone();
+        while FolderPath::parse(folder.as_str()).is_err() {
+            folder = folder.parent();
+        }
+        if !folder.is_top() && (self.tags.len() < TAGS_MAX || !self.base_folder.is_top()) {
+            self.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.to_string() });
+        }
+        (folder != whole).then(|| {
+            format!("it is put into `{folder}`, as its own folder's path is too long or not valid")
+        })
+    }
+
+    /// Adds a tag, unless there is one with this key or no room for another.
+    fn add_tag(&mut self, key: &str, value: &str) {
+        if self.tags.len() < TAGS_MAX && self.tags.iter().all(|tag| tag.key != key) {
+            self.tags.push(v1::Tag { key: key.to_owned(), value: value.to_owned() });
+        }
+    }
+
+    /// Returns the options for an upload from standard input, which has no path.
+    pub(crate) fn for_stream(&self) -> Self {
+        let mut options = self.clone();
+        if !self.base_folder.is_top() {
+            options
+                .tags
+                .push(v1::Tag { key: FOLDER_TAG.to_owned(), value: self.base_folder.to_string() });
+        }
+        options
+    }
+
+    /// How the library will show a file with these options.
+    pub fn naming(&self, file_name: &str) -> Naming {
+        let title = &self.title_of(file_name);
+        StoredNames { title, file_name, folder: &self.folder(), facts: &self.facts }.naming()
+    }
+
+    pub fn folder_tag(&self) -> Option<&v1::Tag> {
+        self.tags.iter().find(|tag| tag.key == FOLDER_TAG)
+    }
+
+    pub fn folder(&self) -> FolderPath {
+        self.folder_tag().map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
+    }
+
+    fn take_nfos(&mut self, own: Option<Nfo>, of_series: Option<Nfo>, file_name: &str) {
+        let own = own.unwrap_or_default();
+        let by_path = self.naming(file_name);
+        if by_path.kind != VideoKind::Extra {
+            let is_episode = by_path.kind == VideoKind::Episode || own.episode.is_some();
+            self.take_place(&own, of_series.filter(|_| is_episode && !own.is_movie), &by_path);
+        }
+
+        self.facts.year = own.year;
+        self.facts.about = own.about.unless_empty();
+        self.is_watched = own.is_watched;
+        if self.description.is_empty() {
+            self.description = own.plot.unwrap_or_default();
+        }
+        for (database, id) in &own.ids {
+            self.add_tag(database, id);
+        }
+
+        // The title of an extra has to say that it is one. One that the path gives too counts as not set,
+        // so that it follows an edit of the edition or the numbers.
+        let naming = self.naming(file_name);
+        let name =
+            own.title.filter(|name| naming.kind != VideoKind::Extra && *name != naming.title);
+        let year = own.year.or(naming.year.filter(|_| naming.kind == VideoKind::Film));
+        let title = name.map(|name| full_title(name, &naming, year));
+        if let Some(title) = title.filter(|title| *title != naming.title) {
+            self.suggest_title(title);
+        }
+    }
+
+    /// An extra belongs to its film or series under the name that its `.nfo` gives that.
+    fn take_nfo_of_whole(&mut self, whole: Nfo, file_name: &str) {
+        let by_path = self.naming(file_name).extra_of.unwrap_or_default();
+        let year = whole.year.or_else(|| year_in(&by_path)).filter(|_| whole.is_movie);
+        let name = whole.title.map(|name| full_title(name, &Naming::default(), year));
+        self.facts.extra_of =
+            name.filter(|name| *name != by_path && !is_short_for(name, &by_path)).map(cut_to_fit);
+    }
+
+    /// Takes the kind and the edition of a video, or its series and its numbers.
+    fn take_place(&mut self, own: &Nfo, of_series: Option<Nfo>, by_path: &Naming) {
+        let is_film = own.is_movie && (own.year.is_some() || !own.ids.is_empty());
+        self.facts.kind = (is_film && by_path.kind != VideoKind::Film).then_some(VideoKind::Film);
+        self.facts.edition.clone_from(&own.edition);
+        self.facts.season = own.season;
+        self.facts.episode = own.episode;
+
+        // Some episodes of `Coast (2019)` may have no `.nfo`, and must not become another series.
+        let name = own.series.clone().or_else(|| of_series.as_ref()?.title.clone());
+        let of_path = by_path.series.as_deref().unwrap_or_default();
+        self.facts.series =
+            name.clone().filter(|name| name != of_path && !is_short_for(name, of_path));
+
+        // A folder may have the episodes of several series, and the `tvshow.nfo` of one.
+        let is_own = |series: &Nfo| match series.title.as_ref().zip(name.as_ref()) {
+            Some((title, name)) => {
+                without_case_and_accents(title) == without_case_and_accents(name)
+                    || is_short_for(title, name)
+                    || is_short_for(name, title)
+            }
+            None => true,
+        };
+        let Some(series) = of_series.filter(is_own) else { return };
+        for (database, id) in &series.ids {
+            self.add_tag(&format!("{SERIES_TAG_PREFIX}{database}"), id);
+        }
+        self.facts.about_series =
+            About { plot: series.plot, year: series.year, ..series.about }.unless_empty();
+    }
+
+    /// What a `.nfo` file has said counts more.
+    fn take_download(&mut self, download: Download) {
+        if let Some(title) = download.title {
+            self.suggest_title(title);
+        }
+        if self.description.is_empty() {
+            self.description = download.description.unwrap_or_default();
+        }
+        self.facts.recorded_ms = download.published_ms;
+        self.facts.chapters = download.chapters;
+        self.facts.marks = download.marks;
+        for (key, value) in &download.tags {
+            self.add_tag(key, value);
+        }
+    }
+
+    /// Sets the title, unless one was chosen before.
+    fn suggest_title(&mut self, title: String) {
+        if !self.facts.is_title_set {
+            self.title = Some(cut_to_fit(title));
+            self.facts.is_title_set = true;
+        }
+    }
+}
+
+/// The name in a `.nfo` file, with what tells the video from others of that name.
+fn full_title(name: String, naming: &Naming, year: Option<u32>) -> String {
+    let mut title = match (naming.series.as_ref().zip(naming.label.as_ref()), year) {
+        (Some((series, label)), _) => format!("{series} {label} {name}"),
+        (None, Some(year)) if !name.contains(&format!("({year})")) => format!("{name} ({year})"),
+        _ => name,
+    };
+    let edition = naming.edition.as_ref().filter(|edition| !title.contains(*edition));
+    title.extend(edition.map(|edition| format!(" - {edition}")));
+    let has_part =
+        |part: &u32| [" Part ", " CD"].iter().any(|it| title.ends_with(&format!("{it}{part}")));
+    let part = naming.part.filter(|part| !has_part(part));
+    title.extend(part.map(|part| format!(" Part {part}")));
+    title
+}
+
+/// Whether one name is the other without its year.
+fn is_short_for(short: &str, long: &str) -> bool {
+    without_case_and_accents(long).starts_with(&(without_case_and_accents(short) + " ("))
+}
+
+fn cut_to_fit(title: String) -> String {
+    title.chars().take(TITLE_CHARS_MAX).collect()
+}

@@ -1,0 +1,253 @@
+//! Options of an upload, checked before anything is sent.
+
+use std::{fmt, str::FromStr};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::{folder::FolderPath, naming::VideoFacts},
+    limit::{
+        DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX,
+    },
+};
+use vs_wire::v1;
+
+/// What to do if the library has the same bytes already.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnDuplicate {
+    /// Return the existing video
+    Skip,
+    /// Create another video
+    New,
+    /// Refuse
+    Error,
+    /// For `--watch`: return the existing video without changing or restoring it
+    Leave,
+    /// For a terminal: as `Skip`, and a video of another account counts too if the user sees it
+    Show,
+}
+
+impl From<OnDuplicate> for v1::OnDuplicate {
+    fn from(choice: OnDuplicate) -> Self {
+        match choice {
+            OnDuplicate::Skip => Self::Skip,
+            OnDuplicate::New => Self::New,
+            OnDuplicate::Error => Self::Error,
+            OnDuplicate::Leave => Self::Leave,
+            OnDuplicate::Show => Self::Show,
+        }
+    }
+}
+
+/// When an upload command ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WaitUntil {
+    /// The uploaded file is stored on a quorum
+    Stored,
+    /// The video can be played
+    Ready,
+    /// All bytes are sent
+    None,
+}
+
+/// `auto`, `replicate[:N]`, `erasure[:K+M]` or `tier:NAME`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Redundancy {
+    Auto,
+    Replicate(u8),
+    Erasure,
+    Tier(String),
+}
+
+/// Replicas of `replicate` without a number.
+const REPLICAS: u8 = 3;
+const REPLICAS_MAX: u8 = 5;
+
+impl FromStr for Redundancy {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (name, number) =
+            text.split_once(':').map_or((text, None), |(name, number)| (name, Some(number)));
+        let erasure = format!("{STRIPE_DATA}+{STRIPE_PARITY}");
+        match (name, number) {
+            ("auto", None) => Ok(Self::Auto),
+            ("replicate", None) => Ok(Self::Replicate(REPLICAS)),
+            ("replicate", Some(n)) => match n.parse() {
+                Ok(n @ 1..=REPLICAS_MAX) => Ok(Self::Replicate(n)),
+                _ => Err(format!("the number of replicas is 1 to {REPLICAS_MAX}")),
+            },
+            ("erasure", None) => Ok(Self::Erasure),
+            ("erasure", Some(members)) if members == erasure => Ok(Self::Erasure),
+            ("erasure", Some(_)) => Err(format!("stripes are {erasure}")),
+            ("tier", Some(name)) if !name.is_empty() => Ok(Self::Tier(name.to_owned())),
+            _ => Err(format!("choose auto, replicate:{REPLICAS}, erasure:{erasure} or tier:NAME")),
+        }
+    }
+}
+
+impl fmt::Display for Redundancy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Auto => f.write_str("auto"),
+            Self::Replicate(n) => write!(f, "replicate:{n}"),
+            Self::Tier(name) => write!(f, "tier:{name}"),
+            Self::Erasure => write!(f, "erasure:{STRIPE_DATA}+{STRIPE_PARITY}"),
+        }
+    }
+}
+
+/// The properties of all videos that one command uploads.
+#[derive(Clone, Debug)]
+pub struct VideoOptions {
+    pub title: Option<String>,
+    pub description: String,
+    pub tags: Vec<v1::Tag>,
+    pub keep_original: bool,
+    pub renditions: String,
+    pub redundancy: Redundancy,
+    pub on_duplicate: OnDuplicate,
+    pub private: bool,
+    /// `--folder`. The subfolder of each file is below it.
+    pub base_folder: FolderPath,
+    pub facts: VideoFacts,
+    /// Whether a file beside the video says that the uploader has watched it.
+    pub is_watched: bool,
+    /// Set only for a video that is restored from a backup.
+    pub restored: RestoredVideo,
+}
+
+/// What a restored video keeps from its backup. An empty field is treated as for a new video.
+#[derive(Clone, Debug, Default)]
+pub struct RestoredVideo {
+    pub id: String,
+    pub owner: String,
+    /// The original file name, which is empty for the recording of a stream.
+    pub file_name: Option<String>,
+    pub sidecars: Vec<v1::Sidecar>,
+    /// The accounts that see it, if it is private.
+    pub viewers: Vec<String>,
+    /// The id of the damaged video that it repairs.
+    pub repairs: String,
+}
+
+impl VideoOptions {
+    /// Refuses what the server would refuse, before any byte is sent.
+    pub fn check(&self) -> Result<(), Failure> {
+        vs_core::media::rendition::Rendition::parse_list(&self.renditions)?;
+
+        let longer = |text: &str, max: usize| text.chars().nth(max).is_some();
+        let invalid = |what: String| Err(Failure::new(ErrorCode::Invalid, what));
+        if self.title.as_deref().is_some_and(|title| longer(title, TITLE_CHARS_MAX)) {
+            return invalid(format!("the title is longer than {TITLE_CHARS_MAX} characters"));
+        }
+        if longer(&self.description, DESCRIPTION_CHARS_MAX) {
+            return invalid(format!(
+                "the description is longer than {DESCRIPTION_CHARS_MAX} characters"
+            ));
+        }
+        if self.tags.len() > TAGS_MAX {
+            return invalid(format!("more than {TAGS_MAX} tags"));
+        }
+
+        let is_invalid = |tag: &&v1::Tag| {
+            tag.key.is_empty()
+                || longer(&tag.key, TAG_CHARS_MAX)
+                || longer(&tag.value, TAG_CHARS_MAX)
+        };
+        if let Some(tag) = self.tags.iter().find(is_invalid) {
+            return invalid(format!(
+                "tag `{}`: key and value have 1 to {TAG_CHARS_MAX} characters",
+                tag.key
+            ));
+        }
+        Ok(())
+    }
+
+    /// The title that was given, or the name of the file without its extension.
+    pub fn title_of(&self, file_name: &str) -> String {
+        let stem = file_name.rsplit_once('.').map_or(file_name, |(stem, _)| stem);
+        let stem = if stem.is_empty() { file_name } else { stem };
+        self.title.clone().unwrap_or_else(|| stem.chars().take(TITLE_CHARS_MAX).collect())
+    }
+
+    /// The request that starts a session, or finds an earlier one.
+    pub fn begin(
+        &self,
+        upload: String,
+        file_name: &str,
+        size: u64,
+        sha256: Vec<u8>,
+    ) -> v1::BeginRequest {
+        v1::BeginRequest {
+            tus_metadata: String::new(),
+            facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
+            upload,
+            file_name: self.restored.file_name.clone().unwrap_or_else(|| file_name.to_owned()),
+            private: self.private,
+            owner: self.restored.owner.clone(),
+            video: self.restored.id.clone(),
+            viewers: self.restored.viewers.clone(),
+            repairs: self.restored.repairs.clone(),
+            title: self.title_of(file_name),
+            description: self.description.clone(),
+            tags: self.tags.clone(),
+            size,
+            sha256,
+            file_modified_ms: 0,
+            renditions: self.renditions.clone(),
+            drop_original: !self.keep_original,
+            redundancy: self.redundancy.to_string(),
+            on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plain() -> VideoOptions {
+        VideoOptions {
+            title: None,
+            description: String::new(),
+            tags: Vec::new(),
+            keep_original: true,
+            renditions: "none".to_owned(),
+            redundancy: Redundancy::Auto,
+            on_duplicate: OnDuplicate::Skip,
+            private: false,
+            restored: Default::default(),
+            base_folder: Default::default(),
+            facts: Default::default(),
+            is_watched: false,
+        }
+    }
+
+    #[test]
+    fn redundancy_is_read_and_normalised() {
+        for (text, normal) in [
+            ("auto", "auto"),
+            ("replicate", "replicate:3"),
+            ("replicate:1", "replicate:1"),
+            ("erasure", "erasure:3+2"),
+            ("erasure:3+2", "erasure:3+2"),
+        ] {
+            assert_eq!(text.parse::<Redundancy>().unwrap().to_string(), normal);
+        }
+        for bad in ["", "auto:1", "replicate:0", "replicate:6", "erasure:4+2", "raid"] {
+            assert!(bad.parse::<Redundancy>().is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn titles_come_from_names() {
+        let mut options = plain();
+        for (name, title) in
+            [("video.mp4", "video"), (".mp4", ".mp4"), ("a.b.mkv", "a.b"), ("video", "video")]
+        {
+            assert_eq!(options.title_of(name), title);
+        }
+        options.title = Some("x".repeat(501));
+        assert!(options.check().is_err());
+    }
+}
