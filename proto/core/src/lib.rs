@@ -14,6 +14,7 @@ pub mod derived;
 pub mod embed;
 pub mod error;
 pub mod event_type;
+pub mod feature;
 pub mod group;
 pub mod hash;
 pub mod id;

@@ -55,34 +55,7 @@ pub const DEFAULT_PORT: u16 = 7400;
 /// Metadata commands of this and later versions wait until the cluster has their version, so that
 /// the old release can be installed again until then.
 pub const FIRST_HELD_VERSION: u32 = 8;
-/// The command version that has folders with viewers, facts of videos, positions and invitations.
-pub const LIBRARY_VERSION: u32 = 10;
-/// The command version that has the event stream, sinks and transcripts.
-pub const EVENTS_VERSION: u32 = 11;
-/// The command version that has tiers and nightly backups.
-pub const TIERS_VERSION: u32 = 12;
-/// The command version that has live streams and messages.
-pub const LIVE_VERSION: u32 = 13;
 
-/// The command version in which renditions are made piece by piece.
-pub const PIECES_VERSION: u32 = 14;
-/// The command version that remembers failed reads and backups, keeps snapshots in tiers, and
-/// repairs a video without losing its added tracks.
-pub const RECOVERY_VERSION: u32 = 15;
-/// The command version that has groups, editors, display names and accounts that are limited to
-/// folders.
-pub const GROUPS_VERSION: u32 = 16;
-/// The command version in which `apply` checks what an edit was decided on.
-pub const EDIT_BASIS_VERSION: u32 = 17;
-/// The command version that has kinds of videos, the details of media centres, and artwork.
-pub const KINDS_VERSION: u32 = 19;
-/// The command version that has channels, the times and breaks of streams, the sites that may frame a
-/// link, and videos whose content is replaced.
-pub const CHANNELS_VERSION: u32 = 20;
-/// The command version that has playlists and marks to skip, and remembers the sources of purged videos.
-pub const PLAYLISTS_VERSION: u32 = 21;
-/// The command version that has the log-ins of Jellyfin's apps.
-pub const APPS_VERSION: u32 = 22;
 /// Most videos of one playlist.
 pub const PLAYLIST_VIDEOS_MAX: usize = 10_000;
 /// Longest name of a playlist, in characters.

@@ -17,8 +17,9 @@ use vs_client::{
     rpc,
 };
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::{ErrorCode, Exit, Failure},
     feature::Feature,
+    text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
 
@@ -236,28 +237,14 @@ impl Context {
         self.status_with(self.consistency()).await
     }
 
-    /// Whether the cluster has reached [`LIBRARY_VERSION`]. Any account may ask this.
-    pub(crate) async fn has_library_version(&self) -> Result<bool, Failure> {
-        Ok(self.stale_status().await?.cluster_version >= LIBRARY_VERSION)
+    /// Whether the cluster has a feature. Any account may ask this.
+    pub async fn supports(&self, feature: Feature) -> Result<bool, Failure> {
+        Ok(feature.is_in(self.stale_status().await?.cluster_version))
     }
 
-    /// Whether the cluster stores kinds, the details of media centres, and artwork.
-    pub async fn has_kinds_version(&self) -> Result<bool, Failure> {
-        Ok(self.stale_status().await?.cluster_version >= KINDS_VERSION)
-    }
-
-    /// Fails before [`CHANNELS_VERSION`]. An earlier release would ignore `what`, and report success.
-    pub async fn require_channels_version(&self, what: &str) -> Result<(), Failure> {
-        self.require_version(CHANNELS_VERSION, what).await
-    }
-
-    /// Fails if the cluster version is below [`PLAYLISTS_VERSION`], which `what` needs.
-    pub async fn require_playlists_version(&self, what: &str) -> Result<(), Failure> {
-        self.require_version(PLAYLISTS_VERSION, what).await
-    }
-
-    async fn require_version(&self, version: u32, what: &str) -> Result<(), Failure> {
-        if self.stale_status().await?.cluster_version >= version {
+    /// Fails unless the cluster has the feature that `what` needs. An earlier release would ignore it, and report success.
+    pub async fn require(&self, feature: Feature, what: &str) -> Result<(), Failure> {
+        if self.supports(feature).await? {
             return Ok(());
         }
         Err(Failure::new(ErrorCode::NotSupported, format!("this library has no {what} yet"))

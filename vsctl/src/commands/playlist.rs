@@ -5,6 +5,7 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    feature::Feature,
     limit::PLAYLIST_VIDEOS_MAX,
     text::{counted, sanitize},
 };
@@ -189,7 +190,7 @@ pub(crate) async fn run(command: PlaylistCommand, app: &App) -> anyhow::Result<E
     let schema =
         if matches!(command, PlaylistCommand::Show { .. }) { &EPISODES } else { &PLAYLISTS };
     schema.check(&app.style)?;
-    app.require_playlists_version("playlists").await?;
+    app.require(Feature::Playlists, "playlists").await?;
 
     let changed = match command {
         PlaylistCommand::Ls { owner } => return ls(&owner.unwrap_or_default(), app).await,

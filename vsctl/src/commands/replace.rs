@@ -9,6 +9,7 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
+    feature::Feature,
     text::sanitize,
 };
 use vs_json::clips::ReplacementRow;
@@ -56,7 +57,7 @@ pub(crate) struct ReplaceArgs {
 pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> anyhow::Result<Exit> {
     REPLACEMENTS.check(&app.style)?;
     FileSource::open(&file)?;
-    app.require_channels_version("replaced videos").await?;
+    app.require(Feature::Channels, "replaced videos").await?;
 
     // A video that cannot get another file is refused before that is sent.
     let request = v1::ReplaceContentRequest {

@@ -6,6 +6,7 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    feature::Feature,
     library::{
         folder::FOLDER_TAG,
         naming::{VideoFacts, VideoKind},
@@ -240,7 +241,7 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
 
     // An earlier release would ignore them, and report success.
     let needs_kinds = facts.clone().is_some_and(|facts| VideoFacts::from(facts).needs_kinds());
-    if needs_kinds && !app.has_kinds_version().await? {
+    if needs_kinds && !app.supports(Feature::Kinds).await? {
         return Err(Failure::new(
             ErrorCode::NotSupported,
             "this library stores no kinds and editions yet",

@@ -17,7 +17,13 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::sanitize,
+    text::{sanitize, shell_quote},
+};
+use vs_wire::v1;
+use vsctl_base::{
+    clock::{millis, now_ms},
+    context::Context,
+    ui::ProgressReporter,
 };
 use vsctl_base::{clock::now_ms, context::Context};
 

@@ -1,6 +1,6 @@
 //! The log-ins of Jellyfin's apps. Each device has a token of its own, which is only for watching.
 
-use vs_core::{error::Failure, hash::Hash, text::sanitize, token::Secret};
+use vs_core::{error::Failure, feature::Feature, hash::Hash, text::sanitize, token::Secret};
 use vsd_base::{
     boxed,
     call::Call,
@@ -26,7 +26,7 @@ impl AccessService {
         password: String,
         device: &str,
     ) -> Result<Secret, Failure> {
-        self.meta.local().view().upgrade()?.require_apps()?;
+        self.meta.local().view().upgrade()?.require(Feature::Apps)?;
         let account = self.logins.passwords.verify(&self.meta, call, name, password).await?;
 
         let secret = Secret(rand::random());

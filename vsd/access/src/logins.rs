@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use moka::future::Cache;
-use vs_core::{error::Failure, hash::Hash, id::AccountId, token::Secret};
+use vs_core::{error::Failure, feature::Feature, hash::Hash, id::AccountId, token::Secret};
 use vsd_base::{
     boxed,
     call::Call,
@@ -151,7 +151,7 @@ fn storable(
     view: &View<'_>,
     person: &Person,
 ) -> Result<(AccountRole, Option<ExternalProfile>), Failure> {
-    if !view.upgrade()?.has_groups() {
+    if !view.upgrade()?.supports(Feature::Groups) {
         let role =
             if person.role == AccountRole::Editor { AccountRole::Uploader } else { person.role };
         return Ok((role, None));

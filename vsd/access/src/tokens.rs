@@ -6,6 +6,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use vs_core::{
     embed::FrameSite,
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     id::AccountId,
     library::folder::FolderPath,
@@ -183,8 +184,8 @@ pub(crate) async fn create(
 
     // A link or an invitation ends with the token that has made it.
     let maker = caller.holder().filter(|holder| !holder.is_from_provider());
-    let notes_maker =
-        (grant.is_link() || grant == Grant::Invitation) && view.upgrade()?.has_link_makers();
+    let notes_maker = (grant.is_link() || grant == Grant::Invitation)
+        && view.upgrade()?.supports(Feature::LinkMakers);
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
@@ -416,7 +417,7 @@ pub async fn revoke(
 
     // Before version 9 no link names the token that has made it.
     let hash = token.hash;
-    let knows_makers = state.view().upgrade()?.has_link_makers();
+    let knows_makers = state.view().upgrade()?.supports(Feature::LinkMakers);
     let command = if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
         let all = state.view().tokens()?;
         let links =

@@ -9,7 +9,7 @@ use futures::{
 };
 use tokio::{fs::File, task::spawn_blocking, time::timeout};
 use tokio_util::io::ReaderStream;
-use vs_core::{error::Failure, id::NodeId};
+use vs_core::{error::Failure, feature::Feature, id::NodeId};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, config::Config, rpc::check_limit, system::wall_ms};
 use vsd_core_state::meta::{Command, LibraryCommand};
@@ -146,7 +146,7 @@ impl OperationsService {
         let state = meta.change(&call.repeatable(), Command::BackupDone, false).await?;
 
         if let Some(listed_ms) = listed_ms
-            && state.view().upgrade()?.has_library_commands()
+            && state.view().upgrade()?.supports(Feature::Library)
         {
             meta.change_as_node(LibraryCommand::BackupListed { listed_ms }).await?;
         }

@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
+use vs_core::{error::Failure, feature::Feature, id::NodeId, state::NodeState, text::counted};
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_cluster::repair::executor::RepairerHandle;
@@ -31,7 +31,7 @@ pub async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
 
 async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
     let Some(term) = meta.leader_term() else { return Ok(()) };
-    if !meta.local().view().upgrade()?.has_event_stream() {
+    if !meta.local().view().upgrade()?.supports(Feature::Events) {
         return Ok(());
     }
 
@@ -42,7 +42,7 @@ async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
         .flat_map(|node| observe_node(meta, node))
         .collect();
     observed.extend(observe_chunks(&repairer.status()));
-    if meta.local().view().upgrade()?.has_divergence_alarm() {
+    if meta.local().view().upgrade()?.supports(Feature::DivergenceAlarm) {
         observed.extend(observe_replicas(meta, &raised));
     }
 

@@ -11,6 +11,7 @@ use prost::Message;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::VideoId,
     sync::lock,
 };
@@ -143,7 +144,7 @@ impl SearchService {
         let is_away = lock(&self.engine_failed_at).is_some_and(|at| at.elapsed() < ENGINE_PAUSE);
         Ok(match &self.indexer {
             None => Err(NoIndex::NotOnThisNode),
-            Some(_) if !self.meta.local().view().upgrade()?.has_event_stream() => {
+            Some(_) if !self.meta.local().view().upgrade()?.supports(Feature::Events) => {
                 Err(NoIndex::AwaitsUpgrade)
             }
             Some(_) if is_away => Err(NoIndex::Away),

@@ -17,6 +17,7 @@ use tokio::{
 use vs_core::{
     error::{ErrorCode, Failure},
     event_type::EventType,
+    feature::Feature,
     id::VideoId,
     limit::{PAGE_ITEMS_MAX, SIDECAR_BYTES_MAX},
     manifest::TrackKind,
@@ -130,7 +131,7 @@ impl Indexer {
     }
 
     async fn round(&self, retry: &mut Retry) -> Result<(), Failure> {
-        if !self.is_my_turn() || !self.meta.local().view().upgrade()?.has_event_stream() {
+        if !self.is_my_turn() || !self.meta.local().view().upgrade()?.supports(Feature::Events) {
             return Ok(());
         }
 

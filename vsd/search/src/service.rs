@@ -11,6 +11,7 @@ use std::{
 use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     sync::lock,
 };
 use vs_wire::v1::{self, IndexState};
@@ -119,7 +120,7 @@ impl SearchService {
     }
 
     async fn inspect(&self, indexer: &Indexer, index: &mut v1::SearchIndex) -> Result<(), Failure> {
-        if !self.meta.local().view().upgrade()?.has_event_stream() {
+        if !self.meta.local().view().upgrade()?.supports(Feature::Events) {
             index.set_state(IndexState::AwaitsUpgrade);
             return Ok(());
         }

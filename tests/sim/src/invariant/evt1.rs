@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     event_type::EventType,
+    feature::Feature,
     id::{JobId, NodeId, VideoId},
     limit::PAGE_ITEMS_MAX,
     manifest::TrackKind,
@@ -42,7 +43,7 @@ pub(crate) fn committed(
     mirror: &mut Option<Mirror>,
     view: View<'_>,
 ) -> Result<Option<String>, TableError> {
-    if !view.upgrade()?.has_event_stream() {
+    if !view.upgrade()?.supports(Feature::Events) {
         return Ok(None);
     }
 

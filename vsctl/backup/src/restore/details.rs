@@ -4,7 +4,7 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::LIVE_VERSION,
+    feature::Feature,
     manifest::TrackKind,
     media::rendition::Rendition,
     text::sanitize,
@@ -12,10 +12,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsctl_base::calls::set_viewers;
 
-use super::{
-    restorer::{DETAILS_VERSION, Restorer},
-    sidecars,
-};
+use super::{restorer::Restorer, sidecars};
 use crate::format::contents::{Record, TrackFile};
 
 impl Restorer<'_> {
@@ -24,7 +21,7 @@ impl Restorer<'_> {
     pub(crate) async fn complete(&self, record: &Record) -> Result<bool, Failure> {
         // The owner comes first, whatever becomes of the rest. The date comes last: once it has that,
         // the video counts as restored.
-        if self.version < DETAILS_VERSION {
+        if !Feature::RestoredDetails.is_in(self.version) {
             self.restore_viewers(record).await?;
             return self.add_tracks_and_messages(record).await;
         }
@@ -40,7 +37,7 @@ impl Restorer<'_> {
     async fn add_tracks_and_messages(&self, record: &Record) -> Result<bool, Failure> {
         let has_added =
             sidecars::add_missing(self.backup, record, TrackFile::is_addable, self.context).await?;
-        if self.version >= LIVE_VERSION
+        if Feature::Live.is_in(self.version)
             && let Some(chat) = &record.chat
         {
             chat.restore(record.id, self.context).await?;
@@ -79,7 +76,7 @@ impl Restorer<'_> {
     }
 
     /// Gives a private video those of its viewers that have an account here. It stands in for
-    /// `restore_details` before [`DETAILS_VERSION`].
+    /// `restore_details` before `Feature::RestoredDetails`.
     async fn restore_viewers(&self, record: &Record) -> Result<(), Failure> {
         let saved = record.viewers.iter().flatten();
         let viewers: Vec<_> =

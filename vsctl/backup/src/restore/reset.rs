@@ -9,11 +9,11 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::{
         folder::{FOLDER_TAG, FolderPath},
         naming::{StoredNames, VideoFacts},
     },
-    limit::{KINDS_VERSION, PLAYLISTS_VERSION},
     manifest::POSTER_TRACK,
     text::sanitize,
 };
@@ -164,7 +164,8 @@ impl Reset<'_> {
     /// edition that were set later are set to what they were by the path.
     fn other_facts(&self) -> Option<VideoFacts> {
         let Record { own, title, file_name, tags, .. } = self.record;
-        let present = self.video.settings.as_ref().filter(|_| self.version >= KINDS_VERSION)?;
+        let present =
+            self.video.settings.as_ref().filter(|_| Feature::Kinds.is_in(self.version))?;
         let present = present.video_facts();
 
         let title = own.stored_title.as_ref().unwrap_or(title);
@@ -178,7 +179,7 @@ impl Reset<'_> {
             edition: own.facts.edition.clone().or(edition_then),
             is_title_set: false,
             source_folder: None,
-            marks: own.facts.marks.clone().filter(|_| self.version >= PLAYLISTS_VERSION),
+            marks: own.facts.marks.clone().filter(|_| Feature::Playlists.is_in(self.version)),
             ..own.facts.clone().before_channels()
         };
         Some(wanted).filter(|wanted| wanted.clone().or(present.clone()) != present)

@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::{CHANNELS_VERSION, RECOVERY_VERSION},
+    feature::Feature,
     manifest::ORIGINAL_TRACK,
     text::sanitize,
 };
@@ -24,10 +24,6 @@ use crate::{
     report::{Outcome, Status},
     verify::{check_files, check_whole},
 };
-
-/// From this cluster version on, a library can restore accounts, links, and the dates, views and
-/// owner of a video.
-pub(crate) const DETAILS_VERSION: u32 = 9;
 
 /// What becomes of the details of videos that the library has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +69,7 @@ impl Restorer<'_> {
         }
 
         let replaced_ms = replaced_ms_of(&video);
-        if replaced_ms != record.own.facts.replaced_ms && self.version >= CHANNELS_VERSION {
+        if replaced_ms != record.own.facts.replaced_ms && Feature::Channels.is_in(self.version) {
             self.keep_other_content(record, &video, replaced_ms).await?;
             return Ok(Outcome::without_bytes(Status::Present));
         }
@@ -140,9 +136,10 @@ impl Restorer<'_> {
             let failure = failure.because("so it cannot repair the video");
             return Err(failure.hint("upload the video's file again"));
         }
-        if record.original().is_none() && self.version < RECOVERY_VERSION {
+        if record.original().is_none() && !Feature::Recovery.is_in(self.version) {
             let what = format!(
-                "without its original it is repaired only from cluster version {RECOVERY_VERSION} on"
+                "without its original it is repaired only from cluster version {} on",
+                Feature::Recovery.version()
             );
             return Err(
                 Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade status")

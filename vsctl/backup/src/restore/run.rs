@@ -5,10 +5,9 @@ use std::{path::Path, sync::OnceLock};
 
 use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::{ErrorCode, Exit, Failure},
     feature::Feature,
     id::NodeId,
-    limit::{GROUPS_VERSION, LIBRARY_VERSION, LIVE_VERSION},
     text::{sanitize, shell_quote_path},
 };
 use vs_wire::v1;
@@ -17,7 +16,7 @@ use vsctl_base::{
     context::Context,
 };
 
-use super::restorer::{DETAILS_VERSION, PresentVideos, Restorer};
+use super::restorer::{PresentVideos, Restorer};
 use crate::{
     format::contents::Backup,
     known::BackupRegistration,
@@ -52,7 +51,7 @@ pub async fn restore(
     if selection.is_whole_backup() {
         // The accounts come first, so that the videos find their owners. If that fails, the videos
         // are restored all the same.
-        if version >= DETAILS_VERSION {
+        if Feature::RestoredDetails.is_in(version) {
             other_failures.extend(access::restore(backup, accounts, context).await.err());
         }
         if is_other_cluster {
@@ -77,7 +76,7 @@ pub async fn restore(
         tiers: tier_names(backup, context).await?,
         present,
         resumes_uploads: !is_unclaimed,
-        may_assign_accounts: version >= DETAILS_VERSION
+        may_assign_accounts: Feature::RestoredDetails.is_in(version)
             && selection.at.is_none()
             && (is_other_cluster || !accounts.is_empty()),
         restored_accounts: accounts,
@@ -138,22 +137,25 @@ async fn check_release(dir: &Path, context: &Context) -> Result<u32, Failure> {
         upgrade => upgrade?,
     };
 
-    if upgrade.cluster_version < DETAILS_VERSION {
+    if !Feature::RestoredDetails.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
             "! accounts, links, dates and views are not restored before cluster version \
-             {DETAILS_VERSION}: `vsctl cluster upgrade status`"
+             {}: `vsctl cluster upgrade status`",
+            Feature::RestoredDetails.version()
         ));
     }
-    if upgrade.cluster_version < LIBRARY_VERSION {
+    if !Feature::Library.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
             "! positions, edited series, and the viewers and links of folders are not restored \
-             before cluster version {LIBRARY_VERSION}: `vsctl cluster upgrade status`"
+             before cluster version {}: `vsctl cluster upgrade status`",
+            Feature::Library.version()
         ));
     }
-    if upgrade.cluster_version < LIVE_VERSION {
+    if !Feature::Live.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
-            "! messages are not restored before cluster version {LIVE_VERSION}: \
-             `vsctl cluster upgrade status`"
+            "! messages are not restored before cluster version {}: \
+             `vsctl cluster upgrade status`",
+            Feature::Live.version()
         ));
     }
     Ok(upgrade.cluster_version)
@@ -185,7 +187,7 @@ async fn viewer_names(version: u32, context: &Context) -> Result<Option<Vec<Stri
     };
     let mut names: Vec<_> = accounts.into_iter().map(|account| account.name).collect();
 
-    if version >= GROUPS_VERSION {
+    if Feature::Groups.is_in(version) {
         let groups = context.query(v1::ListGroupsRequest {}, rpc!(access.list_groups)).await?.items;
         names.extend(groups.iter().map(|group| format!("group:{}", group.name)));
     }

@@ -6,6 +6,7 @@ use tokio::time::{Instant, sleep};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     library::artwork::Artwork,
     manifest::{Track, TrackKind},
@@ -68,7 +69,7 @@ pub(crate) async fn add_missing(
     let mut missing: Vec<_> = record.files.iter().collect();
     missing.retain(|file| is_wanted(file) && is_missing(file));
 
-    if missing.iter().any(|file| is_artwork(file)) && !context.has_kinds_version().await? {
+    if missing.iter().any(|file| is_artwork(file)) && !context.supports(Feature::Kinds).await? {
         missing.retain(|file| !is_artwork(file));
         let title = sanitize(&record.title);
         context.ui.message(&format!(

@@ -2,8 +2,9 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::file_names::portable_name,
-    limit::{CHANNELS_VERSION, KINDS_VERSION, RECOVERY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+    limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_wire::v1;
 use vsctl_transfer::{
@@ -16,10 +17,7 @@ use vsctl_transfer::{
     },
 };
 
-use super::{
-    restorer::{DETAILS_VERSION, Restorer},
-    sidecars,
-};
+use super::{restorer::Restorer, sidecars};
 use crate::{
     added_tracks::lost_tracks,
     format::contents::{Record, TrackFile},
@@ -75,7 +73,7 @@ impl Restorer<'_> {
         let mut read = Vec::new();
         let mut bytes = 0;
         let is_storable =
-            |file: &TrackFile| self.version >= KINDS_VERSION || !sidecars::is_artwork(file);
+            |file: &TrackFile| Feature::Kinds.is_in(self.version) || !sidecars::is_artwork(file);
         for file in
             record.files.iter().filter(|it| it.is_sidecar && is_wanted(it) && is_storable(it))
         {
@@ -92,13 +90,13 @@ impl Restorer<'_> {
     async fn options_for_new_video(&self, record: &Record) -> Result<VideoOptions, Failure> {
         // The owner comes later, with the details, since a quota must not keep a video from coming
         // back.
-        let names_owner = self.version < DETAILS_VERSION
+        let names_owner = !Feature::RestoredDetails.is_in(self.version)
             && !record.owner.is_empty()
             && self.has_account(&record.owner, record);
 
         let mut plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
 
-        if self.version < CHANNELS_VERSION {
+        if !Feature::Channels.is_in(self.version) {
             plain.facts = plain.facts.before_channels();
         }
         if record.is_recording() {
@@ -131,7 +129,7 @@ impl Restorer<'_> {
         options.restored.file_name = Some(portable_name(&record.title) + ".mp4");
 
         // That name must not make an episode or a film of it.
-        if self.version >= KINDS_VERSION {
+        if Feature::Kinds.is_in(self.version) {
             options.facts.ignore_new_file_name();
         }
     }
@@ -150,7 +148,7 @@ impl Restorer<'_> {
         let mut options = plain_options(record, self.sidecars_for_upload(record, is_own).await?);
 
         // Before that version, the library finds the video by the hash of its file.
-        if self.version >= RECOVERY_VERSION {
+        if Feature::Recovery.is_in(self.version) {
             options.on_duplicate = OnDuplicate::Leave;
             options.restored.repairs = record.id.to_string();
         }

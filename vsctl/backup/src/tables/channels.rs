@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     text::{counted, sanitize},
 };
@@ -80,7 +81,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         return Ok(());
     }
 
-    context.require_channels_version("channels").await?;
+    context.require(Feature::Channels, "channels").await?;
     let request = v1::RestoreChannelsRequest { items, dry_run: context.dry_run };
     let restored = context.query_long_running(request, rpc!(backup.restore_channels)).await?;
     for warning in &restored.warnings {

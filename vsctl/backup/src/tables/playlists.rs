@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::PLAYLISTS_VERSION,
+    feature::Feature,
     text::{counted, sanitize},
 };
 use vs_wire::v1;
@@ -48,7 +48,7 @@ pub fn read(backup: &Backup) -> Result<Vec<SavedPlaylist>, Failure> {
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
-    if context.stale_status().await?.cluster_version < PLAYLISTS_VERSION {
+    if !context.supports(Feature::Playlists).await? {
         return Ok(());
     }
 
@@ -80,7 +80,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 
     let mut restored = 0_usize;
     let mut without_owner = Vec::new();
-    context.require_playlists_version("playlists").await?;
+    context.require(Feature::Playlists, "playlists").await?;
     for playlist in read(backup)? {
         let owner = playlist.owner.clone();
         let request = v1::RestorePlaylistRequest {

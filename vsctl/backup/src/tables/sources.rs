@@ -3,10 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
-use vs_core::{
-    error::Failure,
-    limit::{PAGE_ITEMS_MAX, PLAYLISTS_VERSION},
-};
+use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsctl_base::{calls::sources, context::Context};
 
@@ -35,7 +32,7 @@ pub fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
-    if context.stale_status().await?.cluster_version < PLAYLISTS_VERSION {
+    if !context.supports(Feature::Playlists).await? {
         return Ok(());
     }
 
@@ -59,7 +56,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         return Ok(());
     }
 
-    context.require_playlists_version("imports").await?;
+    context.require(Feature::Playlists, "imports").await?;
     for page in read(backup)?.chunks(PAGE_ITEMS_MAX as usize) {
         let to_wire = |RemovedSource { source, folder, owner, private }| v1::VideoSource {
             source,

@@ -5,6 +5,7 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
+    feature::Feature,
     text::{counted, sanitize},
     unit::DAY_MS,
 };
@@ -89,7 +90,7 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
 
 /// Puts several videos into a new private playlist, and makes one link to that.
 async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
-    app.require_playlists_version("playlists").await?;
+    app.require(Feature::Playlists, "playlists").await?;
     let videos = find_videos(&args.ids, app).await?;
     let first_title = videos.first().map_or("", |video| &video.title);
     let request =
@@ -125,7 +126,7 @@ async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
 async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let is_lasting = args.embed || args.channel.is_some();
     if is_lasting || !args.sites.is_empty() {
-        app.require_channels_version("channels and embedded players").await?;
+        app.require(Feature::Channels, "channels and embedded players").await?;
     }
 
     let (grant, title) = grant_and_title(&args, app).await?;
@@ -165,7 +166,7 @@ async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String),
     }
 
     if let Some(name) = &args.playlist {
-        app.require_playlists_version("playlists").await?;
+        app.require(Feature::Playlists, "playlists").await?;
         let listed = app
             .query(v1::BrowseRequest::of(v1::Shelf::Playlist, name, 1), rpc!(library.browse))
             .await?;

@@ -4,7 +4,7 @@ use clap::{Args, Subcommand};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::GROUPS_VERSION,
+    feature::Feature,
     text::{counted, sanitize},
     unit::parse_bytes,
 };
@@ -259,10 +259,13 @@ fn print_limit(account: &v1::Account, app: &App) {
 
 pub(super) async fn require_groups_version(app: &App) -> Result<(), Failure> {
     let has = app.status().await?.cluster_version;
-    if has >= GROUPS_VERSION {
+    if Feature::Groups.is_in(has) {
         return Ok(());
     }
-    let what = format!("this needs cluster version {GROUPS_VERSION}, and the cluster has {has}");
+    let what = format!(
+        "this needs cluster version {}, and the cluster has {has}",
+        Feature::Groups.version()
+    );
     Err(Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade finish"))
 }
 

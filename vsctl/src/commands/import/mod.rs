@@ -22,7 +22,7 @@ use std::{ffi::OsString, path::PathBuf};
 
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{error::Exit, library::folder::FolderPath};
+use vs_core::{error::Exit, feature::Feature, library::folder::FolderPath};
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
 
@@ -88,7 +88,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
         subscriptions.extend(read_subscriptions(path, args.folder.as_ref())?);
     }
 
-    app.require_playlists_version("imports").await?;
+    app.require(Feature::Playlists, "imports").await?;
     let cluster = find_cluster(app).await?;
     // What the library has is asked only now, since the import that was waited for has added to it.
     let work_dir = WorkDir::open(args.work_dir, &cluster, app).await?;

@@ -11,6 +11,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    feature::Feature,
     text::{counted, sanitize},
     token::Secret,
     unit::{format_length, human_duration},
@@ -232,7 +233,7 @@ pub(crate) async fn fetch_streams(app: &App) -> Result<Vec<v1::Stream>, Failure>
 
 async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
     if args.at.is_some() || args.grace.is_some() || args.channel.is_some() {
-        app.require_channels_version("channels and times of streams").await?;
+        app.require(Feature::Channels, "channels and times of streams").await?;
     }
 
     let has_own_key = args.channel.as_ref().is_none_or(String::is_empty);
@@ -271,7 +272,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
 }
 
 async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow::Result<()> {
-    app.require_channels_version("times of streams").await?;
+    app.require(Feature::Channels, "times of streams").await?;
     let plain = request_for(&stream.find(app).await?, StreamAction::SetTimes, app);
     let stream =
         control(v1::ControlStreamRequest { starts_at_ms: at, grace_ms: grace, ..plain }, app)
@@ -288,7 +289,7 @@ async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow:
 }
 
 async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyhow::Result<()> {
-    app.require_channels_version("breaks").await?;
+    app.require(Feature::Channels, "breaks").await?;
     let plain = request_for(&stream.find(app).await?, StreamAction::Break, app);
     let break_ms = length.map_or(0, |length| millis(length).max(1));
     let stream = control(v1::ControlStreamRequest { break_ms, ..plain }, app).await?;
@@ -312,7 +313,7 @@ async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyho
 }
 
 async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
-    app.require_channels_version("breaks").await?;
+    app.require(Feature::Channels, "breaks").await?;
     let before = name.find(app).await?;
     let stream = control(request_for(&before, StreamAction::Resume, app), app).await?;
 

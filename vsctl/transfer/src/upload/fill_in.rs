@@ -5,8 +5,9 @@
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::{folder::FOLDER_TAG, naming::VideoFacts},
-    limit::{KINDS_VERSION, LIBRARY_VERSION, PLAYLISTS_VERSION, TAGS_MAX},
+    limit::TAGS_MAX,
     unit::DAY_MS,
 };
 use vs_wire::v1;
@@ -102,11 +103,11 @@ async fn more_facts(
     }
 
     let version = context.stale_status().await?.cluster_version;
-    all.marks.take_if(|_| version < PLAYLISTS_VERSION);
-    if version < KINDS_VERSION {
+    all.marks.take_if(|_| !Feature::Playlists.is_in(version));
+    if !Feature::Kinds.is_in(version) {
         all = all.before_kinds();
     }
-    Ok(Some(all).filter(|all| all != known && version >= LIBRARY_VERSION))
+    Ok(Some(all).filter(|all| all != known && Feature::Library.is_in(version)))
 }
 
 /// Marks a video as watched by the caller, as its `.nfo` says. The mark is dated back to 1970, so that

@@ -5,6 +5,7 @@ use std::{fs, io, path::PathBuf, time::Duration};
 use vs_client::{cli::config_file, rpc, sidecar::ReadSidecar};
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     id::UploadId,
     text::{sanitize, shell_quote_path},
@@ -179,7 +180,7 @@ async fn storable_files(input: &Input, context: &Context) -> (Vec<SidecarFile>, 
     let has_artwork = files.iter().any(|file| file.artwork.is_some());
     let has_details =
         matches!(input, Input::File(path, _) if DetailFiles::of(path).into_paths().count() > 0);
-    if !(has_artwork || has_details) || context.has_kinds_version().await.unwrap_or(true) {
+    if !(has_artwork || has_details) || context.supports(Feature::Kinds).await.unwrap_or(true) {
         return (files, None);
     }
     files.retain(|file| file.artwork.is_none());

@@ -13,6 +13,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     id::AccountId,
     sync::lock,
@@ -119,7 +120,7 @@ impl DeviceLogins {
             Device::Browser { user_agent } => (device_name(user_agent), false),
             Device::App { client } => {
                 // An earlier release would confirm the code as a session with all scopes.
-                meta.local().view().upgrade()?.require_apps()?;
+                meta.local().view().upgrade()?.require(Feature::Apps)?;
                 (app_name(client).to_owned(), true)
             }
         };

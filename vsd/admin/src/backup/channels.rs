@@ -4,6 +4,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
 };
@@ -57,7 +58,7 @@ pub(crate) async fn restore(
         return Err(invalid(format!("one call restores at most {PAGE_ITEMS_MAX} channels")));
     }
     let state = meta.read().await?;
-    state.view().upgrade()?.require_channels()?;
+    state.view().upgrade()?.require(Feature::Channels)?;
     let ids = IdsByName::of(&state.view())?;
 
     let mut answer = v1::RestoreChannelsResponse::default();

@@ -1,7 +1,7 @@
 //! What the library remembers of its backups, so that `vsctl` notices one that is gone, and `vsctl
 //! doctor` one that is damaged.
 
-use vs_core::error::Failure;
+use vs_core::{error::Failure, feature::Feature};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::meta::{Command, table::notes::KnownBackup};
@@ -35,7 +35,7 @@ pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
     let upgrade = meta.read().await?.view().upgrade()?;
-    if !upgrade.has_recovery() {
+    if !upgrade.supports(Feature::Recovery) {
         return Ok(());
     }
 
@@ -45,7 +45,7 @@ pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> R
         all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
         damaged_videos: backup.damaged_videos,
         keeps_versions: backup.keeps_versions,
-        is_on_own_disk: backup.is_on_own_disk && upgrade.has_backup_disk_note(),
+        is_on_own_disk: backup.is_on_own_disk && upgrade.supports(Feature::BackupDiskNote),
     };
     meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
 }

@@ -20,6 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use vs_core::{
     embed::FrameSite,
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     id::{AccountId, ClusterId, PrincipalId},
     library::folder::FolderPath,
@@ -146,14 +147,14 @@ impl BackupService {
 
         // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
         // folders as their own.
-        if !state.view().upgrade()?.has_library_commands() {
+        if !state.view().upgrade()?.supports(Feature::Library) {
             request.folders.clear();
             request.links.retain(|link| link.folder.is_empty());
         }
-        if !state.view().upgrade()?.has_channels() {
+        if !state.view().upgrade()?.supports(Feature::Channels) {
             request.links.retain(|link| link.channel.is_empty() && link.frame_sites.is_empty());
         }
-        if !state.view().upgrade()?.has_playlists() {
+        if !state.view().upgrade()?.supports(Feature::Playlists) {
             request.links.retain(|link| link.playlist.is_empty());
         }
 
@@ -241,7 +242,7 @@ impl BackupService {
             viewers = folders::own_viewers(&state.view(), &video.folder(), owner, own, viewers)?;
         }
 
-        let has_days = state.view().upgrade()?.has_daily_views();
+        let has_days = state.view().upgrade()?.supports(Feature::DailyViews);
         let days = request.days.iter().filter(|_| has_days).rev().take(DAYS_KEPT as usize);
         let days = days.map(|&v1::DayViews { day, views, watched_ms }| {
             (Day(day), DailyViews { views, watched_ms })

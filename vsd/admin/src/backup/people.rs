@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use argon2::password_hash::phc::PasswordHash;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{AccountId, GroupId, PrincipalId},
     library::folder::FolderPath,
 };
@@ -131,7 +132,7 @@ pub(super) fn restore(
     }
 
     // Without its groups, what names them stays closed.
-    if view.upgrade()?.has_groups() {
+    if view.upgrade()?.supports(Feature::Groups) {
         let mut groups = Vec::new();
         if may_be_lost {
             groups = narrow_groups(request, &present, &ids, answer);

@@ -6,6 +6,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{PlaylistId, VideoId},
     library::folder::FolderPath,
     limit::PLAYLIST_VIDEOS_MAX,
@@ -80,7 +81,7 @@ pub(crate) async fn restore(
 ) -> Result<v1::RestorePlaylistResponse, Failure> {
     let state = meta.read().await?;
     let view = state.view();
-    view.upgrade()?.require_playlists()?;
+    view.upgrade()?.require(Feature::Playlists)?;
 
     let saved = request.playlist.unwrap_or_default();
     let videos = saved
@@ -147,7 +148,7 @@ pub(crate) async fn restore_sources(
     request: v1::RestoreSourcesRequest,
 ) -> Result<v1::RestoreSourcesResponse, Failure> {
     let state = meta.read().await?;
-    state.view().upgrade()?.require_playlists()?;
+    state.view().upgrade()?.require(Feature::Playlists)?;
     let ids = IdsByName::of(&state.view())?;
 
     let source_of = |saved: v1::VideoSource| PurgedSource {

@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::{marks::Skips, watching::Languages},
 };
 use vs_wire::v1;
@@ -71,7 +72,7 @@ pub(crate) async fn restore(
 
     let skips = Skips::from(saved.skips.unwrap_or_default());
     if !skips.is_empty()
-        && state.view().upgrade()?.has_playlists()
+        && state.view().upgrade()?.supports(Feature::Playlists)
         && state.view().skips(viewer)?.is_empty()
     {
         meta.change_as_node(LibraryCommand::SkipsSet { viewer, skips }).await?;

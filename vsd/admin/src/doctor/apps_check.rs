@@ -1,5 +1,6 @@
 //! The check of the port for Jellyfin's apps, which also tells what to type into one.
 
+use vs_core::feature::Feature;
 use vsd_base::{call::Call, config::Config, web_address::WebAddress};
 
 use super::check::Check;
@@ -15,7 +16,13 @@ pub(super) fn run(config: &Config, node: &Node, call: &Call) -> Option<Check> {
     if node.meta.tls().authority().is_none() {
         return warning("Jellyfin's apps need a library with accounts", "vsctl cluster secure");
     }
-    if node.meta.local().view().upgrade().is_ok_and(|upgrade| upgrade.require_apps().is_err()) {
+    if node
+        .meta
+        .local()
+        .view()
+        .upgrade()
+        .is_ok_and(|upgrade| upgrade.require(Feature::Apps).is_err())
+    {
         let detail = "Jellyfin's apps cannot log in before the upgrade is finished";
         return warning(detail, "`vsctl cluster upgrade finish`, after which you cannot go back");
     }

@@ -3,7 +3,7 @@
 
 use vs_client::s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS};
 use vs_core::{
-    limit::RECOVERY_VERSION,
+    feature::Feature,
     text::{counted, shell_quote},
     unit::DAY_MS,
 };
@@ -73,7 +73,7 @@ fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Opti
             continue;
         }
 
-        let (why, command) = if cluster_version < RECOVERY_VERSION {
+        let (why, command) = if !Feature::Recovery.is_in(cluster_version) {
             ("the upgrade is not finished", "vsctl cluster upgrade status".to_owned())
         } else if !tier.is_claimed {
             ("it is not claimed", format!("vsctl tier claim {name}"))
@@ -122,7 +122,9 @@ mod tests {
     }
 
     fn remedies(backups: &[KnownBackup]) -> Vec<String> {
-        let checks = run(&[], backups, RECOVERY_VERSION, NOW_MS).into_iter().map(Check::into_wire);
+        let checks = run(&[], backups, Feature::Recovery.version(), NOW_MS)
+            .into_iter()
+            .map(Check::into_wire);
         checks.map(|check| check.remedy).collect()
     }
 

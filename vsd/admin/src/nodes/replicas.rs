@@ -8,6 +8,7 @@ use std::{
 use futures::future::join_all;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::NodeId,
     state::NodeState,
 };
@@ -23,8 +24,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const COMPARE_INTERVAL: Duration = Duration::from_secs(86_400);
 /// The wait after a comparison that a running node did not take part in.
 const RETRY_INTERVAL: Duration = Duration::from_secs(3_600);
-/// Below this cluster version, earlier releases may have encoded the same change differently.
-const COMPARABLE_VERSION: u32 = 23;
 
 impl AdminService {
     /// Runs for ever, and does nothing unless this node leads others.
@@ -70,7 +69,7 @@ impl AdminService {
     /// Compares the replicas for the status and the alarms. Returns the nodes that have answered.
     async fn record_verdicts(&self) -> Result<BTreeSet<NodeId>, Failure> {
         let mut compared = BTreeSet::new();
-        if self.meta.local().view().upgrade()?.version < COMPARABLE_VERSION {
+        if !self.meta.local().view().upgrade()?.supports(Feature::ComparableReplicas) {
             return Ok(compared);
         }
 

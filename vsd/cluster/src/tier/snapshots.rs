@@ -13,6 +13,7 @@ use vs_core::{
     bucket::Store,
     cipher::StorageKey,
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
 };
 use vs_wire::v1;
@@ -49,7 +50,7 @@ impl TierService {
         v1::SnapshotTierRequest { name, key, dry_run }: v1::SnapshotTierRequest,
     ) -> Result<v1::Tier, Failure> {
         let tier = self.find(&name).await?;
-        self.meta.local().view().upgrade()?.require_recovery()?;
+        self.meta.local().view().upgrade()?.require(Feature::Recovery)?;
         check_request(&tier, !key.is_empty())?;
         if dry_run {
             return self.describe(call, &name).await;
@@ -104,7 +105,7 @@ impl TierService {
     }
 
     async fn is_due(&self, tier: &TierRecord) -> Result<bool, Failure> {
-        if !self.meta.local().view().upgrade()?.has_recovery() {
+        if !self.meta.local().view().upgrade()?.supports(Feature::Recovery) {
             return Ok(false);
         }
 

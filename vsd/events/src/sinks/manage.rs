@@ -10,6 +10,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     event_type::{EventType, TypeFilter},
+    feature::Feature,
     id::NodeId,
 };
 use vs_wire::v1::{self, SinkAction};
@@ -47,7 +48,7 @@ impl EventService {
         call: &Call,
         settings: v1::SinkSettings,
     ) -> Result<v1::Sink, Failure> {
-        self.meta.read().await?.view().upgrade()?.require_event_stream()?;
+        self.meta.read().await?.view().upgrade()?.require(Feature::Events)?;
 
         let empty = SinkSpec { name: settings.name.clone(), ..SinkSpec::default() };
         let spec = self.with_settings(empty, &settings).await?;

@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::VideoId,
     library::{file_names::portable_name, naming::VideoFacts},
     limit::TITLE_CHARS_MAX,
@@ -74,7 +75,7 @@ impl Clipper {
     ) -> Result<v1::Replacement, Failure> {
         let state = self.uploader.meta().read().await?;
         let view = state.view();
-        view.upgrade()?.require_channels()?;
+        view.upgrade()?.require(Feature::Channels)?;
         let video = find_own_video(&view, &call.caller, &request.video)?;
         if let Some(answered) = previous_response(&view, call)? {
             answered.into_result()?;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::VideoId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
@@ -90,7 +91,7 @@ impl Edit {
     ) -> Result<Command, Failure> {
         self.facts.check()?;
         if let Some(marks) = &mut self.facts.marks {
-            view.upgrade()?.require_playlists()?;
+            view.upgrade()?.require(Feature::Playlists)?;
             fit_marks(marks, asset_of(view, record)?.duration_ms())?;
         }
         // Only other content changes this.
@@ -107,7 +108,7 @@ impl Edit {
         // renamed file is meant to be.
         if let Some(title) = &self.title
             && self.facts.renamed_to.is_none()
-            && view.upgrade()?.has_library_commands()
+            && view.upgrade()?.supports(Feature::Library)
         {
             let renamed = VideoRecord { title: title.clone(), ..record.clone() };
             self.facts.is_title_set |= renamed.naming().title != *title;
@@ -217,7 +218,7 @@ impl Library {
         }
         let state = self.meta.local();
         let view = state.view();
-        if !view.upgrade().ok()?.has_edit_basis() {
+        if !view.upgrade().ok()?.supports(Feature::EditBasis) {
             return None;
         }
 

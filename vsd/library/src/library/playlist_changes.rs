@@ -7,6 +7,7 @@ use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{PlaylistId, VideoId},
     limit::PAGE_ITEMS_MAX,
     text::counted,
@@ -53,7 +54,7 @@ impl Library {
             caller.viewer().filter(|_| caller.may_make_playlists()).ok_or_else(only_for_reading)?;
         let state = self.meta.read().await?;
         let view = state.view();
-        view.upgrade()?.require_playlists()?;
+        view.upgrade()?.require(Feature::Playlists)?;
 
         // A repeated call arrives at the same id.
         let seed = match call.origin {
@@ -102,7 +103,7 @@ impl Library {
     ) -> Result<v1::ChangePlaylistResponse, Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
-        view.upgrade()?.require_playlists()?;
+        view.upgrade()?.require(Feature::Playlists)?;
         let found = self.playlist(&call.caller, &request.playlist).await;
         if let Some(answered) = previous_response(&view, call)? {
             answered.into_result()?;

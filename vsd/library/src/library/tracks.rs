@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     manifest::{POSTER_TRACK, Track},
     media::{
@@ -18,8 +19,7 @@ use vsd_core_media::{
         new_track::{add_sidecar, sidecar_track},
     },
     playlists::presentation::Presentation,
-    upload::sidecar::Sidecar,
-    upload::warnings::single_copy_warning,
+    upload::{sidecar::Sidecar, warnings::single_copy_warning},
 };
 use vsd_core_state::{
     access::caller::Caller,
@@ -49,7 +49,7 @@ impl Library {
 
         if let Some(sent) = request.sidecar {
             let mut sidecar = sidecar_from_wire(sent);
-            if !state.view().upgrade()?.has_track_details() {
+            if !state.view().upgrade()?.supports(Feature::TrackDetails) {
                 sidecar.details = TrackDetails::default();
             }
             let tracks =
@@ -158,7 +158,7 @@ impl Library {
 
         match asset.track(POSTER_TRACK) {
             Some(old) if old.sha256 == Hash::of(&picture) => return Ok(()),
-            Some(_) => state.view().upgrade()?.require_event_stream()?,
+            Some(_) => state.view().upgrade()?.require(Feature::Events)?,
             None => {}
         }
         check_no_worker_writes(&asset)?;

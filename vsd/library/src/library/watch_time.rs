@@ -13,7 +13,7 @@ use tokio::{
     sync::Notify,
     time::{sleep, timeout},
 };
-use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX, sync::lock};
+use vs_core::{error::Failure, feature::Feature, id::VideoId, limit::PAGE_ITEMS_MAX, sync::lock};
 use vsd_base::boxed;
 use vsd_core_state::meta::LibraryCommand;
 use vsd_meta::Meta;
@@ -66,7 +66,7 @@ impl WatchTime {
 
     async fn commit(&self) -> Result<(), Failure> {
         let sums = Vec::from_iter(std::mem::take(&mut *lock(&self.waiting)));
-        if !self.meta.local().view().upgrade()?.has_daily_views() {
+        if !self.meta.local().view().upgrade()?.supports(Feature::DailyViews) {
             return Ok(());
         }
 

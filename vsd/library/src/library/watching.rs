@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::{
         marks::{Skips, has_reached_credits},
         watching::{Languages, SUBTITLES_OFF, is_finished},
@@ -29,7 +30,7 @@ impl Library {
         request: v1::SetPositionRequest,
     ) -> Result<v1::Position, Failure> {
         let viewer = viewer_of(caller)?;
-        self.meta.local().view().upgrade()?.require_library_commands()?;
+        self.meta.local().view().upgrade()?.require(Feature::Library)?;
 
         let found = self.find_playable_soon(caller, &request.video).await?;
         let video = found.video.id;
@@ -124,7 +125,7 @@ impl Library {
     ) -> Result<Skips, Failure> {
         let viewer = viewer_of(caller)?;
         let state = self.meta.read().await?;
-        state.view().upgrade()?.require_playlists()?;
+        state.view().upgrade()?.require(Feature::Playlists)?;
 
         let before = state.view().skips(viewer)?;
         let Some(skips) = chosen.filter(|chosen| *chosen != before) else { return Ok(before) };
@@ -141,7 +142,9 @@ impl Library {
 /// `None` in the same cases as [`languages_in`].
 pub(super) fn skips_in(view: &View<'_>, caller: &Caller) -> Result<Option<Skips>, Failure> {
     match caller.viewer() {
-        Some(viewer) if view.upgrade()?.has_playlists() => Ok(Some(view.skips(viewer)?)),
+        Some(viewer) if view.upgrade()?.supports(Feature::Playlists) => {
+            Ok(Some(view.skips(viewer)?))
+        }
         _ => Ok(None),
     }
 }
@@ -149,7 +152,9 @@ pub(super) fn skips_in(view: &View<'_>, caller: &Caller) -> Result<Option<Skips>
 /// `None` if nothing is remembered for this caller, or not before the upgrade is finished.
 pub(super) fn languages_in(view: &View<'_>, caller: &Caller) -> Result<Option<Languages>, Failure> {
     match caller.viewer() {
-        Some(viewer) if view.upgrade()?.has_library_commands() => Ok(Some(view.languages(viewer)?)),
+        Some(viewer) if view.upgrade()?.supports(Feature::Library) => {
+            Ok(Some(view.languages(viewer)?))
+        }
         _ => Ok(None),
     }
 }

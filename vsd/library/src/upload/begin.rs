@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{UploadId, VideoId},
     library::naming::VideoFacts,
     limit::TITLE_CHARS_MAX,
@@ -35,7 +36,7 @@ fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDupl
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
         v1::OnDuplicate::Leave => OnDuplicate::Leave,
-        v1::OnDuplicate::Show if view.upgrade()?.has_groups() => OnDuplicate::Show,
+        v1::OnDuplicate::Show if view.upgrade()?.supports(Feature::Groups) => OnDuplicate::Show,
         v1::OnDuplicate::Show => OnDuplicate::Skip,
     })
 }
@@ -47,7 +48,7 @@ pub(super) fn begin_command(
     access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
-    let keeps_tus_metadata = state.view().upgrade()?.has_upload_changes();
+    let keeps_tus_metadata = state.view().upgrade()?.supports(Feature::UploadChanges);
     let described = amendment_of(&state.view(), &request)?;
 
     let video = match request.video.as_str() {
@@ -61,16 +62,16 @@ pub(super) fn begin_command(
     let repaired = repaired_asset(&state.view(), &request.repairs)?;
     let repairs_original =
         repaired.as_ref().is_some_and(|old| old.options.keep_original && old.bytes == request.size);
-    let keeps_facts = state.view().upgrade()?.has_library_commands();
+    let keeps_facts = state.view().upgrade()?.supports(Feature::Library);
     let mut facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
     facts.check()?;
-    if !state.view().upgrade()?.has_kinds() {
+    if !state.view().upgrade()?.supports(Feature::Kinds) {
         facts = facts.before_kinds();
     }
-    if !state.view().upgrade()?.has_channels() {
+    if !state.view().upgrade()?.supports(Feature::Channels) {
         facts.replaced_ms = None;
     }
-    if !state.view().upgrade()?.has_playlists() {
+    if !state.view().upgrade()?.supports(Feature::Playlists) {
         facts.marks = None;
     }
 
@@ -106,7 +107,7 @@ fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, F
     if video.is_empty() {
         return Ok(None);
     }
-    view.upgrade()?.require_recovery()?;
+    view.upgrade()?.require(Feature::Recovery)?;
 
     let id = video.parse().map_err(|_| invalid(format!("`{video}` is not a video's id")))?;
     let asset = view.video(id)?.map(|video| view.asset(video.asset)).transpose()?.flatten();
@@ -131,7 +132,7 @@ pub(super) fn amendment_of(
 
     let on_duplicate = on_duplicate_of(view, request)?;
     Ok(UploadAmendment {
-        on_duplicate: view.upgrade()?.has_groups().then_some(on_duplicate),
+        on_duplicate: view.upgrade()?.supports(Feature::Groups).then_some(on_duplicate),
         upload: upload_id(&request.upload)?,
         title,
         description: request.description.clone(),

@@ -3,6 +3,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     sync::lock,
 };
@@ -75,7 +76,7 @@ impl Uploader {
 
         // The sidecars are in the spool before the commit, since any later attempt needs them.
         let mut sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
-        if !self.meta().local().view().upgrade()?.has_kinds() {
+        if !self.meta().local().view().upgrade()?.supports(Feature::Kinds) {
             sidecars.retain(|sidecar| sidecar.artwork.is_none());
         }
         sidecar_tracks(&sidecars, 0)?;

@@ -12,6 +12,7 @@ use tokio::{
     sync::{OwnedSemaphorePermit, mpsc, oneshot},
     time::timeout,
 };
+use vs_core::feature::Feature;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
     meta::{Command, CommandEntry, table::Response},
@@ -65,8 +66,12 @@ pub(super) async fn write_batches(
     let mut has_batches = false;
     while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
         // Each command gets its own entry until the cluster's command version has batches.
-        has_batches =
-            has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
+        has_batches = has_batches
+            || state
+                .read()
+                .view()
+                .upgrade()
+                .is_ok_and(|upgrade| upgrade.supports(Feature::Batches));
 
         if !waiting.iter().all(|proposal| is_upkeep(&proposal.entry.command)) {
             write_idle_time(&raft, &clock).await;

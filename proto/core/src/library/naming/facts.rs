@@ -116,7 +116,7 @@ impl VideoFacts {
         *self == Self::default()
     }
 
-    /// Returns only the facts that a cluster can store before [`KINDS_VERSION`](crate::limit::KINDS_VERSION).
+    /// Returns only the facts that a cluster can store before `Feature::Kinds`.
     #[must_use]
     pub fn before_kinds(&self) -> Self {
         Self {
@@ -174,13 +174,13 @@ impl VideoFacts {
         Err(Failure::new(ErrorCode::Invalid, what))
     }
 
-    /// Whether it has a fact that needs [`CHANNELS_VERSION`](crate::limit::CHANNELS_VERSION).
+    /// Whether it has a fact that needs `Feature::Channels`.
     #[must_use]
     pub fn needs_channels(&self) -> bool {
         self.replaced_ms.or(self.peak_viewers).is_some()
     }
 
-    /// Removes the facts that need [`CHANNELS_VERSION`](crate::limit::CHANNELS_VERSION).
+    /// Removes the facts that need `Feature::Channels`.
     #[must_use]
     pub fn before_channels(self) -> Self {
         Self { replaced_ms: None, peak_viewers: None, ..self }

@@ -25,7 +25,7 @@ use std::{
 use vs_client::{cli::print_failure, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    limit::{KINDS_VERSION, LIBRARY_VERSION},
+    feature::Feature,
     text::sanitize,
 };
 use vs_wire::v1;
@@ -87,8 +87,9 @@ struct Watcher<'a> {
 /// Runs until it is interrupted, or cannot write its ledger.
 pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> anyhow::Result<Exit> {
     // An earlier version would take videos out of the trash.
-    if !app.has_library_version().await? {
-        let what = format!("watching a folder needs cluster version {LIBRARY_VERSION}");
+    if !app.supports(Feature::Library).await? {
+        let what =
+            format!("watching a folder needs cluster version {}", Feature::Library.version());
         return Err(Failure::new(ErrorCode::NotSupported, what)
             .hint("vsctl cluster upgrade status")
             .into());
@@ -341,8 +342,8 @@ impl Watcher<'_> {
             return Ok(fill_in(video, &transfer.options, &found, self.app).await?.join(", "));
         };
 
-        if file.artwork.is_some() && !self.app.has_kinds_version().await? {
-            let what = format!("artwork needs cluster version {KINDS_VERSION}");
+        if file.artwork.is_some() && !self.app.supports(Feature::Kinds).await? {
+            let what = format!("artwork needs cluster version {}", Feature::Kinds.version());
             return Err(
                 Failure::new(ErrorCode::NotSupported, what).hint("vsctl cluster upgrade status")
             );

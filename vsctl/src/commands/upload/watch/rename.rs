@@ -5,6 +5,7 @@ use std::path::{Path, absolute};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     library::{
         folder::{FOLDER_TAG, FolderPath},
         naming::VideoFacts,
@@ -49,7 +50,7 @@ pub(super) async fn follow(
 
     let folder = after.folder();
     let moves = video.folder() == before.folder() && video.folder() != folder;
-    if !settings.has_own_title && app.has_kinds_version().await? {
+    if !settings.has_own_title && app.supports(Feature::Kinds).await? {
         let file_name = to.file_name().unwrap_or_default().to_string_lossy().into_owned();
         edit.title = Some(after.title_of(&file_name).trim().to_owned());
         // The old source folder must not stay, so there always is a new one.

@@ -1,6 +1,7 @@
 //! Which originals are worth deriving, and from which tracks.
 
 use vs_core::{
+    feature::Feature,
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
@@ -18,7 +19,8 @@ const SAVING_DIVISOR: u64 = 4;
 /// # Errors
 /// When the tables cannot be read.
 pub fn is_deriving_on(view: &View<'_>) -> Result<bool, TableError> {
-    Ok(view.upgrade()?.has_derived_originals() && view.setting(SettingName::OriginalsDerive)? > 0)
+    Ok(view.upgrade()?.supports(Feature::DerivedOriginals)
+        && view.setting(SettingName::OriginalsDerive)? > 0)
 }
 
 /// Whether a track was copied from the original. A transcoded one has none of its bytes.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
+    feature::Feature,
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
     limit::PAGE_ITEMS_MAX,
@@ -154,7 +155,7 @@ impl<S: NodeHost> Repairer<S> {
         assets: &[AssetId],
         is_unreadable: bool,
     ) -> Result<(), Unavailable> {
-        if !self.host.local_state().view().upgrade()?.has_recovery() {
+        if !self.host.local_state().view().upgrade()?.supports(Feature::Recovery) {
             return Ok(());
         }
         for some in assets.chunks(PAGE_ITEMS_MAX as usize) {

@@ -8,7 +8,7 @@
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Duration};
 
 use futures::FutureExt;
-use vs_core::{error::Failure, id::AssetId, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, feature::Feature, id::AssetId, limit::PAGE_ITEMS_MAX};
 use vsd_core_state::meta::{
     Command, TableError,
     table::{
@@ -67,7 +67,7 @@ impl ShrinkHistory {
     pub(super) fn watch_version(&mut self, host: &impl NodeHost) -> Result<(), TableError> {
         let state = host.local_state();
         let view = state.view();
-        if view.upgrade()?.has_derived_originals() {
+        if view.upgrade()?.supports(Feature::DerivedOriginals) {
             if self.version == SeenVersion::TooOld {
                 self.version = SeenVersion::RisenAt(host.now());
             }

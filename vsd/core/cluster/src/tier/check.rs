@@ -10,6 +10,7 @@ use std::cmp::Reverse;
 use vs_core::{
     bucket::StoreError,
     error::Failure,
+    feature::Feature,
     manifest::ObjectId,
     tier::{Object, ObjectKey},
 };
@@ -125,7 +126,7 @@ pub(crate) async fn record_check(
     asset: &AssetRecord,
     loss: Option<Loss>,
 ) -> Result<bool, Failure> {
-    let has_causes = host.local_state().view().upgrade()?.has_recovery();
+    let has_causes = host.local_state().view().upgrade()?.supports(Feature::Recovery);
     let lost = loss.as_ref().map(|loss| loss.object);
     let cause = loss.and_then(|loss| loss.cause).filter(|_| has_causes);
 
@@ -151,7 +152,7 @@ pub(crate) async fn record_check(
 /// Records that every object of an asset was read intact. Returns false if the asset has changed
 /// since.
 pub async fn record_verified(host: &impl NodeHost, asset: &AssetRecord) -> Result<bool, Failure> {
-    if !host.local_state().view().upgrade()?.has_recovery() {
+    if !host.local_state().view().upgrade()?.supports(Feature::Recovery) {
         return record_check(host, asset, None).await;
     }
     let verified = TierCommand::ObjectsVerified { asset: asset.id, version: asset.version };
@@ -183,7 +184,7 @@ pub async fn record_failed_read<H: NodeHost>(
     }
 
     let is_news = asset.objects.failed_read.is_none() && client.tier.is_readable();
-    if is_news && state.view().upgrade()?.has_recovery() {
+    if is_news && state.view().upgrade()?.supports(Feature::Recovery) {
         let failed =
             TierCommand::ReadFailed { asset: asset.id, version: asset.version, object: key.id };
         host.propose(failed.into()).await?;

@@ -11,6 +11,7 @@ use std::{
 };
 
 use vs_core::{
+    feature::Feature,
     id::AssetId,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -109,7 +110,7 @@ async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
             .filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
         let Some(asset) = asset else { return Ok(true) };
 
-        if !is_in_use(&view, &asset)? || !view.upgrade()?.has_track_changes() {
+        if !is_in_use(&view, &asset)? || !view.upgrade()?.supports(Feature::TrackChanges) {
             return Ok(false);
         }
 
@@ -156,7 +157,10 @@ async fn plan_probe(
             if retry.is_some_and(|retry| node.now() < retry.at) {
                 return Ok(false);
             }
-            if !is_in_use(&view, &asset)? || asset.damaged || !view.upgrade()?.has_track_details() {
+            if !is_in_use(&view, &asset)?
+                || asset.damaged
+                || !view.upgrade()?.supports(Feature::TrackDetails)
+            {
                 return Ok(false);
             }
 

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{AssetId, JobId},
     limit::PAGE_ITEMS_MAX,
 };
@@ -124,8 +125,9 @@ fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobReco
         let Some(asset) = view.asset(job.asset.unwrap_or_default())? else { continue };
 
         let is_rendition = job.kind == JobKind::Encode && lane == Lane::Media;
-        let awaits_pieces =
-            is_rendition && view.upgrade()?.has_pieces() && !finish::is_due(&asset, &job);
+        let awaits_pieces = is_rendition
+            && view.upgrade()?.supports(Feature::Pieces)
+            && !finish::is_due(&asset, &job);
         let begin =
             Command::TrackBegin { asset: asset.id, node: node.node_id(), job: Some(job.id) };
         if !awaits_pieces && would_accept(&view, begin) && !waits_for_tier(&view, &asset)? {

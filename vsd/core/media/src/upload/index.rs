@@ -4,6 +4,7 @@ use std::{collections::VecDeque, time::Duration};
 
 use vs_core::{
     error::Failure,
+    feature::Feature,
     id::AssetId,
     manifest::{ManifestHead, Track},
     media::{
@@ -92,7 +93,7 @@ fn next_assets(node: &impl NodeHost, after: Option<AssetId>) -> Result<Vec<Asset
         return Ok(Vec::new());
     }
     let state = node.local_state();
-    if !state.view().upgrade()?.has_media_details() {
+    if !state.view().upgrade()?.supports(Feature::MediaDetails) {
         return Ok(Vec::new());
     }
 

@@ -18,6 +18,7 @@ use futures::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, UploadId},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
@@ -475,7 +476,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
     /// have committed them.
     async fn store_sidecars(&self, plan: &MediaPlan) -> Result<Vec<Track>, AttemptError> {
-        if !self.upgrade.has_media_details() {
+        if !self.upgrade.supports(Feature::MediaDetails) {
             return Ok(Vec::new());
         }
         if self.is_stored() {
@@ -489,7 +490,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
         let sent = self.host.read_sidecars().await?;
         let mut sidecars = self.with_rescued_tracks(sent).boxed().await?;
-        if !self.upgrade.has_track_details() {
+        if !self.upgrade.supports(Feature::TrackDetails) {
             sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
         }
 
@@ -527,7 +528,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             return Err(AttemptError::Rejected(refusal.because(why).because(obstacle)));
         }
 
-        if lost != self.record.repair.lost_tracks && self.upgrade.has_recovery() {
+        if lost != self.record.repair.lost_tracks && self.upgrade.supports(Feature::Recovery) {
             let upload = self.record.id;
             let give_up =
                 Command::UploadGiveUpTracks { upload, ballot: self.ballot(), tracks: lost };
@@ -619,11 +620,11 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     fn describe_source(&self, conversion: &Conversion) -> SourceInfo {
-        conversion.describe_source(self.upgrade.has_media_details())
+        conversion.describe_source(self.upgrade.supports(Feature::MediaDetails))
     }
 
     async fn store_indexes(&self, conversion: &Conversion) -> Result<(), AttemptError> {
-        if self.upgrade.has_media_details() {
+        if self.upgrade.supports(Feature::MediaDetails) {
             for command in index_commands(self.asset(), &conversion.made) {
                 self.propose(command).await?;
             }

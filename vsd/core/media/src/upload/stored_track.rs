@@ -4,6 +4,7 @@ use bytes::Bytes;
 use vs_core::{
     bucket::StoreError,
     error::{ErrorCode, Failure},
+    feature::Feature,
     manifest::{Part, Track},
     tier::Object,
 };
@@ -128,7 +129,9 @@ pub async fn verify_asset<N: NodeHost>(
         let (ReadError::Lost(failure) | ReadError::Unavailable(failure)) = error;
 
         // A read from a tier has recorded its own failure.
-        if track.tier().is_none() && node.local_state().view().upgrade()?.has_recovery() {
+        if track.tier().is_none()
+            && node.local_state().view().upgrade()?.supports(Feature::Recovery)
+        {
             let assets = vec![asset.id];
             node.propose(Command::AssetsUnreadable { assets, is_unreadable: true }).await?;
         }

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use vs_core::{
+    feature::Feature,
     manifest::{LEFT_OUT, POSTER_TRACK, Track, TrackKind},
     media::{details::TrackDetails, picture::Hdr},
 };
@@ -121,7 +122,7 @@ impl MediaPlan {
     /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
     /// sidecars.
     pub(crate) fn fit(&mut self, upgrade: &UpgradeRecord, sidecars: &[Track]) {
-        if !upgrade.has_track_details() {
+        if !upgrade.supports(Feature::TrackDetails) {
             self.drop_details();
         }
         self.fit_date(upgrade);
@@ -130,7 +131,7 @@ impl MediaPlan {
         for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
             if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
                 self.leave_out(stream, "a file beside the video takes its place");
-            } else if track.kind == TrackKind::Poster && !upgrade.has_media_details() {
+            } else if track.kind == TrackKind::Poster && !upgrade.supports(Feature::MediaDetails) {
                 self.leave_out(stream, "cover art, not video");
             } else if at >= room {
                 self.leave_out(stream, &format!("more than {room} tracks"));
@@ -140,7 +141,7 @@ impl MediaPlan {
 
     /// Leaves out the offset of the recording before command version 19.
     pub(crate) fn fit_date(&mut self, upgrade: &UpgradeRecord) {
-        self.source.recorded_offset_minutes.take_if(|_| !upgrade.has_kinds());
+        self.source.recorded_offset_minutes.take_if(|_| !upgrade.supports(Feature::Kinds));
     }
 
     /// Leaves out what a cluster cannot store before command version 9. The video is probed again

@@ -7,7 +7,7 @@
 //! a command: it runs while the node is stopped. Indexes of the log continue; sent to other nodes,
 //! they also carry the incarnation ([`global_log_index`]).
 
-use vs_core::id::INCARNATION_BIT;
+use vs_core::{feature::Feature, id::INCARNATION_BIT};
 
 use super::{
     kv::{TableError, Txn},
@@ -42,7 +42,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     // and any later one.
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
     cluster.incarnation = cluster.incarnation.saturating_add(1);
-    cluster.recovered_ms = View::new(txn).upgrade()?.has_recovery().then_some(wall_ms);
+    cluster.recovered_ms = View::new(txn).upgrade()?.supports(Feature::Recovery).then_some(wall_ms);
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;
@@ -68,7 +68,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         wall_ms,
         EventKind::IncarnationBegun { incarnation: cluster.incarnation },
     )?;
-    if View::new(txn).upgrade()?.has_event_stream() {
+    if View::new(txn).upgrade()?.supports(Feature::Events) {
         journal::append_recovery(txn, cluster.incarnation, now, wall_ms)?;
     }
     Ok(cluster.incarnation.into())

@@ -15,6 +15,8 @@ mod tests;
 
 use std::time::Duration;
 
+use vs_core::feature::Feature;
+
 use crate::{
     meta::{
         Command, TableError, View,
@@ -101,7 +103,7 @@ impl Timekeeper {
         // The state machine learns of a new term by its first tick.
         let is_due = clock.term != self.term
             || !self.is_idle(now)
-            || !view.upgrade()?.has_long_ticks()
+            || !view.upgrade()?.supports(Feature::LongTicks)
             || uncommitted >= self.timing.idle_tick
             || self.has_passed_deadline(view, clock.now.plus_ms(millis(uncommitted)))?;
         if !is_due {

@@ -1,6 +1,7 @@
 //! A video whose renditions are made piece by piece, and the commands that store the pieces.
 
 use vs_core::{
+    feature::Feature,
     hash::Hash,
     id::NodeId,
     manifest::{ChunkRef, Segment},
@@ -52,7 +53,7 @@ pub fn commands(view: View<'_>, asset: &AssetRecord, name: &str, act: PieceAct) 
     };
 
     let key = RenditionKey { asset: asset.id, name: name.to_owned() };
-    let is_known = view.upgrade().expect("readable").has_pieces();
+    let is_known = view.upgrade().expect("readable").supports(Feature::Pieces);
     all.into_iter().filter(|_| is_known).map(|command| Command::piece(&key, command)).collect()
 }
 

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use bytes::Bytes;
 use vs_core::{
+    feature::Feature,
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
     manifest::Track,
@@ -61,7 +62,7 @@ impl Offer<'_> {
 
         // A player keeps its playlist, so it may ask for the quick rendition after the full one is finished.
         let finished = self.stored.streams.iter().map(|stream| &stream.track.name);
-        let has_pieces = self.view.upgrade()?.has_pieces();
+        let has_pieces = self.view.upgrade()?.supports(Feature::Pieces);
         let names = unfinished.iter().chain(finished.filter(|_| has_pieces));
         let sizes = names.filter_map(|name| Rendition::from_name(name)?.lines());
         let is_quick_step = quick_names(sizes.max().unwrap_or(0)).any(|quick| quick == name);
@@ -107,7 +108,7 @@ impl Offer<'_> {
     /// `renditions.ladder` gives to every video.
     fn unfinished(&self) -> Result<Vec<String>, TableError> {
         let asset = self.asset;
-        if !self.view.upgrade()?.has_pieces() || !asset.is_finished() {
+        if !self.view.upgrade()?.supports(Feature::Pieces) || !asset.is_finished() {
             return Ok(Vec::new());
         }
 

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use vs_core::{
+    feature::Feature,
     id::{JobId, NodeId, Version},
     limit::PAGE_ITEMS_MAX,
     media::rendition::Rendition,
@@ -122,7 +123,7 @@ fn is_encoded_whole(asset: &AssetRecord, job: JobId) -> bool {
 /// only being watched.
 fn open_renditions(view: &View<'_>) -> Result<Vec<(RenditionKey, Option<JobId>)>, TableError> {
     let mut open = Vec::new();
-    if !view.upgrade()?.has_pieces() {
+    if !view.upgrade()?.supports(Feature::Pieces) {
         return Ok(open);
     }
     let mut add = |key: RenditionKey, job| {

@@ -3,6 +3,7 @@
 //! Invariant: a channel lists exactly those open streams that name it.
 
 use vs_core::{
+    feature::Feature,
     hash::Hash,
     id::{ChannelId, VideoId},
     limit::DESCRIPTION_CHARS_MAX,
@@ -31,7 +32,7 @@ impl ApplyContext<'_, '_> {
         id: ChannelId,
         command: &ChannelCommand,
     ) -> ApplyResult {
-        self.view().upgrade()?.require_channels().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Channels).map_err(ApplyError::Rejected)?;
 
         match command {
             ChannelCommand::Add(channel) => self.channel_add(id, channel)?,

@@ -1,6 +1,7 @@
 //! Messages beside a video, and the rules that its owner sets for them.
 
 use vs_core::{
+    feature::Feature,
     id::VideoId,
     limit::{MESSAGE_CHARS_MAX, PAGE_ITEMS_MAX},
     media::kept_range::KeptRange,
@@ -20,7 +21,7 @@ use crate::meta::{
 
 impl ApplyContext<'_, '_> {
     pub(super) fn chat_command(&mut self, video: VideoId, command: &ChatCommand) -> ApplyResult {
-        self.view().upgrade()?.require_live().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Live).map_err(ApplyError::Rejected)?;
         self.require_video(video)?;
         let mut chat = self.view().chat(video)?;
 

@@ -1,6 +1,7 @@
 //! The cluster itself: bootstrap, cluster time, the current layout and settings.
 
 use vs_core::{
+    feature::Feature,
     id::{ClusterId, Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode},
     limit::SLOTS,
@@ -67,7 +68,7 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn tick(&mut self, term: LeaderTerm, elapsed_ms: u64) -> ApplyResult {
         let before = self.view().clock()?;
-        let clock = if self.view().upgrade()?.has_long_ticks() {
+        let clock = if self.view().upgrade()?.supports(Feature::LongTicks) {
             before.after_long_tick(term, elapsed_ms, self.wall_ms)
         } else {
             before.after_tick(term, elapsed_ms)

@@ -4,7 +4,7 @@
 //! - Nothing is lost: the former content is in the trash afterwards, with all its details and messages.
 //! - Nothing leads from the id of the video, and so from its links, to the former content.
 
-use vs_core::library::naming::VideoFacts;
+use vs_core::{feature::Feature, library::naming::VideoFacts};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
@@ -22,7 +22,7 @@ use crate::meta::{
 
 impl ApplyContext<'_, '_> {
     pub(super) fn replace_content(&mut self, new: &ContentReplacement) -> ApplyResult {
-        self.view().upgrade()?.require_channels().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Channels).map_err(ApplyError::Rejected)?;
         let before = self.require_video(new.video)?;
 
         // A retry finds the former content in its place already.

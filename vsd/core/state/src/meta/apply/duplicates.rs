@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::ErrorCode,
+    feature::Feature,
     hash::Hash,
     id::{AssetId, VideoId},
     library::folder::FOLDER_TAG,
@@ -105,7 +106,7 @@ impl ApplyContext<'_, '_> {
             },
             (OnDuplicate::New, _) | (_, None) => {
                 self.list_video(&upload, duplicate.asset)?;
-                upload.has_added_duplicate = self.view().upgrade()?.has_groups();
+                upload.has_added_duplicate = self.view().upgrade()?.supports(Feature::Groups);
                 UploadEnd::Duplicate { restored: false }
             }
             (OnDuplicate::Skip | OnDuplicate::Leave | OnDuplicate::Show, Some(video)) => {
@@ -140,7 +141,7 @@ impl ApplyContext<'_, '_> {
 
         // The video to answer with is chosen first, while the old asset still has its videos.
         let video = self.video_of_asset(replaced.id, upload)?;
-        if self.view().upgrade()?.has_recovery() {
+        if self.view().upgrade()?.supports(Feature::Recovery) {
             if self.would_lose_tracks(upload, &replaced, asset, content)?
                 || self.is_in_doubt_for_others(upload, &replaced)?
             {
@@ -218,7 +219,7 @@ impl ApplyContext<'_, '_> {
             self.viewers_set(id, upload.access.viewers.as_ref())?;
         }
 
-        if !self.view().upgrade()?.has_media_details() {
+        if !self.view().upgrade()?.supports(Feature::MediaDetails) {
             return Ok(was_trashed);
         }
         self.txn.put::<UploadedAgain>(&(), &id);
@@ -227,7 +228,7 @@ impl ApplyContext<'_, '_> {
             // Its folder may have viewers, so it comes back to where it was.
             let mut new_tags = upload.tags.clone();
             if let Some(folder) = video.tags.get(FOLDER_TAG)
-                && self.view().upgrade()?.has_library_commands()
+                && self.view().upgrade()?.supports(Feature::Library)
             {
                 new_tags.retain(|key, _| key != FOLDER_TAG);
                 new_tags = new_tags.into_iter().take(TAGS_MAX - 1).collect();
@@ -256,7 +257,7 @@ impl ApplyContext<'_, '_> {
     /// Points all videos of one asset to another.
     fn move_videos(&mut self, old: &AssetRecord, new: &AssetRecord) -> Result<(), ApplyError> {
         // A repair is no edit. A restore tells by the revision whether a backup has newer details.
-        let counts_as_edit = !self.view().upgrade()?.has_recovery();
+        let counts_as_edit = !self.view().upgrade()?.supports(Feature::Recovery);
 
         for mut video in self.view().videos_of(old.id, VIDEOS_PER_ASSET_MAX)? {
             video.asset = new.id;
@@ -306,7 +307,7 @@ impl ApplyContext<'_, '_> {
             trashed: None,
             views: 0,
             viewed_ms: None,
-            listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
+            listed_index: self.view().upgrade()?.supports(Feature::AgeIndex).then_some(self.index),
             file_modified_ms: upload.file_modified_ms,
             access: upload.access.clone(),
             facts: upload.facts.clone(),

@@ -4,7 +4,10 @@
 //! Each step depends only on cluster time and the state, so an extra step does no harm.
 
 use uuid::Uuid;
-use vs_core::id::{AssetId, UploadId, VideoId};
+use vs_core::{
+    feature::Feature,
+    id::{AssetId, UploadId, VideoId},
+};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult},
@@ -298,7 +301,7 @@ impl ApplyContext<'_, '_> {
     fn delete_unused_index_page(&mut self, asset: &AssetRecord) -> Result<bool, ApplyError> {
         if !asset.is_finished()
             || asset.pending.is_some()
-            || !self.view().upgrade()?.has_track_changes()
+            || !self.view().upgrade()?.supports(Feature::TrackChanges)
         {
             return Ok(false);
         }

@@ -1,6 +1,7 @@
 //! Job records: progress reported by the leader, and pause, resume, cancel and retry by operators.
 
 use vs_core::{
+    feature::Feature,
     id::{AssetId, JobId, NodeId},
     layout::DesiredState,
 };
@@ -275,7 +276,7 @@ impl ApplyContext<'_, '_> {
     fn prune_ended_jobs(&mut self, just_ended: JobId) -> Result<(), ApplyError> {
         let mut over: Vec<_> =
             self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
-        if self.view().upgrade()?.has_track_changes() {
+        if self.view().upgrade()?.supports(Feature::TrackChanges) {
             // The jobs that ended last are kept, not those with the highest ids. Somebody may be
             // waiting for a long job that has ended after many short ones.
             // Probes that went well go first, because a library has one for each video.

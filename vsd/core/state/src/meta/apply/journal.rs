@@ -1,6 +1,6 @@
 //! Writes events to the journal, and deletes those that are past retention.
 
-use vs_core::event_type::EventType;
+use vs_core::{event_type::EventType, feature::Feature};
 
 use super::{
     changes::reports_of,
@@ -23,7 +23,7 @@ impl ApplyContext<'_, '_> {
     /// Adds an event for each change that this command has made (EVT-1).
     pub(super) fn record_changes(&mut self) -> Result<(), TableError> {
         let reports = reports_of(self.txn)?;
-        if reports.is_empty() || !self.view().upgrade()?.has_event_stream() {
+        if reports.is_empty() || !self.view().upgrade()?.supports(Feature::Events) {
             return Ok(());
         }
         journal::append(self.txn, self.now, self.wall_ms, reports)
@@ -38,7 +38,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn events_command(&mut self, command: &EventsCommand) -> ApplyResult {
         use EventsCommand::*;
 
-        self.view().upgrade()?.require_event_stream().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Events).map_err(ApplyError::Rejected)?;
         match command {
             SinkAdd { spec, is_paused } => self.sink_add(spec, *is_paused)?,
             SinkSet { spec } => self.sink_set(spec)?,

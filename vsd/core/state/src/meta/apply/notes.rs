@@ -1,6 +1,6 @@
 //! Notes from operators: nodes that are hidden from lists, the last backup, and snapshots.
 
-use vs_core::id::NodeId;
+use vs_core::{feature::Feature, id::NodeId};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
 use crate::meta::table::{
@@ -56,7 +56,7 @@ impl ApplyContext<'_, '_> {
 
     /// Remembers how wide the current layout is, before another takes its place.
     pub(super) fn note_layout_width(&mut self) -> Result<(), ApplyError> {
-        if !self.view().upgrade()?.has_recovery() {
+        if !self.view().upgrade()?.supports(Feature::Recovery) {
             return Ok(());
         }
 
@@ -70,7 +70,9 @@ impl ApplyContext<'_, '_> {
 
     /// Expects one node less after a deliberate removal. An earlier loss still counts.
     pub(super) fn note_planned_removal(&mut self) -> Result<(), ApplyError> {
-        if self.view().upgrade()?.has_accepted_sizes() && self.view().has_unaccepted_loss()? {
+        if self.view().upgrade()?.supports(Feature::AcceptedSizes)
+            && self.view().has_unaccepted_loss()?
+        {
             let mut notes = self.view().notes()?;
             notes.widest_layout -= 1;
             self.txn.put::<Notes>(&(), &notes);

@@ -1,6 +1,7 @@
 //! Records what reads have found out about the chunks of an asset: in its tier, and on the nodes.
 
 use vs_core::{
+    feature::Feature,
     id::{AssetId, Version},
     limit::PAGE_ITEMS_MAX,
     manifest::{ObjectId, Track},
@@ -72,7 +73,7 @@ impl ApplyContext<'_, '_> {
         tracks: &[Track],
     ) -> Result<ObjectHistory, ApplyError> {
         let tier = tracks.iter().find_map(Track::tier);
-        if tier.is_none() || !self.view().upgrade()?.has_recovery() {
+        if tier.is_none() || !self.view().upgrade()?.supports(Feature::Recovery) {
             return Ok(ObjectHistory::default());
         }
 

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
+    feature::Feature,
     id::{PlaylistId, VideoId},
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX, PLAYLIST_VIDEOS_MAX},
 };
@@ -32,7 +33,7 @@ impl ApplyContext<'_, '_> {
         id: PlaylistId,
         command: &PlaylistCommand,
     ) -> ApplyResult {
-        self.view().upgrade()?.require_playlists().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
 
         match command {
             PlaylistCommand::Create(_) if self.view().playlist(id)?.is_some() => {}

@@ -1,6 +1,9 @@
 //! Remembers where purged videos were downloaded from.
 
-use vs_core::limit::{PAGE_ITEMS_MAX, TAG_CHARS_MAX};
+use vs_core::{
+    feature::Feature,
+    limit::{PAGE_ITEMS_MAX, TAG_CHARS_MAX},
+};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text};
 use crate::meta::table::{Directory, PurgedSource, Subject, VideoRecord, sources::PurgedSources};
@@ -12,7 +15,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn remember_source(&mut self, purged: &VideoRecord) -> Result<(), ApplyError> {
         let view = self.view();
         if let Some(mut source) = PurgedSource::of(purged)
-            && view.upgrade()?.has_playlists()
+            && view.upgrade()?.supports(Feature::Playlists)
         {
             // The row keeps its path when the folder is renamed, so it cannot count on the folder's viewers.
             source.access.viewers = view.folder_rules()?.viewers(
@@ -30,7 +33,7 @@ impl ApplyContext<'_, '_> {
         &mut self,
         sources: &[PurgedSource],
     ) -> Result<(), ApplyError> {
-        self.view().upgrade()?.require_playlists().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
         check_count(Subject::Videos, sources.len(), PAGE_ITEMS_MAX as usize)?;
 
         for source in sources {

@@ -2,6 +2,7 @@
 
 use uuid::Uuid;
 use vs_core::{
+    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, VideoId},
     library::naming::VideoFacts,
@@ -40,7 +41,7 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         use StreamCommand::*;
 
-        self.view().upgrade()?.require_live().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Live).map_err(ApplyError::Rejected)?;
         match command {
             Create(new) => self.stream_create(video, new)?,
             SetKey { key } => {

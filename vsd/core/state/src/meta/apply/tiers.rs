@@ -5,6 +5,7 @@
 use vs_core::{
     bucket::BucketSpec,
     event_type::EventType,
+    feature::Feature,
     id::{AssetId, TierId},
     layout::Scheme,
 };
@@ -32,7 +33,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn tier_command(&mut self, command: &TierCommand) -> ApplyResult {
         use TierCommand::*;
 
-        self.view().upgrade()?.require_tiers().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Tiers).map_err(ApplyError::Rejected)?;
         if let Trouble { term, .. } | Assign { term, .. } | BackupEnded { term, .. } = command {
             self.check_term(*term)?;
         }

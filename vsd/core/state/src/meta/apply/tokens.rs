@@ -1,7 +1,7 @@
 //! Tokens. Invariant: a repeated command does not bring a revoked token back.
 
 use uuid::Uuid;
-use vs_core::{hash::Hash, id::AccountId, limit::TITLE_CHARS_MAX};
+use vs_core::{feature::Feature, hash::Hash, id::AccountId, limit::TITLE_CHARS_MAX};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::table::{
@@ -55,7 +55,7 @@ impl ApplyContext<'_, '_> {
         }
 
         // Single sign-on leaves a session for each person and day, which could fill the table.
-        if tokens.len() >= TOKENS_MAX && self.view().upgrade()?.evicts_ended_tokens() {
+        if tokens.len() >= TOKENS_MAX && self.view().upgrade()?.supports(Feature::TokenEviction) {
             let ended = tokens
                 .iter()
                 .enumerate()

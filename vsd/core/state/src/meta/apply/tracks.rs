@@ -11,6 +11,7 @@
 //! - An asset with a pending version cannot move, so an encoding gives way when its asset should.
 
 use vs_core::{
+    feature::Feature,
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
@@ -194,7 +195,7 @@ impl ApplyContext<'_, '_> {
         // A new picture takes the place of the old one in one step, so a failure leaves the old one.
         if track.kind == TrackKind::Poster
             && !asset.is_source(&track.name)
-            && self.view().upgrade()?.has_event_stream()
+            && self.view().upgrade()?.supports(Feature::Events)
         {
             asset.tracks.retain(|old| old.kind != TrackKind::Poster || old.name != track.name);
         }
@@ -218,7 +219,7 @@ impl ApplyContext<'_, '_> {
         // This stores the asset with its new track.
         self.drop_pending(asset)?;
 
-        if self.view().upgrade()?.settles_draft_jobs() {
+        if self.view().upgrade()?.supports(Feature::SettledDraftJobs) {
             self.settle_draft_jobs(id, &track.name)?;
         }
         self.record_misplaced_of(id, version, track)?;
@@ -414,7 +415,7 @@ impl ApplyContext<'_, '_> {
 
     /// The asset, if tracks can be added to it or removed from it.
     pub(super) fn require_changeable_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
-        if !self.view().upgrade()?.has_track_changes() {
+        if !self.view().upgrade()?.supports(Feature::TrackChanges) {
             return reject(Reason::UpgradeUnfinished);
         }
         let asset = self.require_live_asset(id)?;

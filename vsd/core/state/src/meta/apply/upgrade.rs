@@ -1,7 +1,10 @@
 //! Raises the command version of the cluster, and keeps commands out of the log that a node cannot
 //! apply.
 
-use vs_core::limit::{FIRST_HELD_VERSION, PAGE_ITEMS_MAX};
+use vs_core::{
+    feature::Feature,
+    limit::{FIRST_HELD_VERSION, PAGE_ITEMS_MAX},
+};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::{
@@ -88,13 +91,13 @@ impl ApplyContext<'_, '_> {
         let before = self.view().upgrade()?;
         let mut record =
             UpgradeRecord { version: version.max(before.version), indexed_until: None, ..before };
-        if record.has_daily_views() {
+        if record.supports(Feature::DailyViews) {
             record.daily_views_since.get_or_insert(self.now);
         }
 
         // Each command indexes one page of the existing videos. After a full page there may be
         // more.
-        if record.updates_age_index() && !before.has_age_index() {
+        if record.supports(Feature::AgeIndex) && !before.has_age_index() {
             let page = self.view().videos(before.indexed_until, PAGE_ITEMS_MAX)?;
             for video in &page {
                 videos::add_to_v4_indexes(self.txn, video);
@@ -104,7 +107,8 @@ impl ApplyContext<'_, '_> {
 
         // The cluster may have had a stream before it was recovered from an older snapshot.
         let incarnation = self.view().cluster()?.map_or(0, |cluster| cluster.incarnation);
-        if record.has_event_stream() && !before.has_event_stream() && incarnation > 0 {
+        if record.supports(Feature::Events) && !before.supports(Feature::Events) && incarnation > 0
+        {
             journal::append_recovery(self.txn, incarnation, self.now, self.wall_ms)?;
         }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use vs_core::{
     error::ErrorCode,
+    feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version},
     layout::Scheme,
@@ -85,7 +86,7 @@ impl ApplyContext<'_, '_> {
         };
         self.require_registered_node(begin.node)?;
 
-        let has_dates = self.view().upgrade()?.has_media_details();
+        let has_dates = self.view().upgrade()?.supports(Feature::MediaDetails);
         let mut options = begin.options.clone();
         options.renditions.sort();
         options.renditions.dedup();

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
+    feature::Feature,
     id::{AccountId, VideoId},
     library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
@@ -59,7 +60,7 @@ impl ApplyContext<'_, '_> {
             check_facts(facts)?;
             video.facts = facts.clone().or(video.facts);
         }
-        if video.folder() != before.folder() && self.view().upgrade()?.has_library_commands() {
+        if video.folder() != before.folder() && self.view().upgrade()?.supports(Feature::Library) {
             video.facts.remember_folder(before.folder());
         }
 
@@ -197,7 +198,7 @@ impl ApplyContext<'_, '_> {
         )?;
 
         let upgrade = self.view().upgrade()?;
-        let viewed_ms = upgrade.has_track_changes().then_some(self.wall_ms);
+        let viewed_ms = upgrade.supports(Feature::TrackChanges).then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {
                 video.views = video.views.saturating_add(*count);
@@ -205,7 +206,7 @@ impl ApplyContext<'_, '_> {
                 // Views change neither the revision nor an index, so the record is stored directly.
                 self.txn.put::<Videos>(id, &video);
 
-                if upgrade.has_daily_views() {
+                if upgrade.supports(Feature::DailyViews) {
                     self.count_today(*id, DailyViews { views: *count, watched_ms: 0 })?;
                 }
             }

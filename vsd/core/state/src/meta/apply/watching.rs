@@ -1,6 +1,7 @@
 //! Positions, languages and skips of viewers. They are no events, and change no revision.
 
 use vs_core::{
+    feature::Feature,
     id::VideoId,
     library::{marks::Skips, watching::Languages},
     limit::CAPTION_CHARS_MAX,
@@ -66,7 +67,7 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(super) fn skips_set(&mut self, viewer: ViewerId, skips: &Skips) -> Result<(), ApplyError> {
-        self.view().upgrade()?.require_playlists().map_err(ApplyError::Rejected)?;
+        self.view().upgrade()?.require(Feature::Playlists).map_err(ApplyError::Rejected)?;
         if !self.has_viewer(viewer)? {
             return reject(Reason::NoAccount);
         }
@@ -103,7 +104,7 @@ impl ApplyContext<'_, '_> {
     /// Removes the positions, the preferences and the personal playlists of an account that is removed.
     pub(super) fn forget_viewer(&mut self, viewer: ViewerId) -> Result<(), ApplyError> {
         // An older node deletes nothing, and all nodes have to write the same (CON-2).
-        if !self.view().upgrade()?.has_library_commands() {
+        if !self.view().upgrade()?.supports(Feature::Library) {
             return Ok(());
         }
 
@@ -113,7 +114,7 @@ impl ApplyContext<'_, '_> {
         }
         self.txn.delete::<ViewerLanguages>(&viewer);
 
-        if self.view().upgrade()?.has_playlists() {
+        if self.view().upgrade()?.supports(Feature::Playlists) {
             self.txn.delete::<ViewerSkips>(&viewer);
             self.delete_personal_playlists(viewer)?;
         }

@@ -4,7 +4,7 @@
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
-use vs_core::{layout::Scheme, limit::SLOT_NODES_MAX};
+use vs_core::{feature::Feature, layout::Scheme, limit::SLOT_NODES_MAX};
 
 use super::daily_views::DAYS_KEPT;
 use crate::meta::{
@@ -225,7 +225,8 @@ impl View<'_> {
     /// The value that a setting has while it is not set. `apply` reads settings, so a default changes
     /// only with the cluster's version (CON-2).
     pub fn default_of(&self, name: SettingName) -> Read<u64> {
-        let has_earlier_grace = name == SettingName::LiveGrace && !self.upgrade()?.has_channels();
+        let has_earlier_grace =
+            name == SettingName::LiveGrace && !self.upgrade()?.supports(Feature::Channels);
         Ok(if has_earlier_grace { EARLIER_LIVE_GRACE } else { name.default_value() })
     }
 

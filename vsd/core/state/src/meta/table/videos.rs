@@ -4,6 +4,7 @@ use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
+    feature::Feature,
     hash::Hash,
     id::{AssetId, InvalidId, VideoId},
     library::{
@@ -225,7 +226,7 @@ pub(crate) fn add_to_v4_indexes(txn: &mut Txn<'_>, video: &VideoRecord) {
 }
 
 fn updates_age_index(txn: &Txn<'_>) -> Result<bool, TableError> {
-    Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().updates_age_index())
+    Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().supports(Feature::AgeIndex))
 }
 
 fn name_hash(name: &str) -> Hash {
@@ -236,7 +237,7 @@ fn name_hash(name: &str) -> Hash {
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
     if let Some(old) = txn.load::<Videos>(&video.id)? {
         if has_same_index_keys(&old, video)
-            && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches()
+            && txn.load::<Upgrade>(&())?.unwrap_or_default().supports(Feature::Batches)
         {
             txn.put::<Videos>(&video.id, video);
             return Ok(());

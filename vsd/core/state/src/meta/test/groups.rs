@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     error::ErrorCode,
+    feature::Feature,
     hash::Hash,
     id::{GroupId, PrincipalId},
     library::folder::FolderPath,
-    limit::GROUPS_VERSION,
     random::SplitMix64,
 };
 
@@ -143,7 +143,7 @@ fn groups_of(meta: &TestMeta, n: u8) -> BTreeSet<String> {
 fn each_of_these_commands_needs_the_version_and_is_accepted_with_it() {
     let mut meta = secured();
     for entry in entries() {
-        assert_eq!(entry.command.version(), GROUPS_VERSION, "{entry:?}");
+        assert_eq!(entry.command.version(), Feature::Groups.version(), "{entry:?}");
         assert_eq!(code(&meta.run(entry.command.clone())), None, "{entry:?}");
     }
 }

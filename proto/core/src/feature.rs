@@ -1,0 +1,114 @@
+//! What a cluster can do, by its command version (`man/guide/internals/formats.md#command-versions`).
+//!
+//! Invariant: the version of a feature never changes, since stored logs are replayed by it.
+
+/// Something that a cluster has from a certain command version on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// Changes of videos update the indexes by age and file name.
+    AgeIndex,
+    /// Fragment indexes, posters, sidecars, dates of files and missing durations.
+    MediaDetails,
+    /// The log takes batches, and an edit leaves the indexes alone if it changes none of their keys.
+    Batches,
+    /// Tracks can be added and removed, and videos keep the time of their last view.
+    TrackChanges,
+    /// An original can be derived from the other tracks.
+    DerivedOriginals,
+    /// Details of tracks, chapters and dates of recording, and tracks that are made anew.
+    TrackDetails,
+    /// A link names the token that has made it.
+    LinkMakers,
+    /// An open upload can be amended and repinned, and keeps its tus metadata.
+    UploadChanges,
+    /// A restore brings back accounts, links, and the dates, views and owner of a video.
+    RestoredDetails,
+    /// Folders with viewers, facts of videos, positions and invitations.
+    Library,
+    /// The event stream, sinks, transcripts, and posters that can be replaced.
+    Events,
+    /// Tiers and nightly backups.
+    Tiers,
+    /// Live streams and messages.
+    Live,
+    /// Renditions are made piece by piece.
+    Pieces,
+    /// A token that has ended makes room when the table of tokens is full.
+    TokenEviction,
+    /// Failed reads and backups are remembered, tiers keep snapshots, and a repair keeps added tracks.
+    Recovery,
+    /// Groups, editors, display names and accounts that are limited to folders.
+    Groups,
+    /// The state machine checks what an edit was decided on.
+    EditBasis,
+    /// One tick can count minutes, so that an idle leader need not write every second.
+    LongTicks,
+    /// Views and the time watched are counted for each day.
+    DailyViews,
+    /// Kinds of videos, the details of media centres, and artwork.
+    Kinds,
+    /// Channels, times and breaks of streams, the sites that may frame a link, and replaced content.
+    Channels,
+    /// Playlists, marks to skip, and the sources of purged videos.
+    Playlists,
+    /// The log-ins of Jellyfin's apps.
+    Apps,
+    /// Replicas of the metadata can be compared by their digests.
+    ComparableReplicas,
+    /// The number of nodes that the alarms expect can go down.
+    AcceptedSizes,
+    /// The alarm for a replica whose metadata differs.
+    DivergenceAlarm,
+    /// The note of a backup can say that it lies on a disk of the library.
+    BackupDiskNote,
+    /// A track that completes a draft also settles the jobs that were making the draft.
+    SettledDraftJobs,
+    /// Sinks can be notifiers.
+    Notifiers,
+    /// An edit can remove a fact of a video.
+    ClearedFacts,
+}
+
+impl Feature {
+    /// Returns the first command version that has the feature.
+    #[must_use]
+    pub const fn version(self) -> u32 {
+        match self {
+            Self::AgeIndex => 4,
+            Self::MediaDetails => 5,
+            Self::Batches => 6,
+            Self::TrackChanges => 7,
+            Self::DerivedOriginals
+            | Self::TrackDetails
+            | Self::LinkMakers
+            | Self::UploadChanges
+            | Self::RestoredDetails => 9,
+            Self::Library => 10,
+            Self::Events => 11,
+            Self::Tiers => 12,
+            Self::Live => 13,
+            Self::Pieces | Self::TokenEviction => 14,
+            Self::Recovery => 15,
+            Self::Groups => 16,
+            Self::EditBasis => 17,
+            Self::LongTicks | Self::DailyViews => 18,
+            Self::Kinds => 19,
+            Self::Channels => 20,
+            Self::Playlists => 21,
+            Self::Apps => 22,
+            Self::ComparableReplicas => 23,
+            Self::AcceptedSizes
+            | Self::DivergenceAlarm
+            | Self::BackupDiskNote
+            | Self::SettledDraftJobs
+            | Self::Notifiers
+            | Self::ClearedFacts => 24,
+        }
+    }
+
+    /// Whether a cluster at this command version has the feature.
+    #[must_use]
+    pub const fn is_in(self, cluster_version: u32) -> bool {
+        cluster_version >= self.version()
+    }
+}
