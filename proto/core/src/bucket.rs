@@ -6,15 +6,17 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
-use crate::error::{ErrorCode, Failure};
+use crate::{
+    backoff::Backoff,
+    error::{ErrorCode, Failure},
+};
 
 pub const URL_SCHEME: &str = "s3://";
 pub const DEFAULT_REGION: &str = "us-east-1";
 const BUCKET_CHARS_MAX: usize = 63;
 const PREFIX_BYTES_MAX: usize = 256;
 
-const FIRST_PAUSE: Duration = Duration::from_millis(50);
-const PAUSE_MAX: Duration = Duration::from_secs(5);
+const BACKOFF: Backoff = Backoff { first: Duration::from_millis(50), max: Duration::from_secs(5) };
 /// Bytes may change on their way. An object counts as changed once it was wrong this often.
 const WRONG_READS_MAX: u32 = 6;
 
@@ -176,17 +178,17 @@ pub async fn put_checked(store: &dyn Store, key: &str, bytes: Bytes) -> Result<(
 
 /// The pauses between the attempts at one request.
 #[derive(Debug)]
-pub struct Backoff {
+pub struct RequestRetries {
     retry_timeout: Duration,
     pause: Duration,
     wrong_reads: u32,
 }
 
-impl Backoff {
+impl RequestRetries {
     /// No attempt begins later than `retry_timeout` after the first, unless the bytes were wrong.
     #[must_use]
     pub fn new(retry_timeout: Duration) -> Self {
-        Self { retry_timeout, pause: FIRST_PAUSE, wrong_reads: 0 }
+        Self { retry_timeout, pause: BACKOFF.first, wrong_reads: 0 }
     }
 
     /// How long to wait after this error.
@@ -201,9 +203,9 @@ impl Backoff {
         let pause = self.pause;
         self.wrong_reads += u32::from(error == StoreError::Changed);
         match error {
-            StoreError::Changed if self.wrong_reads < WRONG_READS_MAX => Ok(FIRST_PAUSE),
+            StoreError::Changed if self.wrong_reads < WRONG_READS_MAX => Ok(BACKOFF.first),
             StoreError::Transient(_) if elapsed + pause < self.retry_timeout => {
-                self.pause = (2 * pause).min(PAUSE_MAX);
+                self.pause = BACKOFF.after(pause);
                 Ok(pause)
             }
             _ => Err(error),

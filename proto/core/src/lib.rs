@@ -6,6 +6,7 @@
 //! - Every later release reads what is encoded here. New fields have a default, and no field
 //!   changes its meaning.
 
+pub mod backoff;
 pub mod bucket;
 pub mod cipher;
 pub mod codec;

@@ -15,6 +15,7 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 use vs_core::{
+    backoff::Backoff,
     error::{ErrorCode, Failure},
     event_type::EventType,
     feature::Feature,
@@ -47,8 +48,7 @@ const ROUND_PAUSE: Duration = Duration::from_millis(250);
 const CHAT_PAUSE_FACTOR: u32 = 100;
 const CHAT_PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The pauses between attempts at subtitles that cannot be read.
-const RETRY_MIN: Duration = Duration::from_secs(2);
-const RETRY_MAX: Duration = Duration::from_secs(120);
+const BACKOFF: Backoff = Backoff { first: Duration::from_secs(2), max: Duration::from_secs(120) };
 /// The longest pause after a failure.
 const FAILURE_PAUSE_MAX: Duration = Duration::from_secs(600);
 const SUBTITLE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -82,7 +82,7 @@ impl Retry {
 impl Indexer {
     /// Runs for ever.
     pub(crate) async fn run(&self) {
-        let mut retry = Retry { at: Instant::now(), pause: RETRY_MIN };
+        let mut retry = Retry { at: Instant::now(), pause: BACKOFF.first };
         loop {
             let began = Instant::now();
             let seen = self.last_event();
@@ -143,13 +143,13 @@ impl Indexer {
 
             let ids = self.engine.incomplete(VIDEOS_AT_ONCE).await?;
             if ids.is_empty() {
-                *retry = Retry::after(RETRY_MIN);
+                *retry = Retry::after(BACKOFF.first);
                 return Ok(());
             }
 
             let completed = self.index(Generation::Live, ids, None).await?;
             if completed == 0 {
-                *retry = Retry::after((2 * retry.pause).min(RETRY_MAX));
+                *retry = Retry::after(BACKOFF.after(retry.pause));
                 return Ok(());
             }
             sleep(ROUND_PAUSE).await;

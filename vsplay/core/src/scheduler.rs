@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use vs_core::{
+    backoff::Backoff,
     group::ChunkGroup,
     id::NodeId,
     limit::{CHUNK_BYTES_MAX, STRIPE_DATA},
@@ -87,7 +88,7 @@ impl FetchAttempts {
         self.is_lost = is_lost;
         self.tried_nodes.clear();
         self.not_before =
-            now + RETRY_BACKOFF.saturating_mul(1 << self.rounds.min(8)).min(RETRY_BACKOFF_MAX);
+            now + Backoff { first: RETRY_BACKOFF, max: RETRY_BACKOFF_MAX }.nth(self.rounds);
         self.rounds += 1;
     }
 }

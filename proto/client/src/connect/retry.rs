@@ -9,11 +9,10 @@
 
 use std::time::Duration;
 
-use vs_core::error::ErrorCode;
+use vs_core::{backoff::Backoff, error::ErrorCode};
 
 /// The first and the longest wait; each is twice the one before.
-pub const BACKOFF_FIRST: Duration = Duration::from_millis(50);
-pub const BACKOFF_MAX: Duration = Duration::from_secs(2);
+const BACKOFF: Backoff = Backoff { first: Duration::from_millis(50), max: Duration::from_secs(2) };
 
 /// How a call failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -163,7 +162,7 @@ impl RetryState {
 
     /// Half to all of the backoff, so that many clients do not retry at the same moment.
     fn wait(&mut self, jitter: f64) -> Duration {
-        let full = BACKOFF_FIRST.saturating_mul(1 << self.waits.min(16)).min(BACKOFF_MAX);
+        let full = BACKOFF.nth(self.waits);
         self.waits += 1;
         full.mul_f64(0.5 + jitter.clamp(0.0, 1.0) / 2.0)
     }
@@ -227,10 +226,10 @@ mod tests {
             }
         }
         assert!(
-            waits.windows(2).all(|pair| pair[1] == (pair[0] * 2).min(BACKOFF_MAX)),
+            waits.windows(2).all(|pair| pair[1] == (pair[0] * 2).min(BACKOFF.max)),
             "{waits:?}"
         );
-        assert_eq!(waits.last(), Some(&BACKOFF_MAX));
+        assert_eq!(waits.last(), Some(&BACKOFF.max));
     }
 
     #[test]

@@ -18,7 +18,9 @@ use object_store::{
 };
 use tokio::time::{Instant, sleep};
 use vs_core::{
-    bucket::{Backoff, BucketSpec, ListedObject, ObjectPage, Store, StoreError, StoreFuture},
+    bucket::{
+        BucketSpec, ListedObject, ObjectPage, RequestRetries, Store, StoreError, StoreFuture,
+    },
     error::{ErrorCode, Failure},
     sync::lock,
 };
@@ -202,7 +204,7 @@ impl Store for Bucket {
     }
 }
 
-/// Repeats a request as [`Backoff`] says.
+/// Repeats a request as [`RequestRetries`] says.
 ///
 /// # Errors
 /// That of the last attempt.
@@ -211,7 +213,7 @@ pub async fn retry<T, F: Future<Output = Result<T, StoreError>>>(
     attempt: impl Fn() -> F,
 ) -> Result<T, StoreError> {
     let began = Instant::now();
-    let mut backoff = Backoff::new(retry_timeout);
+    let mut backoff = RequestRetries::new(retry_timeout);
     loop {
         match attempt().await {
             Err(error) => sleep(backoff.pause_after(error, began.elapsed())?).await,

@@ -6,6 +6,7 @@ use std::{sync::Arc, time::Duration};
 use tokio::{sync::Mutex, time::Instant};
 use tracing::info;
 use vs_core::{
+    backoff::Backoff,
     error::{ErrorCode, Failure},
     limit::APPEND_BYTES_MAX,
 };
@@ -50,8 +51,7 @@ impl RateLimiter {
 
 /// How long to retry without progress.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(60);
-const BACKOFF_FIRST: Duration = Duration::from_millis(200);
-const BACKOFF_MAX: Duration = Duration::from_secs(3);
+const BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), max: Duration::from_secs(3) };
 
 /// Retries with growing pauses until there was no progress for a while.
 #[derive(Debug)]
@@ -62,7 +62,7 @@ pub(crate) struct RetryBudget {
 }
 
 impl RetryBudget {
-    pub(crate) fn new() -> Self {
+    pub fn new() -> Self {
         Self { last_progress: Instant::now(), backoff: BACKOFF.first, limit: GIVE_UP_AFTER }
     }
 
@@ -96,7 +96,7 @@ impl RetryBudget {
 
         info!(code = failure.code.name(), what = failure.what, "trying again");
         tokio::time::sleep(self.backoff).await;
-        self.backoff = (self.backoff * 2).min(BACKOFF_MAX);
+        self.backoff = BACKOFF.after(self.backoff);
         Ok(())
     }
 }

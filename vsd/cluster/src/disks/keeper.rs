@@ -15,6 +15,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use vs_core::{
+    backoff::Backoff,
     id::{AssetId, DirId},
     sync::lock,
 };
@@ -160,7 +161,7 @@ impl DiskKeeper {
             let state = Some((self.changes(), self.permissions(&mut absent_since)));
             if state != reconciled || retry_at.is_some_and(|at| at <= Instant::now()) {
                 retry_delay = if state == reconciled {
-                    (retry_delay * 2).min(RETRY_DELAY_MAX)
+                    Backoff { first: interval, max: RETRY_DELAY_MAX }.after(retry_delay)
                 } else {
                     interval
                 };

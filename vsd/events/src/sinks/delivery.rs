@@ -7,7 +7,7 @@ use tokio::{
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::sync::CancellationToken;
-use vs_core::{error::Failure, unit::human_duration};
+use vs_core::{backoff::Backoff, error::Failure, unit::human_duration};
 use vsd_base::system::wall_ms;
 use vsd_core_state::meta::{
     EventsCommand,
@@ -102,9 +102,8 @@ impl Delivery {
                         self.note_failure(&failure);
                     }
 
-                    let doubled =
-                        FIRST_RETRY.saturating_mul(2_u32.saturating_pow(failures_in_a_row));
-                    sleep_until(began + doubled.min(self.interval_max())).await;
+                    let backoff = Backoff { first: FIRST_RETRY, max: self.interval_max() };
+                    sleep_until(began + backoff.nth(failures_in_a_row)).await;
                 }
             }
         }

@@ -14,7 +14,7 @@ use std::{
 
 use openraft::{RaftMetrics, ServerState};
 use tokio::sync::{Notify, watch};
-use vs_core::{id::NodeId, sync::lock};
+use vs_core::{id::NodeId, sync::lock, unit::DAY_MS};
 use vsd_base::{poll::Poller, system::as_millis};
 use vsd_core_state::{
     meta::table::LeaderTerm,
@@ -32,8 +32,6 @@ const CONTACT_ALLOWANCE: Duration = Duration::from_millis(900);
 /// For how much longer than that a call waits for a leader. On a quiet machine with the default
 /// timeout, all three together are less than the two seconds that AVL-1 promises.
 const LEADERLESS_ALLOWANCE: Duration = Duration::from_millis(200);
-/// Longer silences are not told apart.
-const DAY_MS: u64 = 86_400_000;
 /// How often a caller who waits for a leader checks.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 

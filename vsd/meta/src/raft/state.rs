@@ -27,7 +27,10 @@ use openraft::{
     storage::RaftStateMachine,
 };
 use tokio::sync::watch;
-use vs_core::sync::{lock, read_lock, write_lock};
+use vs_core::{
+    backoff::Backoff,
+    sync::{lock, read_lock, write_lock},
+};
 use vsd_base::{
     steps,
     system::{free_bytes, wall_ms},
@@ -53,8 +56,7 @@ const MARKS_MAX: usize = 4;
 /// Disk space that a snapshot leaves for the log.
 const LOG_ROOM_BYTES: u64 = 1 << 20;
 /// The wait before a snapshot that failed is tried again: the first, and the longest.
-const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
-const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
+const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(60) };
 
 /// The state machine store. Clones share it.
 #[derive(Clone)]
@@ -409,7 +411,7 @@ impl RaftStateMachine<TypeConfig> for StateStore {
 impl RaftSnapshotBuilder<TypeConfig> for StateStore {
     async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
         // an error would stop Raft, and without a snapshot the log only grows longer
-        let mut delay = RETRY_DELAY_MIN;
+        let mut delay = BACKOFF.first;
         loop {
             match blocking(self, Self::build).await {
                 Ok(snapshot) => return Ok(snapshot),
@@ -418,7 +420,7 @@ impl RaftSnapshotBuilder<TypeConfig> for StateStore {
                 }
             }
             tokio::time::sleep(delay).await;
-            delay = (delay * 2).min(RETRY_DELAY_MAX);
+            delay = BACKOFF.after(delay);
         }
     }
 }

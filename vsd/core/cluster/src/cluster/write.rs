@@ -23,6 +23,7 @@ use futures::{
     stream::FuturesUnordered,
 };
 use vs_core::{
+    backoff::Backoff,
     crc::Crc,
     error::{ErrorCode, Failure},
     group::ChunkGroup,
@@ -40,8 +41,7 @@ use super::io::{MetaState, NodeHost, PutError, PutOptions, RepairEvent};
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a step is retried, and the shortest and longest pause.
 const RETRY_BUDGET: Duration = Duration::from_secs(60);
-const RETRY_MIN: Duration = Duration::from_millis(200);
-const RETRY_MAX: Duration = Duration::from_secs(5);
+const BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), max: Duration::from_secs(5) };
 
 /// Retries a step after transient errors, so that one connection reset does not restart a whole
 /// upload.
@@ -53,7 +53,7 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     step: impl Fn() -> F,
 ) -> Result<T, Failure> {
     let started = host.now();
-    let mut wait = RETRY_MIN;
+    let mut wait = BACKOFF.first;
     loop {
         match step().await {
             Err(failure)
@@ -62,7 +62,7 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
             {
                 host.on_event(RepairEvent::UploadStepRetried(&failure));
                 host.sleep(wait).await;
-                wait = (wait * 2).min(RETRY_MAX);
+                wait = BACKOFF.after(wait);
             }
             ended => return ended,
         }

@@ -17,12 +17,12 @@ use std::{
     time::Duration,
 };
 
-use vs_core::id::AssetId;
+use vs_core::{backoff::Backoff, id::AssetId};
 
 /// How long moves go on after a repair failed, and how long a task counts as failed the first time.
-const RETRY_AFTER_MIN: Duration = Duration::from_secs(60);
 /// Longest time that a task counts as failed.
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
+const BACKOFF: Backoff =
+    Backoff { first: Duration::from_secs(60), max: Duration::from_secs(3_600) };
 /// Failures in memory; with more of them all tasks count as new.
 const FAILED_TASKS_MAX: usize = 100_000;
 /// Bounds of a [`TaskLimit`]. A task takes some 400 bytes, and a survey holds up to three times the
@@ -170,8 +170,7 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         self.repair_waits_since = None;
 
         let ago = |failed: &FailedTask| now.saturating_sub(failed.at);
-        self.failed
-            .retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * RETRY_AFTER_MAX);
+        self.failed.retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * BACKOFF.max);
 
         let is_recent =
             |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
@@ -185,8 +184,8 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
         }
 
         let again_after =
-            self.failed.get(&name).map_or(RETRY_AFTER_MIN, |failed| failed.backoff * 2);
-        self.failed.insert(name, FailedTask { at: now, backoff: again_after.min(RETRY_AFTER_MAX) });
+            self.failed.get(&name).map_or(BACKOFF.first, |failed| BACKOFF.after(failed.backoff));
+        self.failed.insert(name, FailedTask { at: now, backoff: again_after });
 
         if class == TaskClass::Repair {
             self.repair_waits_since.get_or_insert(now);
@@ -208,6 +207,6 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
     #[must_use]
     pub fn is_repair_retry_due(&self, now: Duration, survey_time: Duration) -> bool {
         let waits = self.repair_waits_since.map(|since| now.saturating_sub(since));
-        waits.is_some_and(|waited| waited >= RETRY_AFTER_MIN.max(survey_time))
+        waits.is_some_and(|waited| waited >= BACKOFF.first.max(survey_time))
     }
 }

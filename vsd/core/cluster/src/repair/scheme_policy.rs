@@ -291,6 +291,7 @@ pub fn desired_scheme(
 #[cfg(test)]
 mod tests {
     use vs_core::id::NodeId;
+    use vs_core::unit::DAY_MS;
     use vsd_core_state::{
         meta::{Command, CommandEntry, table::LeaderTerm},
         testing::{TestMeta, begin, upgrade::upgraded, video_id},
@@ -423,7 +424,6 @@ mod tests {
 
     #[test]
     fn a_video_that_was_popular_cools_down_once_a_whole_window_has_been_counted() {
-        const DAY_MS: u64 = 86_400_000;
         let mut meta = upgraded();
         meta.upload(1, 1);
         let asset = meta.view().video(video_id(1)).expect("readable").expect("listed").asset;

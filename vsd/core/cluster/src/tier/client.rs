@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::{FutureExt, future::try_join_all};
 use memmap2::MmapOptions;
 use vs_core::{
-    bucket::{Backoff, StoreError},
+    bucket::{RequestRetries, StoreError},
     cipher::StorageKey,
     error::{ErrorCode, Failure},
     id::TierId,
@@ -189,7 +189,7 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         attempt: impl Fn() -> F,
     ) -> Result<T, StoreError> {
         let began = self.host.now();
-        let mut backoff = Backoff::new(self.retry_timeout);
+        let mut backoff = RequestRetries::new(self.retry_timeout);
         loop {
             let error = match attempt().await {
                 Ok(done) => return Ok(done),

@@ -3,9 +3,9 @@
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
+use vs_core::unit::DAY_MS;
 
 const MINUTE_MS: u64 = 60_000;
-pub(crate) const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 /// In less time, a large disk could not be read within a month.
 const LENGTH_MS_MIN: u64 = 60 * MINUTE_MS;
 

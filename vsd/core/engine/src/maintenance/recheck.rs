@@ -5,8 +5,9 @@
 
 use std::time::Duration;
 
-const RECHECK_DELAY_MIN: Duration = Duration::from_secs(5);
-const RECHECK_DELAY_MAX: Duration = Duration::from_secs(3_600);
+use vs_core::backoff::Backoff;
+
+const BACKOFF: Backoff = Backoff { first: Duration::from_secs(5), max: Duration::from_secs(3_600) };
 
 /// When the chunks that are listed as damaged are read again.
 #[derive(Clone, Debug, Default)]
@@ -30,8 +31,8 @@ impl RecheckSchedule {
 
         // New damage starts the backoff over, but never delays a round that is due earlier.
         if listed > self.listed {
-            let soon = now + RECHECK_DELAY_MIN;
-            self.every = RECHECK_DELAY_MIN;
+            let soon = now + BACKOFF.first;
+            self.every = BACKOFF.first;
             self.next = Some(self.next.map_or(soon, |next| next.min(soon)));
         }
 
@@ -42,7 +43,7 @@ impl RecheckSchedule {
     /// Records that a round of reads begins, and schedules the next one.
     pub(crate) fn begin(&mut self, now: Duration) {
         self.next = Some(now + self.every);
-        self.every = (self.every * 2).min(RECHECK_DELAY_MAX);
+        self.every = BACKOFF.after(self.every);
     }
 }
 
@@ -85,10 +86,7 @@ mod tests {
 
         let late = read_at(&mut schedule, 320..200_000, |_| 4);
         let rests: Vec<_> = late.windows(2).map(|two| two[1] - two[0]).collect();
-        assert!(
-            rests.is_sorted() && rests.last() == Some(&RECHECK_DELAY_MAX.as_secs()),
-            "{rests:?}"
-        );
+        assert!(rests.is_sorted() && rests.last() == Some(&BACKOFF.max.as_secs()), "{rests:?}");
         let burst = read_at(&mut schedule, 200_000..200_060, |second| 5 + second - 200_000);
         assert!(
             burst.len() >= 10,

@@ -14,10 +14,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use vs_core::{
     hash::Hash,
     id::{AssetId, InvalidId},
+    unit::DAY_MS,
 };
 
 use super::{
-    hours::{DAY_MS, ScrubHours},
+    hours::ScrubHours,
     job::{MaintenanceAction, RunState, passed_ms},
 };
 use crate::storage::chunk::ChunkKey;

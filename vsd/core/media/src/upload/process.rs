@@ -17,6 +17,7 @@ use futures::{
     stream,
 };
 use vs_core::{
+    backoff::Backoff,
     error::{ErrorCode, Failure},
     feature::Feature,
     hash::Hash,
@@ -57,8 +58,7 @@ use super::{
 };
 
 /// The delay before a retry doubles up to the maximum.
-const RETRY_MIN: Duration = Duration::from_secs(1);
-const RETRY_MAX: Duration = Duration::from_secs(60);
+const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(60) };
 /// After this many killed probes in a row, over a minute at least, the file counts as the reason.
 const PROBE_KILLS_MAX: u32 = 6;
 /// After this many failed attempts the original is stored first, so that it does not stay in one
@@ -169,7 +169,7 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
         return UploadOutcome::Cancelled;
     };
 
-    let mut wait = RETRY_MIN;
+    let mut wait = BACKOFF.first;
     let mut history = History { head_start, ..History::default() };
     loop {
         let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
@@ -210,7 +210,7 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
         if unless_cancelled(host, host.node().sleep(wait)).await.is_err() {
             return UploadOutcome::Cancelled;
         }
-        wait = (wait * 2).min(RETRY_MAX);
+        wait = BACKOFF.after(wait);
     }
 }
 

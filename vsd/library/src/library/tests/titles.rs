@@ -2,15 +2,13 @@
 
 use std::time::Duration;
 
-use vs_core::library::about::About;
+use vs_core::{library::about::About, unit::DAY_MS};
 use vs_wire::v1::{self, Order, Shelf, entry::Item};
 use vsd_base::call::Call;
 use vsd_core_state::meta::{UploadBegin, table::AccountRole};
 
 use super::support::{anybody, place};
 use crate::testing::TempLibrary;
-
-const DAY_MS: u64 = 86_400_000;
 
 async fn add_all(library: &TempLibrary, paths: &[&str]) {
     for path in paths {

@@ -6,6 +6,7 @@ use vs_core::{
     error::Failure,
     id::{AssetId, NodeId, TierId},
     manifest::ObjectId,
+    unit::DAY_MS,
 };
 
 use super::{clock::ClusterTime, jobs::is_zero, sealed::Sealed, sinks::DETAIL_CHARS_MAX};
@@ -17,7 +18,6 @@ use crate::meta::{
 pub const TIERS_MAX: usize = 16;
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
-const DAY_MS: u64 = 24 * HOUR_MS;
 
 /// All that a node needs to use a bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,7 @@
 //! Command version 18: the views of each day.
 
+use vs_core::unit::DAY_MS;
+
 use super::restore::restored_video;
 use crate::{
     meta::{
@@ -11,8 +13,6 @@ use crate::{
     },
     testing::{TestMeta, code, invariant, upgrade::upgraded, video_id},
 };
-
-const DAY_MS: u64 = 86_400_000;
 
 fn counted(views: u64, watched_ms: u64) -> DailyViews {
     DailyViews { views, watched_ms }
