@@ -2,7 +2,6 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::watching::{Languages, SUBTITLES_OFF},
     manifest::{Track, TrackKind},
     media::{
         language::LanguageTag,
@@ -10,6 +9,7 @@ use vs_core::{
         rendition::Rendition,
     },
 };
+use vs_library::watching::{Languages, SUBTITLES_OFF};
 
 use crate::options::TrackSelection;
 

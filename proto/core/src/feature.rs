@@ -53,7 +53,7 @@ pub enum Feature {
     Playlists,
     /// The log-ins of Jellyfin's apps.
     Apps,
-    /// Replicas of the metadata can be compared by their digests.
+    /// Replicas of the metadata can be compared by their digests, since all encode a change alike.
     ComparableReplicas,
     /// The number of nodes that the alarms expect can go down.
     AcceptedSizes,

@@ -20,7 +20,6 @@ pub mod group;
 pub mod hash;
 pub mod id;
 pub mod layout;
-pub mod library;
 pub mod limit;
 pub mod manifest;
 pub mod media;

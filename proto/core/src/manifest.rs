@@ -47,7 +47,7 @@ pub enum TrackKind {
     Video,
     Audio,
     Subtitle,
-    /// One image: the poster, or [other artwork](crate::library::artwork).
+    /// One image: the poster, or other artwork.
     Poster,
     /// A track that is stored but not listed: the recipes of a derived original, a track that a user has removed but that the
     /// original is rebuilt from, or a [draft](Track::is_draft).

@@ -11,11 +11,11 @@ use std::{
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{folder::FolderPath, naming::VideoKind},
     natural::NaturalKey,
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
 };
+use vs_library::{folder::FolderPath, naming::VideoKind};
 use vs_wire::v1::{self, VideoStatus};
 
 use super::{

@@ -3,10 +3,8 @@
 use std::str::FromStr;
 
 use schemars::JsonSchema;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    library::folder::FolderPath,
-};
+use vs_core::error::{ErrorCode, Failure};
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, Shelf};
 
 use super::values::{Timestamp, non_empty, row, timestamp};

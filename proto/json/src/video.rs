@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use vs_core::{library::marks::MarkKind, manifest::TrackKind};
+use vs_core::manifest::TrackKind;
+use vs_library::marks::MarkKind;
 use vs_wire::v1::{self, SessionState, VideoStatus};
 
 use super::{

@@ -1,14 +1,12 @@
 //! Conversions for folders, playlists, the facts of videos and the preferences of viewers.
 
-use vs_core::{
-    library::{
-        about::{About, Actor},
-        folder::{FOLDER_TAG, FolderPath},
-        marks::{Mark, MarkKind, Skips},
-        naming::{VideoFacts, VideoKind},
-        watching::Languages,
-    },
-    text::counted,
+use vs_core::text::counted;
+use vs_library::{
+    about::{About, Actor},
+    folder::{FOLDER_TAG, FolderPath},
+    marks::{Mark, MarkKind, Skips},
+    naming::{VideoFacts, VideoKind},
+    watching::Languages,
 };
 
 use crate::v1::{self, change_playlist_request::Change, entry::Item};

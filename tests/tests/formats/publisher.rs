@@ -2,6 +2,10 @@
 
 use vs_core::error::Failure;
 use vsd_core_media::{
+    codec::{
+        nal,
+        video::{of_h264_units, self_contained},
+    },
     frames::{Frame, Input, mp4},
     live::{
         packager::Packager,
@@ -10,7 +14,6 @@ use vsd_core_media::{
     },
     rtmp::{Event, Session},
 };
-use vsd_core_state::stream_format::{VideoFormat, nal};
 
 const HANDSHAKE: [u8; 3_073] = [3; 3_073];
 /// The size of each read. It is odd, so that headers are split at every offset.
@@ -58,9 +61,8 @@ fn package(inputs: Vec<Input>) -> Result<usize, Failure> {
     let mut items = Vec::new();
     for frame in frames {
         // WebRTC has frames with start codes, in both directions.
-        let data = video.self_contained(frame.data);
-        let _ =
-            VideoFormat::of_h264_units(&nal::split_at_start_codes(&nal::with_start_codes(&data)));
+        let data = self_contained(&video, frame.data);
+        let _ = of_h264_units(&nal::split_at_start_codes(&nal::with_start_codes(&data)));
         items.extend(sequencer.push(Frame { data, ..frame })?);
     }
 

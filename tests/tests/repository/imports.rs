@@ -16,11 +16,12 @@ const LAYERS: &[(&str, &[&str])] = &[
         "vsd/core/state/src",
         &["testing", "access", "recorded", "raft", "meta", "stream_format", "timing"],
     ),
+    ("vsd/core/cluster/src", &["repair", "tier", "derive", "gc", "journal", "layout", "cluster"]),
     (
-        "vsd/core/cluster/src",
-        &["catalog", "search", "repair", "tier", "derive", "gc", "journal", "layout", "cluster"],
+        "vsd/core/media/src",
+        &["clip", "encode", "live", "rtmp", "packaging", "upload", "frames", "codec"],
     ),
-    ("vsd/core/media/src", &["clip", "encode", "live", "rtmp", "playlists", "upload", "frames"]),
+    ("vsd/core/catalog/src", &["videos", "search"]),
     (
         "vsd/base/src",
         &[
@@ -42,11 +43,8 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("vsd/store/src", &["bench", "faults", "maintenance", "storage"]),
-    ("vsd/meta/src", &["bench", "testing", "meta", "raft", "sealing", "tls"]),
-    (
-        "vsd/cluster/src",
-        &["testing", "tier", "join", "disks", "journal", "repair", "gc", "cluster"],
-    ),
+    ("vsd/meta/src", &["bench", "testing", "service", "raft", "sealing", "tls"]),
+    ("vsd/cluster/src", &["testing", "tier", "join", "disks", "journal", "repair", "gc", "host"]),
     (
         "vsd/library/src",
         &[
@@ -55,7 +53,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "clip",
             "thumbnails",
             "encode",
-            "library",
+            "videos",
             "upload",
             "copies",
             "ffmpeg",
@@ -119,6 +117,7 @@ const FLAT: &[&str] = &[
     "vsplay/core/src",
     "proto/core/src",
     "proto/json/src",
+    "proto/library/src",
 ];
 
 type Module = Vec<String>;

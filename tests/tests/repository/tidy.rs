@@ -8,16 +8,18 @@ use vs_tests::repo;
 /// The crates of the workspace. Each may use those beside it, and all that these may use.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("vs-core", &[]),
-    ("vs-wire", &["vs-core"]),
+    ("vs-library", &["vs-core"]),
+    ("vs-wire", &["vs-library"]),
     ("vs-json", &["vs-wire"]),
     ("vs-client", &["vs-wire"]),
     ("vsd-core-engine", &["vs-core"]),
-    ("vsd-core-state", &["vs-core"]),
+    ("vsd-core-state", &["vs-library"]),
     ("vsd-core-cluster", &["vsd-core-engine", "vsd-core-state"]),
+    ("vsd-core-catalog", &["vsd-core-cluster"]),
     ("vsd-core-media", &["vsd-core-cluster"]),
     ("vsd-base", &["vs-client", "vsd-core-engine", "vsd-core-state"]),
     ("vsd-store", &["vsd-base", "vsd-core-cluster"]),
-    ("vsd-meta", &["vsd-base", "vsd-core-cluster"]),
+    ("vsd-meta", &["vsd-base", "vsd-core-catalog"]),
     ("vsd-cluster", &["vsd-meta", "vsd-store"]),
     ("vsd-events", &["vs-json", "vsd-cluster"]),
     ("vsd-library", &["vs-json", "vsd-cluster", "vsd-core-media"]),
@@ -28,7 +30,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vsd-gateway", &["vsd-admin"]),
     ("vsd-jellyfin", &["vsd-gateway"]),
     ("vsd", &["vsd-jellyfin"]),
-    ("vsplay-core", &["vs-core"]),
+    ("vsplay-core", &["vs-library"]),
     ("vsctl-base", &["vs-json", "vs-client"]),
     ("vsctl-terminal", &["vsctl-base"]),
     ("vsctl-transfer", &["vsctl-base"]),
@@ -42,6 +44,9 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vs-sim", &["vsd-core-media", "vsplay-core"]),
     ("vs-test-runner", &[]),
 ];
+/// The one dependency that points up. The random tests of the state machine also check the catalog, and cargo allows
+/// such a cycle only for tests.
+const ONLY_IN_TESTS: (&str, &str) = ("vsd-core-cluster", "vsd-core-catalog");
 /// Planted mistakes: nobody enables them but the simulator.
 const MUTANTS: &str = "mutants";
 /// Libraries that are slow to build, and the one crate that uses each.
@@ -55,6 +60,8 @@ const OWNERS: &[(&str, &str)] = &[
 /// Crates that decide and never act, and their folders.
 const CORES: &[(&str, &str)] = &[
     ("vs-core", "proto/core"),
+    ("vs-library", "proto/library"),
+    ("vsd-core-catalog", "vsd/core/catalog"),
     ("vsd-core-engine", "vsd/core/engine"),
     ("vsd-core-state", "vsd/core/state"),
     ("vsd-core-cluster", "vsd/core/cluster"),
@@ -133,8 +140,11 @@ fn dependencies_point_one_way() {
     assert_eq!(packages.keys().cloned().collect::<BTreeSet<_>>(), known, "the crates of the guide");
     for (name, _) in MAY_USE {
         let (all, _) = &packages[*name];
-        let own: Vec<_> =
-            all.iter().filter(|used| known.contains(*used) && !may_use(name, used)).collect();
+        let own: Vec<_> = all
+            .iter()
+            .filter(|used| known.contains(*used) && !may_use(name, used))
+            .filter(|used| (*name, used.as_str()) != ONLY_IN_TESTS)
+            .collect();
         assert!(own.is_empty(), "{name} must not use {own:?}");
         for (library, owner) in OWNERS {
             assert!(

@@ -16,11 +16,11 @@ use tempfile::NamedTempFile;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hasher,
-    library::{file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::picture::poster_codec,
     text::sanitize,
 };
+use vs_library::{file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{

@@ -17,9 +17,8 @@ use vs_client::{
     rpc,
 };
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{ErrorCode, Failure},
     feature::Feature,
-    text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
 

@@ -5,13 +5,13 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    library::folder::FolderPath,
     text::{counted, sanitize, shell_quote},
 };
 use vs_json::{
     library::{FolderRow, FolderViewersRow, RenamedFolderRow},
     video::VideoRow,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, Shelf};
 use vsctl_terminal::{app::App, output};
 

@@ -9,11 +9,11 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     feature::Feature,
-    library::marks::{Mark, MarkKind, Skips, check_marks},
     text::sanitize,
     unit::{format_position, parse_position},
 };
 use vs_json::video::MarkRow;
+use vs_library::marks::{Mark, MarkKind, Skips, check_marks};
 use vs_wire::v1;
 use vsctl_base::clock::millis;
 use vsctl_terminal::{
@@ -194,7 +194,7 @@ pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
 
 #[cfg(test)]
 mod tests {
-    use vs_core::library::marks::MarkKind::{Intro, Recap, Sponsor};
+    use vs_library::marks::MarkKind::{Intro, Recap, Sponsor};
 
     use super::*;
 

@@ -7,13 +7,13 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     feature::Feature,
-    library::{
-        folder::FOLDER_TAG,
-        naming::{VideoFacts, VideoKind},
-    },
     text::sanitize,
 };
 use vs_json::{filter::parse_time_ms, video::VideoRow};
+use vs_library::{
+    folder::FOLDER_TAG,
+    naming::{VideoFacts, VideoKind},
+};
 use vs_wire::v1;
 use vsctl_base::{calls::identity, text::short_id};
 use vsctl_terminal::{

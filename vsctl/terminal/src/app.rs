@@ -17,13 +17,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::{sanitize, shell_quote},
-};
-use vs_wire::v1;
-use vsctl_base::{
-    clock::{millis, now_ms},
-    context::Context,
-    ui::ProgressReporter,
+    text::sanitize,
 };
 use vsctl_base::{clock::now_ms, context::Context};
 

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::AccountId,
-    library::folder::FolderPath,
     text::counted,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{
     boxed,
@@ -26,7 +26,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::library::find::{asset_of, find_own_video};
+use vsd_library::videos::find::{asset_of, find_own_video};
 use vsd_meta::Meta;
 
 use crate::{

@@ -3,7 +3,7 @@
 use vs_core::error::Failure;
 use vsd_base::call::Call;
 use vsd_core_state::meta::AccessCommand;
-use vsd_meta::{Meta, meta::StateRead};
+use vsd_meta::{Meta, service::StateRead};
 
 /// Applies a command, and notes its subject for the audit log.
 pub(crate) async fn change(

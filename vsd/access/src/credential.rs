@@ -15,7 +15,7 @@ use vsd_core_state::{
         table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord},
     },
 };
-use vsd_meta::{Meta, meta::memo::Memo};
+use vsd_meta::{Meta, service::memo::Memo};
 
 use crate::{
     cookie::session_in,

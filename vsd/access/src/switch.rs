@@ -16,7 +16,7 @@ use vsd_core_state::meta::{
     AccessCommand,
     table::{Grant, SecurityRecord, TlsStage, TokenRecord},
 };
-use vsd_meta::{Meta, meta::admission::JOIN_HINT, raft::peers::call_addr, tls::node::TLS_FILE};
+use vsd_meta::{Meta, raft::peers::call_addr, service::admission::JOIN_HINT, tls::node::TLS_FILE};
 
 use crate::first_login;
 

@@ -9,10 +9,10 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::AccountId,
-    library::folder::FolderPath,
     limit::ID_PREFIX_MIN,
     token::{Secret, Token},
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
 use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
 use vsd_core_state::{
@@ -30,7 +30,7 @@ use vsd_core_state::{
 };
 use vsd_library::{
     Library,
-    library::{
+    videos::{
         browse::no_folder,
         find::{find_own_channel, find_own_video},
     },

@@ -2,14 +2,15 @@
 //!
 //! Invariant: the video is at no moment more open than was asked, even if a step is refused.
 
-use vs_core::{error::Failure, id::VideoId, library::folder::FOLDER_TAG};
+use vs_core::{error::Failure, id::VideoId};
+use vs_library::folder::FOLDER_TAG;
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::find_viewers};
 use vsd_core_state::meta::{
     AccessCommand, View,
     table::{Reason, Rejection, VideoRecord},
 };
-use vsd_library::library::{
+use vsd_library::videos::{
     change::{Change, Edit},
     find::find_own_video,
     shortfall::shortfall_of_video,

@@ -21,7 +21,7 @@ use vsd_core_state::{
         table::{JobKind, JobMark, JobNote, JobRecord, JobState, Response, Scope},
     },
 };
-use vsd_library::library::find::may_read_asset;
+use vsd_library::videos::find::may_read_asset;
 
 use crate::service::AdminService;
 

@@ -8,7 +8,7 @@ use vsd_cluster::tier::service::TierService;
 use vsd_events::service::EventService;
 use vsd_library::{
     Library, clip::service::Clipper, encode::encoder_host::NodeEncoderHost,
-    library::reader::NodeReader, thumbnails::service::Thumbnails, upload::sessions::Uploader,
+    thumbnails::service::Thumbnails, upload::sessions::Uploader, videos::reader::NodeReader,
 };
 use vsd_live::service::LiveService;
 use vsd_meta::Meta;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use vs_core::id::NodeId;
 use vsd_cluster::{disks::keeper::DiskKeeper, repair::service::RepairService};
-use vsd_library::{Library, library::unstored_chunks::UnstoredChunks};
+use vsd_library::{Library, videos::unstored_chunks::UnstoredChunks};
 use vsd_meta::Meta;
 use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
 

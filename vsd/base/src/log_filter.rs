@@ -14,7 +14,7 @@ const ALWAYS_OFF: &str = "h2::hpack=off";
 const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::access", "vsd_access"),
     ("vsd::admin", "vsd_admin"),
-    ("vsd::cluster", "vsd_cluster::cluster"),
+    ("vsd::cluster", "vsd_cluster::host"),
     ("vsd::config", "vsd_base::config"),
     ("vsd::encode", "vsd_library::encode"),
     ("vsd::encode::workshop", "vsd_library::encode::encoder_host"),
@@ -26,10 +26,10 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::http", "vsd_base::http"),
     ("vsd::jellyfin", "vsd_jellyfin"),
     ("vsd::join", "vsd_cluster::join"),
-    ("vsd::library", "vsd_library::library"),
+    ("vsd::library", "vsd_library::videos"),
     ("vsd::live", "vsd_live"),
     ("vsd::maintenance", "vsd_store::maintenance"),
-    ("vsd::meta", "vsd_meta::meta"),
+    ("vsd::meta", "vsd_meta::service"),
     ("vsd::operations::events", "vsd_admin::status::events"),
     ("vsd::operations::service", "vsd_admin::operations"),
     ("vsd::operations::upgrade", "vsd_admin::nodes::upgrade"),
@@ -47,6 +47,9 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::tier::nightly_child", "vsd_admin::backup::nightly_child"),
     ("vsd::tls", "vsd_meta::tls"),
     ("vsd::upload", "vsd_library::upload"),
+    ("vsd_cluster::cluster", "vsd_cluster::host"),
+    ("vsd_library::library", "vsd_library::videos"),
+    ("vsd_meta::meta", "vsd_meta::service"),
 ];
 
 /// The directives for `tracing_subscriber::EnvFilter`.
@@ -73,7 +76,7 @@ fn split_target(directive: &str) -> (&str, &str) {
 /// The modules that a target means. A target is the beginning of a name, so it can lie within a
 /// subject, and it can have subjects within it.
 fn modules_named(target: &str) -> Vec<String> {
-    if !target.starts_with("vsd::") {
+    if !target.contains("::") {
         return Vec::new();
     }
 
@@ -111,7 +114,7 @@ mod tests {
         assert!(logs(level, "vsd_store::storage::http", Level::TRACE));
 
         assert!(!logs(level, "vsd_meta::raft::elections", Level::TRACE));
-        assert!(!logs(level, "vsd_meta::meta::handle", Level::INFO));
+        assert!(!logs(level, "vsd_meta::service::handle", Level::INFO));
         assert!(!logs(level, "vsd_store::storage::disk", Level::INFO));
     }
 

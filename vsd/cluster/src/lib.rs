@@ -2,9 +2,9 @@
 //!
 //! [`DaemonHost`] gives the pure code that decides those things its clock, disks and network.
 
-pub mod cluster;
 pub mod disks;
 pub mod gc;
+pub mod host;
 pub mod join;
 pub mod journal;
 pub mod repair;
@@ -12,4 +12,4 @@ pub mod repair;
 pub mod testing;
 pub mod tier;
 
-pub use cluster::io::DaemonHost;
+pub use crate::host::io::DaemonHost;

@@ -28,7 +28,7 @@ use vsd_store::storage::{
     store::ChunkStore,
 };
 
-use crate::cluster::{buckets::Buckets, io::DaemonHost};
+use crate::host::{buckets::Buckets, io::DaemonHost};
 
 /// A cluster of one node: its metadata, and a chunk directory that it serves on a free port. It
 /// runs no repair and no other work in the background, so a test sees only what it does itself.

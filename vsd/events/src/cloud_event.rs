@@ -1,10 +1,9 @@
 //! An event as other systems get it: CloudEvents 1.0 in JSON.
 
 use serde::Serialize;
-use vs_core::{
-    event_type::EventType, id::ClusterId, library::naming::StoredNames, manifest::TrackKind,
-};
+use vs_core::{event_type::EventType, id::ClusterId, manifest::TrackKind};
 use vs_json::values::{Timestamp, timestamp};
+use vs_library::naming::StoredNames;
 use vsd_core_state::meta::table::{
     AccountRole, JobKind,
     journal::{About, Changed, JournalEntry, Report, VideoSnapshot},

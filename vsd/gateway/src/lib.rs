@@ -3,7 +3,7 @@
 //! The gate (`vsd/src/port/gate.rs`) has found the caller of a request, and has checked the
 //! permission (`Need`) that its route requires in [`routes`]. Here `guard` checks its `Host` and
 //! `Origin`, and it then reaches its handler. A handler that has an argument `call: Call` gets the
-//! caller in it. It gives that to a service, such as [`vsd_library::library`], and turns the result
+//! caller in it. It gives that to a service, such as [`vsd_library::videos`], and turns the result
 //! into JSON, a page or a playlist.
 //!
 //! Invariants:

@@ -3,14 +3,12 @@
 use axum::extract::State;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::{
-    error::Failure,
-    library::{
-        marks::{Mark, MarkKind, Skips},
-        naming::VideoFacts,
-    },
-};
+use vs_core::error::Failure;
 use vs_json::video::MarkRow;
+use vs_library::{
+    marks::{Mark, MarkKind, Skips},
+    naming::VideoFacts,
+};
 use vs_wire::v1::Consistency;
 use vsd_base::{
     call::Call,
@@ -20,7 +18,7 @@ use vsd_base::{
         response::json,
     },
 };
-use vsd_library::library::change::{Change, Edit};
+use vsd_library::videos::change::{Change, Edit};
 
 use crate::{json::Page, state::Shared};
 

@@ -12,10 +12,10 @@ use axum::{
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use vs_core::{
-    library::file_names::portable_name,
     manifest::{Track, TrackKind},
     text::sanitize,
 };
+use vs_library::file_names::portable_name;
 use vsd_base::{
     boxed,
     call::Call,
@@ -25,7 +25,7 @@ use vsd_base::{
         response::typed,
     },
 };
-use vsd_library::library::media::Media;
+use vsd_library::videos::media::Media;
 use vsd_store::storage::conditional::{RequestedRange, requested_range, unmet_condition};
 
 use crate::{

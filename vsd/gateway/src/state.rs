@@ -29,13 +29,13 @@ use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics};
 use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
 use vsd_library::{
     Library,
-    library::{
+    videos::{
         lookup::{LibraryState, PlayableVideo},
         media::{ByteStream, Media},
         reader::OPEN_VIDEO_TTL,
     },
 };
-use vsd_meta::meta::memo::Memo;
+use vsd_meta::service::memo::Memo;
 
 use crate::served_bytes::ServedBytes;
 

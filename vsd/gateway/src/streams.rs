@@ -22,13 +22,13 @@ use vsd_base::{
         response::{HLS, typed},
     },
 };
-use vsd_core_media::playlists::{
+use vsd_core_media::packaging::{
     dash, hls,
     presentation::Audience,
     retime::Retimer,
     thumbnails::{storyboard, strip},
 };
-use vsd_library::library::{media::Media, unfinished::UnfinishedRendition};
+use vsd_library::videos::{media::Media, unfinished::UnfinishedRendition};
 use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use crate::{

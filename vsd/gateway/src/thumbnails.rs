@@ -10,9 +10,9 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
     error::Failure,
-    library::artwork::PictureRole,
     manifest::{Track, TrackKind},
 };
+use vs_library::artwork::PictureRole;
 use vsd_base::{
     call::Call,
     http::{
@@ -22,8 +22,8 @@ use vsd_base::{
     },
 };
 use vsd_library::{
-    library::lookup::PlayableVideo,
     thumbnails::service::{source_for, source_of, version_of},
+    videos::lookup::PlayableVideo,
 };
 use vsd_store::storage::conditional::unmet_condition;
 

@@ -3,15 +3,12 @@
 use std::collections::HashMap;
 
 use axum::extract::State;
-use vs_core::{
-    error::Failure,
-    id::UploadId,
-    library::{
-        folder::{FOLDER_TAG, FolderPath},
-        naming::{database_tags, stem_of, stored_title::title_of_file},
-    },
-};
+use vs_core::{error::Failure, id::UploadId};
 use vs_json::video::SessionRow;
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{database_tags, stem_of, stored_title::title_of_file},
+};
 use vs_wire::v1;
 use vsd_base::{
     call::Call,

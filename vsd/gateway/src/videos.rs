@@ -8,10 +8,6 @@ use serde::Deserialize;
 use vs_core::{
     error::Failure,
     id::VideoId,
-    library::{
-        folder::{FOLDER_TAG, FolderPath},
-        naming::{VideoFacts, VideoKind},
-    },
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
 };
@@ -21,6 +17,10 @@ use vs_json::{
     values::{scheme_name, timestamp},
     video::TrackRow,
     views::DayRow,
+};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{VideoFacts, VideoKind},
 };
 use vs_wire::track_info;
 use vsd_base::{
@@ -32,7 +32,7 @@ use vsd_base::{
     },
     rpc::check_limit,
 };
-use vsd_library::library::change::{Change, Edit};
+use vsd_library::videos::change::{Change, Edit};
 
 use crate::{
     json::{Manifest, ManifestTrack, Page, Video, VideoDetail, Views},

@@ -3,8 +3,8 @@
 use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::library::watching::Languages;
 use vs_json::library::PositionRow;
+use vs_library::watching::Languages;
 use vs_wire::v1;
 use vsd_base::{
     call::Call,

@@ -9,10 +9,10 @@ use vsd_base::{
     call::Call,
     http::problem::{invalid, not_found},
 };
-use vsd_core_cluster::catalog::listings::{History, Listings};
+use vsd_core_catalog::videos::listings::{History, Listings};
 use vsd_core_state::access::caller::{Caller, TokenHolder};
 use vsd_gateway::state::Gateway;
-use vsd_library::{Library, library::media::Media};
+use vsd_library::{Library, videos::media::Media};
 use vsd_meta::Meta;
 
 use crate::{

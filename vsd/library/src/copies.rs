@@ -1,10 +1,7 @@
 //! Hands what was watched from one copy of an episode or a film to the others.
 
-use vs_core::{
-    error::Failure,
-    id::VideoId,
-    library::{SOURCE_ID_TAG, naming::VideoKind},
-};
+use vs_core::{error::Failure, id::VideoId};
+use vs_library::{SOURCE_ID_TAG, naming::VideoKind};
 use vsd_base::boxed;
 use vsd_core_state::meta::{
     LibraryCommand,

@@ -5,10 +5,10 @@ mod copies;
 pub mod encode;
 pub mod ffmpeg;
 pub mod grpc;
-pub mod library;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod thumbnails;
 pub mod upload;
+pub mod videos;
 
-pub use library::service::Library;
+pub use videos::service::Library;

@@ -15,7 +15,7 @@ use vsd_base::boxed;
 use vsd_cluster::{testing::TempNode, tier::reader::TierReader};
 use vsd_core_state::{meta::UploadBegin, testing as fixture};
 
-use crate::library::{reader::NodeReader, service::Library};
+use crate::videos::{reader::NodeReader, service::Library};
 
 const CACHE_BYTES: u64 = 16 << 20;
 

@@ -4,9 +4,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, ChannelId, VideoId},
-    library::folder::FolderPath,
     natural::NaturalKey,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, ChannelAction};
 use vsd_base::{
     boxed,
@@ -25,7 +25,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::library::find::{find_channel, find_own_channel};
+use vsd_library::videos::find::{find_channel, find_own_channel};
 
 use crate::{
     chat::{mode_from_wire, mode_to_wire},

@@ -17,7 +17,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::library::find::{asset_of, find_own_video, find_playable};
+use vsd_library::videos::find::{asset_of, find_own_video, find_playable};
 
 use crate::{
     hub::failure_of,

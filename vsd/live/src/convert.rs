@@ -12,6 +12,7 @@ use vs_core::{
 };
 use vsd_base::config::{Config, HumanDuration};
 use vsd_core_media::{
+    codec::video::self_contained,
     encode::encoder::Encoder,
     frames::{Frame, FrameKind, Input, flv::FileReader, mp4},
     upload::host::Program,
@@ -170,7 +171,7 @@ impl Converter {
                     if let Some(format) =
                         self.made.as_ref().filter(|_| frame.kind == FrameKind::Key)
                     {
-                        frame.data = format.self_contained(frame.data);
+                        frame.data = self_contained(format, frame.data);
                     }
                     return Ok(frame);
                 }

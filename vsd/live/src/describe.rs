@@ -14,7 +14,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::library::{describe::stream_state, find::asset_of};
+use vsd_library::videos::{describe::stream_state, find::asset_of};
 
 use crate::{hub::in_one_line, ports::own_host, service::LiveService};
 

@@ -3,6 +3,7 @@
 use tokio::sync::mpsc;
 use vs_core::error::Failure;
 use vsd_core_media::{
+    codec::video::self_contained,
     frames::{Frame, FrameKind, Input},
     live::{
         item::{Item, Unit},
@@ -134,7 +135,7 @@ impl<'a> Intake<'a> {
 
     async fn push(&mut self, mut frame: Frame) -> Result<(), Failure> {
         if frame.kind == FrameKind::Key {
-            frame.data = self.video.self_contained(frame.data);
+            frame.data = self_contained(&self.video, frame.data);
         }
         self.outlet.pass_on(self.sequencer.push(frame)?).await;
         Ok(())

@@ -10,9 +10,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
-    library::folder::{FOLDER_TAG, FolderPath},
     limit::PAGE_ITEMS_MAX,
 };
+use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vs_wire::v1::{self, StreamAction};
 use vsd_base::{boxed, call::Call, rpc::previous_response, system::wall_ms};
 use vsd_core_state::{
@@ -26,11 +26,10 @@ use vsd_core_state::{
     },
 };
 use vsd_library::{
-    library::find::{find_own_channel, find_own_video, find_video},
     upload::begin::access_of,
+    videos::find::{find_own_channel, find_own_video, find_video},
 };
-use vsd_meta::meta::StateRead;
-use vsd_meta::meta::cluster_view::addrs_with_role;
+use vsd_meta::service::{StateRead, cluster_view::addrs_with_role};
 
 use crate::{
     hub::{POLL_INTERVAL, Release, failure_of},

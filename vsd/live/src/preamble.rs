@@ -2,7 +2,10 @@
 
 use tokio::sync::mpsc;
 use vs_core::error::Failure;
-use vsd_core_media::frames::{Frame, FrameKind, Input, unsupported};
+use vsd_core_media::{
+    codec::audio::parse_aac,
+    frames::{Frame, FrameKind, Input, unsupported},
+};
 use vsd_core_state::stream_format::{AudioFormat, Format, VideoFormat};
 
 /// How long pictures wait for the format of the audio, which cameras and drones send late.
@@ -49,7 +52,7 @@ impl StreamPreamble {
     /// The audio of a recording that begins so. A recording cannot gain a track, so without audio it
     /// has silence, which later audio takes the place of.
     pub(crate) fn audio_to_record(&self) -> Option<AudioFormat> {
-        self.format.audio.clone().or_else(|| AudioFormat::parse_aac(&USUAL_AAC))
+        self.format.audio.clone().or_else(|| parse_aac(&USUAL_AAC))
     }
 
     /// How much earlier than the last of its pictures the first one came.

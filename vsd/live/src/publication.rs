@@ -27,7 +27,7 @@ use vsd_core_state::{
     },
     stream_format::Format,
 };
-use vsd_library::library::find::find_own_video;
+use vsd_library::videos::find::find_own_video;
 
 use crate::{
     feed::{Feed, FeedWriter},

@@ -33,7 +33,7 @@ use vsd_core_state::{
         streams::{Publisher, StreamRecord, StreamState},
     },
 };
-use vsd_library::library::find::{find_own_video, find_playable};
+use vsd_library::videos::find::{find_own_video, find_playable};
 use vsd_meta::Meta;
 
 use crate::{

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use vs_core::error::Failure;
 use vsd_core_media::{
+    codec::{audio::silent_frame, nal},
     frames::{Frame, FrameKind},
     live::{
         item::{Item, Opening, Unit},
@@ -13,7 +14,7 @@ use vsd_core_media::{
 };
 use vsd_core_state::{
     meta::table::streams::Take,
-    stream_format::{AudioFormat, Format, VideoFormat, nal},
+    stream_format::{AudioFormat, Format, VideoFormat},
 };
 use vsd_library::ffmpeg::runner::FfmpegRunner;
 
@@ -126,7 +127,7 @@ impl Audio<'_> {
     async fn take(&mut self, frame: Frame) -> Result<Option<Frame>, Failure> {
         let aac = self.format.filter(|format| **format != AudioFormat::Opus);
         if let Some(aac) = aac.filter(|_| self.converter.is_none()) {
-            if frame.data == aac.silent_frame() {
+            if frame.data == silent_frame(aac) {
                 return Ok(None);
             }
             self.converter = Some(Converter::audio(self.ffmpeg, aac, &AudioFormat::Opus).await?);

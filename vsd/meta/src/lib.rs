@@ -2,11 +2,11 @@
 
 #[doc(hidden)]
 pub mod bench;
-pub mod meta;
 pub mod raft;
 pub mod sealing;
+pub mod service;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod tls;
 
-pub use meta::handle::Meta;
+pub use crate::service::handle::Meta;

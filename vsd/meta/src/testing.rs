@@ -18,12 +18,12 @@ use vsd_core_state::{
 };
 
 use crate::{
-    meta::{
+    raft::elections::RAFT_HEARTBEAT_INTERVAL,
+    sealing::SealingKeys,
+    service::{
         handle::Meta,
         meta_node::{MetaOptions, OpenMode},
     },
-    raft::elections::RAFT_HEARTBEAT_INTERVAL,
-    sealing::SealingKeys,
 };
 
 /// Nothing connects to it.

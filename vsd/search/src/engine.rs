@@ -9,7 +9,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, VideoId},
 };
-use vsd_core_cluster::search::{
+use vsd_core_catalog::search::{
     document::{Document, PASSAGES_BYTES_MAX},
     query::Clause,
 };

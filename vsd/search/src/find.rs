@@ -18,18 +18,18 @@ use vs_core::{
 use vs_json::filter::{Filter, Sort};
 use vs_wire::v1::{self, entry::Item};
 use vsd_base::{boxed, rpc::check_limit};
-use vsd_core_cluster::{
-    catalog::{
-        Entry, SeriesMatches, SeriesSummary, ShelfPage,
-        listings::{History, Listings},
-    },
+use vsd_core_catalog::{
     search::{
         moments::MomentFinder,
         query::{Clause, Field, Query, Step},
     },
+    videos::{
+        Entry, SeriesMatches, SeriesSummary, ShelfPage,
+        listings::{History, Listings},
+    },
 };
 use vsd_core_state::access::caller::Caller;
-use vsd_library::library::{browse::series_to_wire, list::PAGE_BYTES_MAX};
+use vsd_library::videos::{browse::series_to_wire, list::PAGE_BYTES_MAX};
 
 use crate::{
     engine::{Engine, no_index},

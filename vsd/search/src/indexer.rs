@@ -25,7 +25,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_base::poll::BEAT;
-use vsd_core_cluster::search::{document::Document, query::Field};
+use vsd_core_catalog::search::{document::Document, query::Field};
 use vsd_core_state::meta::table::{
     AssetRecord,
     chats::{ChatMode, MESSAGES_MAX},
@@ -33,7 +33,7 @@ use vsd_core_state::meta::table::{
 };
 use vsd_library::{
     Library,
-    library::{find::asset_of, reader::NodeReader},
+    videos::{find::asset_of, reader::NodeReader},
 };
 use vsd_meta::Meta;
 

@@ -1,4 +1,4 @@
-//! Ranked search. `vsd_core_cluster::search` says what matches; here are the engines, their feeding, and
+//! Ranked search. `vsd_core_catalog::search` says what matches; here are the engines, their feeding, and
 //! the service.
 //!
 //! Invariants:

@@ -22,7 +22,7 @@ use vsd_base::{
     metrics::{Histogram, Metrics, Value},
 };
 use vsd_core_state::meta::{EventsCommand, table::Role};
-use vsd_library::{Library, library::reader::NodeReader};
+use vsd_library::{Library, videos::reader::NodeReader};
 use vsd_meta::Meta;
 
 use crate::{

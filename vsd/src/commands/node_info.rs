@@ -13,7 +13,7 @@ use vsd_core_media::encode::transcript::Transcriber;
 use vsd_core_state::meta::table::Role;
 use vsd_library::encode::whisper::Whisper;
 use vsd_live::presence::Presence;
-use vsd_meta::meta::cluster_view::NodeInfoSource;
+use vsd_meta::service::cluster_view::NodeInfoSource;
 use vsd_store::storage::{key_file::key_file, reserve::MetaReserve, store::ChunkStore};
 
 use crate::port::gate::Gate;

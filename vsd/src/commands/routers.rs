@@ -16,7 +16,7 @@ use vsd_admin::{
 };
 use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddress};
 use vsd_cluster::{
-    cluster::chunks::ChunkSender, gc::collector::GarbageCollector, journal::keeper::journal_metrics,
+    gc::collector::GarbageCollector, host::chunks::ChunkSender, journal::keeper::journal_metrics,
 };
 use vsd_core_state::{access::caller::Caller, meta::table::Role};
 use vsd_gateway::{routes, state::Gateway};

@@ -23,9 +23,9 @@ use vsd_base::{
 };
 use vsd_cluster::{
     DaemonHost,
-    cluster::buckets::Buckets,
     disks::keeper::DiskKeeper,
     gc::collector::GarbageCollector,
+    host::buckets::Buckets,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
         data_dir::{DataDir, NodeStage},
@@ -62,8 +62,8 @@ use vsd_library::{
 use vsd_live::presence::Presence;
 use vsd_meta::{
     Meta,
-    meta::meta_node::{MetaOptions, OpenMode},
     sealing::SealingKeys,
+    service::meta_node::{MetaOptions, OpenMode},
     tls::node::NodeTls,
 };
 use vsd_store::{

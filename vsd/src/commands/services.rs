@@ -20,9 +20,9 @@ use vsd_library::{
     Library,
     clip::service::Clipper,
     encode::{EncodeTasks, encoder_host::NodeEncoderHost, original::WorkerTools},
-    library::{reader::NodeReader, unstored_chunks::UnstoredChunks},
     thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
     upload::sessions::Uploader,
+    videos::{reader::NodeReader, unstored_chunks::UnstoredChunks},
 };
 use vsd_live::{presence::Presence, service::LiveService};
 use vsd_meta::Meta;

@@ -26,7 +26,7 @@ use tokio::{
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_client::connect::{connection::NodeStream, traffic::CountedStream};
 use vsd_meta::{
-    meta::{PREFACE, TLS_PREFACE},
+    service::{PREFACE, TLS_PREFACE},
     tls::node::{TLS_HANDSHAKE, Transport},
 };
 

@@ -27,8 +27,8 @@ use vsd_core_state::{
     meta::table::Grant,
 };
 use vsd_jellyfin::admission::Claim;
-use vsd_library::library::find::may_read_asset;
-use vsd_meta::{Meta, meta::memo::Memo, tls::node::Transport};
+use vsd_library::videos::find::may_read_asset;
+use vsd_meta::{Meta, service::memo::Memo, tls::node::Transport};
 
 use super::{
     identify::{Connection, Port, check_not_proxied},

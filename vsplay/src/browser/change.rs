@@ -1,7 +1,8 @@
 //! What the keys of the library change in the cluster, and how each change is undone.
 
 use vs_client::rpc;
-use vs_core::{error::Failure, library::folder::FolderPath, token::Secret};
+use vs_core::{error::Failure, token::Secret};
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, change_playlist_request, create_token_request::Grant};
 
 use super::{

@@ -7,11 +7,11 @@ use ratatui::{
     widgets::{Paragraph, Widget, Wrap},
 };
 use vs_core::{
-    library::{artwork::PictureRole, folder::FOLDER_TAG, watching::is_begun},
     text::{counted, sanitize},
     unit::format_length,
 };
 use vs_json::video::tag_text;
+use vs_library::{artwork::PictureRole, folder::FOLDER_TAG, watching::is_begun};
 use vs_wire::v1;
 
 use super::{

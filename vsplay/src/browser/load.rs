@@ -3,7 +3,8 @@
 use std::{ops::Range, time::Duration};
 
 use futures::future::try_join_all;
-use vs_core::{error::Failure, library::naming::VideoKind, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
+use vs_library::naming::VideoKind;
 use vs_wire::v1::{self, Order, Shelf};
 
 use super::{

@@ -12,7 +12,7 @@ use futures::{
 };
 use ratatui::layout::Rect;
 use vs_client::{connect::chunk::ChunkClient, rpc};
-use vs_core::library::artwork::PictureRole;
+use vs_library::artwork::PictureRole;
 use vs_wire::v1;
 use vsplay_core::picture::{Frame, Palette};
 

@@ -1,6 +1,6 @@
 //! Which lists there are, and what a row of one is.
 
-use vs_core::library::naming::VideoKind;
+use vs_library::naming::VideoKind;
 use vs_wire::v1::{self, Order, Shelf, entry::Item};
 
 /// Which list it is.

@@ -1,15 +1,15 @@
 //! What the screen says of a row, in a list and below a tile.
 
 use vs_core::{
-    library::{
-        folder::FolderPath,
-        naming::{VideoKind, episode_label},
-        watching::is_begun,
-    },
     text::{counted, sanitize},
     unit::format_length,
 };
 use vs_json::values::timestamp;
+use vs_library::{
+    folder::FolderPath,
+    naming::{VideoKind, episode_label},
+    watching::is_begun,
+};
 use vs_wire::v1::{self, Shelf, VideoStatus};
 
 use super::row::{Place, Row, shelf_title};

@@ -7,7 +7,7 @@ use ratatui::{
     text::Line,
     widgets::{Block, BorderType, Widget},
 };
-use vs_core::library::artwork::PictureRole;
+use vs_library::artwork::PictureRole;
 
 use super::{
     arrangement::{Band, TILE_GAP, Tile},

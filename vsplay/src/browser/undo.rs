@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use vs_client::rpc;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    library::folder::FolderPath,
-};
+use vs_core::error::{ErrorCode, Failure};
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 
 use super::{playlists, row_text::name_of};

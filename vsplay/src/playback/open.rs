@@ -13,10 +13,10 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::watching::Languages,
     limit::PAGE_ITEMS_MAX,
     unit,
 };
+use vs_library::watching::Languages;
 use vs_wire::v1::{self, VideoStatus};
 use vsplay_core::live::LIVE_DELAY;
 

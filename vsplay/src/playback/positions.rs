@@ -7,7 +7,8 @@ use std::{fs, io, path::PathBuf, time::Duration};
 
 use futures::{StreamExt, stream};
 use vs_client::{cli::config_file::state_dir, connect::FailoverClient, rpc};
-use vs_core::{id::VideoId, library::watching::is_begun};
+use vs_core::id::VideoId;
+use vs_library::watching::is_begun;
 use vs_wire::v1;
 use vsplay_core::report::ms;
 

@@ -10,11 +10,11 @@ use tokio::{sync::oneshot, task::JoinHandle};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    library::watching::Languages,
     limit::PAGE_ITEMS_MAX,
     natural::NaturalKey,
     text::fold,
 };
+use vs_library::watching::Languages;
 use vs_wire::v1;
 use vsplay_core::event::Event;
 

@@ -6,9 +6,9 @@ use tokio_util::task::AbortOnDropHandle;
 use vs_client::rpc;
 use vs_core::{
     id::VideoId,
-    library::watching::{Languages, SUBTITLES_OFF, lookup_ms_max},
     manifest::{Track, TrackKind},
 };
+use vs_library::watching::{Languages, SUBTITLES_OFF, lookup_ms_max};
 use vs_wire::v1;
 
 use crate::{

@@ -1,6 +1,6 @@
 //! The marks of the video that plays: what the key that skips does, and what is skipped without it.
 
-use vs_core::library::marks::{Mark, MarkKind, Skips, has_reached_credits};
+use vs_library::marks::{Mark, MarkKind, Skips, has_reached_credits};
 
 use crate::playback::control::Control;
 

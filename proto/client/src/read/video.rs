@@ -16,10 +16,6 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, NodeId, Version, VideoId},
     layout::{Layout, Scheme},
-    library::{
-        marks::{Mark, Skips},
-        watching::Languages,
-    },
     manifest::{ChunkRef, Part, PartRef, Track},
     read::{
         ReadContext, ReadPlan,
@@ -28,6 +24,10 @@ use vs_core::{
     },
     state::NodeState,
     sync::lock,
+};
+use vs_library::{
+    marks::{Mark, Skips},
+    watching::Languages,
 };
 use vs_wire::v1;
 

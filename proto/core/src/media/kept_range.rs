@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use super::details::Chapter;
-use crate::library::marks::{Mark, tidy_marks};
 
 /// From the first frame that is kept to the first that is not, in the times of the uncut video.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,18 +42,6 @@ impl KeptRange {
         // The wire has milliseconds, and no two chapters may start together.
         moved.dedup_by_key(|chapter| chapter.start_us / 1_000);
         moved
-    }
-
-    /// What the clip has of these marks.
-    #[must_use]
-    pub fn marks(self, uncut: &[Mark]) -> Vec<Mark> {
-        let moved = |uncut_ms: u64| uncut_ms.min(self.end_ms()).saturating_sub(self.start_ms());
-        let marks = uncut.iter().map(|mark| Mark {
-            start_ms: moved(mark.start_ms),
-            end_ms: moved(mark.end_ms),
-            ..*mark
-        });
-        tidy_marks(marks.collect())
     }
 }
 

@@ -18,10 +18,10 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, NodeId, UploadId, Version, VideoId},
     layout::Scheme,
-    library::{folder::FOLDER_TAG, naming::VideoFacts},
     limit::{CHUNK_BYTES_MAX, SEGMENT_SECONDS},
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
+use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 use vsd_core_cluster::cluster::track_builder::{EncodedPart, GroupData, StoredGroup, TrackBuilder};
 use vsd_core_state::meta::{
     Command, UploadBegin,

@@ -26,10 +26,10 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, Version, VideoId},
     layout::{Layout, Scheme},
-    library::folder::FOLDER_TAG,
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
     media::index::{IndexPage, PAGE_SEGMENTS},
 };
+use vs_library::folder::FOLDER_TAG;
 use vs_wire::v1;
 use vsd_core_cluster::cluster::track_builder::{StoredGroup, TrackBuilder};
 use vsd_core_engine::{

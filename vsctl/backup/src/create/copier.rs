@@ -13,11 +13,11 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
-    library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
     text::sanitize,
 };
+use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{file::TrackSource, names::paths_by_title};

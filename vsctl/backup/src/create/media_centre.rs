@@ -4,7 +4,8 @@
 use std::fs;
 
 use vs_client::read::video::VideoManifest;
-use vs_core::{error::Failure, library::file_names::path_in_series_folder};
+use vs_core::error::Failure;
+use vs_library::file_names::path_in_series_folder;
 use vs_wire::v1;
 use vsctl_transfer::download::{
     nfo::{NfoFile, remove_own_nfo},

@@ -21,7 +21,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
-    library::{artwork::Artwork, naming::VideoFacts},
     limit::ID_PREFIX_MIN,
     manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind},
     media::{
@@ -31,6 +30,7 @@ use vs_core::{
     text::{is_same_text, shell_quote_path},
     unit::DAY_MS,
 };
+use vs_library::{artwork::Artwork, naming::VideoFacts};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::sink::file_error;

@@ -10,12 +10,12 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::{
-        folder::{FOLDER_TAG, FolderPath},
-        naming::{StoredNames, VideoFacts},
-    },
     manifest::POSTER_TRACK,
     text::sanitize,
+};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{StoredNames, VideoFacts},
 };
 use vs_wire::v1;
 use vsctl_base::{calls::set_viewers, context::Context};

@@ -5,7 +5,7 @@ use std::{path::Path, sync::OnceLock};
 
 use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Exit, Failure},
+    error::{ErrorCode, Failure},
     feature::Feature,
     id::NodeId,
     text::{sanitize, shell_quote_path},

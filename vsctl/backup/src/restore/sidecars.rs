@@ -8,10 +8,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     hash::Hash,
-    library::artwork::Artwork,
     manifest::{Track, TrackKind},
     text::sanitize,
 };
+use vs_library::artwork::Artwork;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 

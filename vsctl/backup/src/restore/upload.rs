@@ -3,9 +3,9 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::file_names::portable_name,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
+use vs_library::file_names::portable_name;
 use vs_wire::v1;
 use vsctl_transfer::{
     scan::files::Input,

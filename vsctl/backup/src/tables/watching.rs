@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{marks::Skips, watching::Languages},
     limit::PAGE_ITEMS_MAX,
 };
+use vs_library::{marks::Skips, watching::Languages};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 

@@ -7,6 +7,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize},
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::calls::{fetch_audiences, is_of_earlier_release};
 use vsctl_terminal::app::App;

@@ -5,9 +5,9 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    library::folder::FolderPath,
     text::{sanitize, shell_quote},
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;

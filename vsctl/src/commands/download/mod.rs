@@ -17,12 +17,12 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    library::{
-        file_names::{path_in_series_folder, paths_beside},
-        folder::FOLDER_TAG,
-    },
     manifest::{ORIGINAL_TRACK, Track},
     text::{fold, is_same_text, sanitize},
+};
+use vs_library::{
+    file_names::{path_in_series_folder, paths_beside},
+    folder::FOLDER_TAG,
 };
 use vs_wire::v1;
 use vsctl_base::{calls::all_videos, text::short_id};

@@ -4,9 +4,9 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 use vs_core::{
     hash::Hash,
-    library::folder::FolderPath,
     limit::{PLAYLIST_NAME_CHARS_MAX, TAG_CHARS_MAX},
 };
+use vs_library::folder::FolderPath;
 use vsctl_transfer::scan::sidecars::info_json::is_plain_site;
 
 /// The fields that [`Entry`] needs, as a template of yt-dlp.

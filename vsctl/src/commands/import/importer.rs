@@ -5,9 +5,9 @@ use std::{collections::HashSet, path::Path};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG},
     text::{counted, sanitize},
 };
+use vs_library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG};
 use vs_wire::v1;
 use vsctl_base::ui::{ProgressReporter, ProgressTask};
 use vsctl_terminal::app::App;

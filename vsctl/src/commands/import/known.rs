@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use vs_core::{error::Failure, library::folder::FolderPath};
+use vs_core::error::Failure;
+use vs_library::folder::FolderPath;
 use vsctl_base::calls::sources;
 use vsctl_terminal::app::App;
 

@@ -8,10 +8,8 @@ use std::{
 };
 
 use vs_client::sidecar::encoding::decode;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    library::folder::FolderPath,
-};
+use vs_core::error::{ErrorCode, Failure};
+use vs_library::folder::FolderPath;
 
 const FILE_MIB_MAX: u64 = 64;
 

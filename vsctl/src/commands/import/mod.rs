@@ -22,7 +22,8 @@ use std::{ffi::OsString, path::PathBuf};
 
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{error::Exit, feature::Feature, library::folder::FolderPath};
+use vs_core::{error::Exit, feature::Feature};
+use vs_library::folder::FolderPath;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
 

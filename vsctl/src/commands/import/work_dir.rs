@@ -13,10 +13,8 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 use vs_client::cli::config_file;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    library::folder::FolderPath,
-};
+use vs_core::error::{ErrorCode, Failure};
+use vs_library::folder::FolderPath;
 use vsctl_terminal::app::App;
 
 use super::{entry::Entry, notes::Notes};

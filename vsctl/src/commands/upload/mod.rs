@@ -33,6 +33,8 @@ use vsctl_transfer::{
 
 use crate::completion;
 use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
+use flags::TransferArgs;
+use outcome::UPLOAD_OUTCOMES;
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -3,10 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use vs_core::{
-    library::file_names::{portable_name, safe_name, split_name},
-    manifest::Track,
-};
+use vs_core::manifest::Track;
+use vs_library::file_names::{portable_name, safe_name, split_name};
 use vs_wire::v1;
 
 fn or_id(name: String, id: &str) -> String {
@@ -44,7 +42,8 @@ pub fn paths_by_title(
 mod tests {
     use vs_core::manifest::TrackKind;
 
-    use vs_core::{library::file_names::NAME_BYTES_MAX, manifest::ORIGINAL_TRACK};
+    use vs_core::manifest::ORIGINAL_TRACK;
+    use vs_library::file_names::NAME_BYTES_MAX;
 
     use super::*;
 

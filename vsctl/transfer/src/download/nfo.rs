@@ -6,14 +6,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_core::{
-    error::Failure,
-    hash::Hash,
-    library::{
-        artwork::series_folder,
-        naming::{DATABASES, SERIES_TAG_PREFIX, VideoKind},
-    },
-    subtitles::escape,
+use vs_core::{error::Failure, hash::Hash, subtitles::escape};
+use vs_library::{
+    artwork::series_folder,
+    naming::{DATABASES, SERIES_TAG_PREFIX, VideoKind},
 };
 use vs_wire::v1;
 

@@ -5,9 +5,9 @@ use std::{path::Path, sync::Arc};
 use vs_client::read::{reader::VideoReader, video::VideoManifest};
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::file_names::portable_name,
     manifest::{ORIGINAL_TRACK, Track},
 };
+use vs_library::file_names::portable_name;
 use vs_wire::v1;
 use vsctl_base::{context::Context, text::short_id};
 

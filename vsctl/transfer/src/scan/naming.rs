@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use vs_core::library::{
+use vs_library::{
     folder::FolderPath,
     naming::{
         Naming, StoredNames, VideoFacts, stem_of,

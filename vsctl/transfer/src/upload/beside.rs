@@ -12,10 +12,10 @@ use std::{
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize, shell_quote},
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::{
     calls::{fetch_audiences, is_of_earlier_release},

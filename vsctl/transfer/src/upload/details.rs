@@ -3,17 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use vs_core::{
-    library::{
-        LIVE_PHOTO_TAG,
-        about::About,
-        folder::{FOLDER_TAG, FolderPath},
-        naming::{
-            Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder,
-            year_in,
-        },
-    },
     limit::{TAGS_MAX, TITLE_CHARS_MAX},
     natural::without_case_and_accents,
+};
+use vs_library::{
+    LIVE_PHOTO_TAG,
+    about::About,
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{
+        Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder, year_in,
+    },
 };
 use vs_wire::v1;
 

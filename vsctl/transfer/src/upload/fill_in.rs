@@ -6,10 +6,10 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::{folder::FOLDER_TAG, naming::VideoFacts},
     limit::TAGS_MAX,
     unit::DAY_MS,
 };
+use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 

@@ -62,7 +62,7 @@ pub(crate) struct RetryBudget {
 }
 
 impl RetryBudget {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self { last_progress: Instant::now(), backoff: BACKOFF.first, limit: GIVE_UP_AFTER }
     }
 

@@ -4,11 +4,11 @@ use std::{fmt, str::FromStr};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{folder::FolderPath, naming::VideoFacts},
     limit::{
         DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX,
     },
 };
+use vs_library::{folder::FolderPath, naming::VideoFacts};
 use vs_wire::v1;
 
 /// What to do if the library has the same bytes already.

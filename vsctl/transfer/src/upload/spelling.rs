@@ -1,7 +1,8 @@
 //! Finds out how the library spells the folder of an upload.
 
 use vs_client::rpc;
-use vs_core::{error::ErrorCode, library::folder::FolderPath};
+use vs_core::error::ErrorCode;
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 

@@ -10,7 +10,7 @@ use vsd_core_state::{
         table::{AccountRole, Grant, TlsStage, TokenRecord},
     },
 };
-use vsd_library::{library::describe::viewer_names, testing::TempLibrary};
+use vsd_library::{testing::TempLibrary, videos::describe::viewer_names};
 use vsd_meta::testing::propose_accepted;
 
 use super::*;

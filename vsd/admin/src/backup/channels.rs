@@ -5,9 +5,9 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::meta::{

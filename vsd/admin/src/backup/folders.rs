@@ -3,13 +3,14 @@
 //! Invariant: no account sees a restored video that did not see it before, even if the viewers of
 //! its folder are not restored.
 
-use vs_core::{error::Failure, id::AccountId, library::folder::FolderPath};
+use vs_core::{error::Failure, id::AccountId};
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_core_state::meta::{
     LibraryCommand, View,
     table::{Directory, FolderRules, Principals, VideoAccess},
 };
-use vsd_library::library::describe::viewer_names;
+use vsd_library::videos::describe::viewer_names;
 
 use super::people::IdsByName;
 

@@ -23,9 +23,9 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{AccountId, ClusterId, PrincipalId},
-    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::page_start, system::wall_ms};
 use vsd_core_state::meta::{
@@ -35,7 +35,7 @@ use vsd_core_state::meta::{
         daily_views::{DAYS_KEPT, DailyViews, Day},
     },
 };
-use vsd_library::library::find::find_own_video;
+use vsd_library::videos::find::find_own_video;
 use vsd_meta::Meta;
 
 use self::people::IdsByName;

@@ -10,8 +10,8 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::{AccountId, GroupId, PrincipalId},
-    library::folder::FolderPath,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_core_state::meta::{
     AccessCommand, AccountChanges, Command, MemberChanges, NewLimit, RestoreCommand, View,

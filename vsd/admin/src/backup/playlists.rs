@@ -8,9 +8,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::{PlaylistId, VideoId},
-    library::folder::FolderPath,
     limit::PLAYLIST_VIDEOS_MAX,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::page_start};
 use vsd_core_state::meta::{
@@ -20,7 +20,7 @@ use vsd_core_state::meta::{
         accounts::FIRST_ACCOUNT,
     },
 };
-use vsd_library::library::{
+use vsd_library::videos::{
     describe::viewer_names,
     playlists::{free_name, kind_to_wire},
 };

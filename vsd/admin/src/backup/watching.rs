@@ -3,8 +3,8 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::{marks::Skips, watching::Languages},
 };
+use vs_library::{marks::Skips, watching::Languages};
 use vs_wire::v1;
 use vsd_base::{
     boxed,

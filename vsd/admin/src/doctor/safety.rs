@@ -6,7 +6,7 @@ use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
 use vs_core::{text::counted, unit::human_ago};
 use vs_wire::{WorkStatus, v1};
 use vsd_base::{http::request::name_of, web_address::is_loopback};
-use vsd_core_cluster::catalog::Catalog;
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::table::Role;
 
 use super::health::Health;

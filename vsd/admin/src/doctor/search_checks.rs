@@ -5,7 +5,7 @@ use vs_core::{text::counted, unit::human_bytes};
 use vs_wire::v1::{self, IndexState};
 use vsd_base::config::Config;
 use vsd_core_state::meta::table::SettingName;
-use vsd_library::{encode::whisper::Whisper, library::transcripts::HOW_TO_GET_WHISPER};
+use vsd_library::{encode::whisper::Whisper, videos::transcripts::HOW_TO_GET_WHISPER};
 use vsd_store::storage::key_file::key_file;
 
 use super::check::Check;

@@ -24,7 +24,7 @@ use vsd_core_state::meta::{
     TableError, View,
     table::{AssetState, NodeRecord, Role, SettingName},
 };
-use vsd_meta::meta::{StateRead, cluster_view::disk_usage};
+use vsd_meta::service::{StateRead, cluster_view::disk_usage};
 
 use crate::service::AdminService;
 

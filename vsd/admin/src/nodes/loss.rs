@@ -19,8 +19,8 @@ use vsd_core_state::{
     access::caller::Caller,
     meta::table::{AssetRecord, AssetState},
 };
-use vsd_library::library::replicas::NODE_TIMEOUT;
-use vsd_meta::meta::StateRead;
+use vsd_library::videos::replicas::NODE_TIMEOUT;
+use vsd_meta::service::StateRead;
 
 use crate::service::AdminService;
 

@@ -15,7 +15,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_core_state::meta::table::COMMAND_VERSION;
-use vsd_meta::meta::PeerError;
+use vsd_meta::service::PeerError;
 
 use crate::service::AdminService;
 

@@ -1,7 +1,7 @@
 //! The videos whose redundancy needs attention, as problems of the cluster.
 
 use vs_core::text::counted;
-use vsd_library::library::redundancy::{DAMAGE_ADVICE, LONE_DAMAGE_ADVICE, PolicyContext};
+use vsd_library::videos::redundancy::{DAMAGE_ADVICE, LONE_DAMAGE_ADVICE, PolicyContext};
 
 use super::problems::{Problem, Subject};
 

@@ -7,7 +7,8 @@ use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_base::{boxed, rpc::to_wall_ms, system::wall_ms};
 use vsd_cluster::tier;
-use vsd_core_cluster::{catalog::Catalog, derive::policy::is_deriving_on};
+use vsd_core_catalog::videos::Catalog;
+use vsd_core_cluster::derive::policy::is_deriving_on;
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
@@ -15,7 +16,7 @@ use vsd_core_state::{
         table::{JobKind, JobState, Placed, Scope, SettingName, videos::folder_in},
     },
 };
-use vsd_library::library::describe::{stream_state, video_status};
+use vsd_library::videos::describe::{stream_state, video_status};
 
 use super::{
     backup_problems, backup_schedule,

@@ -5,7 +5,7 @@
 
 use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, text::counted};
 use vs_wire::v1;
-use vsd_core_cluster::catalog::Catalog;
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
     access::visibility::Visibility,
     meta::{TableError, View, table::SettingName},

@@ -7,7 +7,7 @@ use std::{
 
 use vs_core::id::{AssetId, DirId};
 use vs_wire::v1::{self, DiskState};
-use vsd_core_cluster::catalog::Catalog;
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_engine::{
     copies::{
         census::AssetCopies,

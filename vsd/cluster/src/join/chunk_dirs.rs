@@ -35,7 +35,7 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::{
     Meta,
-    meta::{MetaError, StateRead},
+    service::{MetaError, StateRead},
 };
 use vsd_store::storage::{
     directory::{DirLimits, Directory},

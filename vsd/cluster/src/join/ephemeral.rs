@@ -5,7 +5,7 @@ use std::time::Duration;
 use vs_core::{error::Failure, id::NodeId};
 use vsd_base::{boxed, config::Config};
 use vsd_core_state::meta::Command;
-use vsd_meta::{Meta, meta::admission::ephemeral_removed};
+use vsd_meta::{Meta, service::admission::ephemeral_removed};
 
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(3);
 

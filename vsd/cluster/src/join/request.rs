@@ -20,11 +20,11 @@ use vs_wire::v1;
 use vsd_base::{boxed, config::Config};
 use vsd_core_state::meta::table::NodeSpec;
 use vsd_meta::{
-    meta::admission::{JOIN_HINT, token_needed},
     raft::{
         offline::read_incarnation,
         peers::{PeerError, call_addr},
     },
+    service::admission::{JOIN_HINT, token_needed},
     tls::node::NodeTls,
 };
 

@@ -13,7 +13,7 @@ use vsd_core_cluster::journal::{
     writer::JournalWriter,
 };
 use vsd_core_engine::{copies::dirs::DiskId, storage::cipher::KeyRing};
-use vsd_meta::meta::journal::CommittedMetadata;
+use vsd_meta::service::journal::CommittedMetadata;
 use vsd_store::storage::{
     directory::Directory, disk::RealDisk, identity::IDENTITY, topology::DirPlace,
 };

@@ -27,7 +27,7 @@ use vsd_core_cluster::journal::{
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_meta::{
     Meta,
-    meta::{
+    service::{
         journal::CommittedMetadata,
         journal_barrier::{JournalMark, JournalProgress},
     },

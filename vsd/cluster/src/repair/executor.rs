@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core_cluster::repair::{OperatorAction, RepairStatus, Repairer};
 
-use crate::cluster::io::DaemonHost;
+use crate::host::io::DaemonHost;
 
 /// How long an action may wait until the repairer applies it.
 const ACTION_TIMEOUT: Duration = Duration::from_secs(5);

@@ -16,7 +16,7 @@ use vs_wire::{
 use vsd_base::{boxed, system::as_millis};
 use vsd_core_cluster::repair::{ActionTarget, OperatorAction, WorkState};
 use vsd_core_state::meta::table::SettingName;
-use vsd_meta::{Meta, meta::MetaError};
+use vsd_meta::{Meta, service::MetaError};
 
 use super::{
     blockers::{

@@ -29,7 +29,7 @@ use super::{
     snapshot_objects::StoredSnapshot,
     status::{bucket_info, describe_all},
 };
-use crate::cluster::{buckets::find_tier, io::DaemonHost};
+use crate::host::{buckets::find_tier, io::DaemonHost};
 
 impl TierService {
     #[boxed]

@@ -9,10 +9,8 @@ use tokio::{
 use vs_core::{error::Failure, id::NodeId, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};
-use vsd_core_cluster::{
-    catalog::{Catalog, tiers::Amount},
-    tier::policy::{Disks, NodeDisks, Plan, TierPolicy},
-};
+use vsd_core_catalog::videos::{Catalog, tiers::Amount};
+use vsd_core_cluster::tier::policy::{Disks, NodeDisks, Plan, TierPolicy};
 use vsd_core_state::meta::{
     TierCommand, View,
     table::{SettingName, tiers::TierRecord},

@@ -28,7 +28,7 @@ use vsd_core_engine::storage::ChunkKey;
 use vsd_core_state::meta::table::AssetState;
 
 use super::cache::DiskCache;
-use crate::cluster::io::DaemonHost;
+use crate::host::io::DaemonHost;
 
 /// The size of the cache in memory. It joins readers of one chunk, and holds what was read ahead
 /// even if the disk does not.

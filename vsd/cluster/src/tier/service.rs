@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use vsd_meta::Meta;
 
-use crate::cluster::io::DaemonHost;
+use crate::host::io::DaemonHost;
 
 /// Manages the tiers of the cluster. It is cheap to clone.
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use vs_core::error::Failure;
 use vs_wire::v1;
 use vsd_base::metrics::Metrics;
-use vsd_core_cluster::catalog::{Catalog, tiers::Amount};
+use vsd_core_catalog::videos::{Catalog, tiers::Amount};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{

@@ -1,17 +1,14 @@
-//! What a cluster decides from its state: where chunks go, what is repaired or deleted, and what
-//! lists and searches show.
+//! What a cluster decides from its state: where chunks go, and what is repaired or deleted.
 //!
 //! Invariant: no clock, randomness, network, threads or files. They come in as arguments, so that
 //! the daemon, the property tests and the simulator run the same code.
 
-pub mod catalog;
 pub mod cluster;
 pub mod derive;
 pub mod gc;
 pub mod journal;
 pub mod layout;
 pub mod repair;
-pub mod search;
 #[cfg(test)]
-mod state_machine;
+mod state_machine_tests;
 pub mod tier;

@@ -4,9 +4,10 @@
 //! the daemon, the property tests and the simulator run the same code.
 
 pub mod clip;
+pub mod codec;
 pub mod encode;
 pub mod frames;
 pub mod live;
-pub mod playlists;
+pub mod packaging;
 pub mod rtmp;
 pub mod upload;

@@ -13,7 +13,7 @@ use vsd_base::{
         response::json,
     },
 };
-use vsd_library::library::segments::{PlacedChunk, PlacedSegment};
+use vsd_library::videos::segments::{PlacedChunk, PlacedSegment};
 
 use crate::{json::Page, state::Shared};
 

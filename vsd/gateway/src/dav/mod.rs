@@ -11,7 +11,8 @@ use axum::{
 };
 use maud::{DOCTYPE, html};
 use percent_encoding::percent_decode_str;
-use vs_core::{error::Failure, library::folder::FolderPath};
+use vs_core::error::Failure;
+use vs_library::folder::FolderPath;
 use vsd_base::{
     call::Call,
     http::{
@@ -20,7 +21,7 @@ use vsd_base::{
         response::typed,
     },
 };
-use vsd_library::library::files::{Directory, LibraryFile};
+use vsd_library::videos::files::{Directory, LibraryFile};
 
 use crate::{
     original::send_file,

@@ -3,8 +3,9 @@
 use jiff::{Timestamp, fmt::rfc2822::DateTimePrinter};
 use maud::{Markup, html};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use vs_core::{library::folder::FolderPath, text::sanitize};
-use vsd_library::library::files::LibraryFile;
+use vs_core::text::sanitize;
+use vs_library::folder::FolderPath;
+use vsd_library::videos::files::LibraryFile;
 
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 

@@ -3,12 +3,12 @@
 use serde::Serialize;
 use vs_core::{error::Failure, id::VideoId, natural::without_case_and_accents};
 use vsd_base::http::problem::{Reply, invalid};
-use vsd_core_cluster::catalog::{
+use vsd_core_catalog::videos::{
     Direction, Order, ShelfPage,
     listings::Listings,
     selection::{Place, Selection, Sorting},
 };
-use vsd_library::library::selection::VisibleVideo;
+use vsd_library::videos::selection::VisibleVideo;
 
 use crate::{
     items::{

@@ -5,7 +5,7 @@ use vsd_base::http::{
     problem::{Reply, not_found},
     response::{HLS, typed},
 };
-use vsd_core_media::playlists::hls::chosen_playlist;
+use vsd_core_media::packaging::hls::chosen_playlist;
 use vsd_gateway::{
     original::send_original,
     streams::{TrackPath, VTT, send_track_file},

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use vs_core::error::Failure;
 use vsd_base::http::problem::Reply;
-use vsd_core_cluster::catalog::TitleChoices;
+use vsd_core_catalog::videos::TitleChoices;
 
 use crate::{
     items::{

@@ -2,7 +2,7 @@
 
 use axum::{http::header, response::IntoResponse};
 use serde::Serialize;
-use vs_core::library::{
+use vs_library::{
     artwork::{Artwork, PictureRole},
     naming::VideoKind,
 };

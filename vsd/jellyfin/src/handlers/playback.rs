@@ -7,7 +7,8 @@ use bytes::Bytes;
 use futures::stream;
 use serde::Serialize;
 use uuid::Uuid;
-use vs_core::{hash::Hash, library::marks::MarkKind};
+use vs_core::hash::Hash;
+use vs_library::marks::MarkKind;
 use vsd_base::http::{
     problem::{Reply, invalid},
     response::typed,

@@ -1,8 +1,9 @@
 //! The seasons and episodes of a series, and the episodes that come next.
 
-use vs_core::{id::VideoId, library::naming::VideoKind};
+use vs_core::id::VideoId;
+use vs_library::naming::VideoKind;
 use vsd_base::http::problem::Reply;
-use vsd_core_cluster::catalog::{
+use vsd_core_catalog::videos::{
     Entry, ShelfPage,
     listings::Listings,
     selection::{Kinds, Place, Selection},

@@ -1,7 +1,8 @@
 //! The caller's account. No app learns of any other.
 
 use serde::Serialize;
-use vs_core::{error::Failure, library::watching::SUBTITLES_OFF, media::language::LanguageTag};
+use vs_core::{error::Failure, media::language::LanguageTag};
+use vs_library::watching::SUBTITLES_OFF;
 use vsd_base::http::problem::{Reply, not_found};
 
 use crate::{

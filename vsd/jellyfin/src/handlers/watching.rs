@@ -2,7 +2,8 @@
 
 use axum::http::Method;
 use jiff::Timestamp;
-use vs_core::{error::Failure, id::VideoId, library::watching::lookup_ms_max};
+use vs_core::{error::Failure, id::VideoId};
+use vs_library::watching::lookup_ms_max;
 use vs_wire::v1::{self, change_playlist_request::Change};
 use vsd_base::{
     http::problem::{Reply, invalid},

@@ -1,24 +1,20 @@
 //! Describes videos, series, folders and playlists as items, with keys for one log-in.
 
-use vs_core::{
-    error::Failure,
-    library::{
-        about::About,
-        folder::FolderPath,
-        naming::{Naming, VideoKind},
-        watching::{Languages, is_begun},
-    },
-    manifest::TrackKind,
-    natural::without_case_and_accents,
+use vs_core::{error::Failure, manifest::TrackKind, natural::without_case_and_accents};
+use vs_library::{
+    about::About,
+    folder::FolderPath,
+    naming::{Naming, VideoKind},
+    watching::{Languages, is_begun},
 };
 use vs_wire::v1;
 use vsd_access::item_keys::{ItemKeys, Purpose};
-use vsd_core_cluster::catalog::{FolderSummary, SeasonSummary, SeriesSummary};
+use vsd_core_catalog::videos::{FolderSummary, SeasonSummary, SeriesSummary};
 use vsd_core_state::{
     access::caller::TokenHolder,
     recorded::{Recording, RecordingDates},
 };
-use vsd_library::library::selection::{VisibleEntry, VisibleVideo};
+use vsd_library::videos::selection::{VisibleEntry, VisibleVideo};
 
 use super::{
     item::{

@@ -2,16 +2,17 @@
 
 use std::ops::Range;
 
-use vs_core::{error::Failure, id::VideoId, library::naming::VideoKind};
+use vs_core::{error::Failure, id::VideoId};
+use vs_library::naming::VideoKind;
 use vs_wire::v1;
 use vsd_base::boxed;
-use vsd_core_cluster::catalog::{
+use vsd_core_catalog::videos::{
     Entry, Shelf, ShelfPage,
     listings::{History, Listings},
     selection::Selection,
 };
 use vsd_core_state::meta::table::IngestStatus;
-use vsd_library::library::selection::{Picker, VisibleEntry, VisibleVideo, video_of};
+use vsd_library::videos::selection::{Picker, VisibleEntry, VisibleVideo, video_of};
 
 use super::{
     describe::Describer,

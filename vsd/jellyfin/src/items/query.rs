@@ -2,16 +2,11 @@
 
 use std::{collections::HashSet, ops::Range};
 
-use vs_core::{
-    error::Failure,
-    id::VideoId,
-    library::{folder::FolderPath, naming::VideoKind},
-    limit::TITLE_CHARS_MAX,
-    natural::NaturalKey,
-};
+use vs_core::{error::Failure, id::VideoId, limit::TITLE_CHARS_MAX, natural::NaturalKey};
+use vs_library::{folder::FolderPath, naming::VideoKind};
 use vs_wire::v1;
 use vsd_base::{boxed, http::problem::invalid, system::wall_ms};
-use vsd_core_cluster::catalog::{
+use vsd_core_catalog::videos::{
     Direction, Order,
     selection::{Conditions, Kinds, Place, Selection, Sorting},
 };

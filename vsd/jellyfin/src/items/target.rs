@@ -3,12 +3,12 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
-    library::{folder::FolderPath, naming::VideoKind},
     natural::NaturalKey,
 };
+use vs_library::{folder::FolderPath, naming::VideoKind};
 use vsd_base::boxed;
-use vsd_core_cluster::catalog::{Shelf, TitleChoices, TitleFilter, listings::Listings};
-use vsd_library::library::playlists::OpenedPlaylist;
+use vsd_core_catalog::videos::{Shelf, TitleChoices, TitleFilter, listings::Listings};
+use vsd_library::videos::playlists::OpenedPlaylist;
 
 use crate::{
     protocol::ids::{ItemId, Named},

@@ -1,7 +1,8 @@
 //! Chooses between the uploaded file and HLS, and the tracks for HLS.
 
-use vs_core::{error::Failure, library::watching::Languages, media::rendition::Rendition};
-use vsd_core_media::playlists::presentation::{Audience, Presentation, Stream};
+use vs_core::{error::Failure, media::rendition::Rendition};
+use vs_library::watching::Languages;
+use vsd_core_media::packaging::presentation::{Audience, Presentation, Stream};
 
 use super::{
     file::{File, StreamKind},

@@ -2,7 +2,6 @@
 
 use serde::Serialize;
 use vs_core::{
-    library::watching::{Languages, SUBTITLES_OFF},
     manifest::{Track, TrackKind},
     media::{
         details::TrackFlag,
@@ -10,6 +9,7 @@ use vs_core::{
         menu::{audio_rank, best_in_language, forced_subtitles},
     },
 };
+use vs_library::watching::{Languages, SUBTITLES_OFF};
 use vsd_core_media::{live::joined::JoinedFile, upload::file_streams::tracks_of_streams};
 use vsd_core_state::meta::table::{AssetRecord, SourceStream};
 

@@ -4,7 +4,7 @@ use vs_core::{
     manifest::Track,
     media::picture::{Hdr, dolby_vision_5_level},
 };
-use vsd_core_media::playlists::{
+use vsd_core_media::packaging::{
     codec::{Codec, is_interlaced},
     presentation::Stream,
 };

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use vs_core::media::{details::TrackFlag, language::LanguageTag, menu::labels};
-use vsd_library::library::selection::VisibleVideo;
+use vsd_library::videos::selection::VisibleVideo;
 
 use super::{
     choice::{HlsTracks, PlaybackOptions},

@@ -2,17 +2,18 @@
 
 use vs_core::{
     error::Failure,
-    library::{
-        artwork::Artwork,
-        file_names::portable_name,
-        folder::FOLDER_TAG,
-        naming::{VideoFacts, VideoKind},
-    },
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
     subtitles::webvtt,
     unit::DAY_MS,
+};
+use vs_library::{
+    artwork::Artwork,
+    file_names::portable_name,
+    folder::FOLDER_TAG,
+    marks::kept_marks,
+    naming::{VideoFacts, VideoKind},
 };
 use vs_wire::v1;
 use vsd_core_state::{
@@ -24,7 +25,7 @@ use vsd_core_state::{
 };
 
 use super::service::{ClipSource, Clipper};
-use crate::library::{describe::viewer_names, service::Library};
+use crate::videos::{describe::viewer_names, service::Library};
 
 /// All of the upload of a clip but its bytes.
 #[derive(Debug)]
@@ -56,7 +57,7 @@ impl ClipUpload {
             kind: Some(VideoKind::Clip),
             recorded_ms: date_to_keep(&clipper.library, video, asset),
             chapters: plan.kept.chapters(&media.chapters),
-            marks: video.facts.marks.as_deref().map(|marks| plan.kept.marks(marks)),
+            marks: video.facts.marks.as_deref().map(|marks| kept_marks(plan.kept, marks)),
             ..VideoFacts::default()
         };
         let title = title_of(video, &asked.title);

@@ -26,8 +26,8 @@ use super::{
     service::{CLIPS_MAX, ClipSource, Clipper},
 };
 use crate::{
-    library::{find::find_own_video, media::Media},
     upload::begin::upload_id,
+    videos::{find::find_own_video, media::Media},
 };
 
 impl Clipper {

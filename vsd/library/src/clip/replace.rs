@@ -7,12 +7,12 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::VideoId,
-    library::{file_names::portable_name, naming::VideoFacts},
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
     media::{details::TrackFlag, kept_range::KeptRange},
     text::counted,
 };
+use vs_library::{file_names::portable_name, marks::kept_marks, naming::VideoFacts};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::previous_response};
 use vsd_core_state::{
@@ -30,7 +30,7 @@ use super::{
     details::{as_sidecar, date_to_keep, sizes_of, with_suffix},
     service::{ClipSource, Clipper},
 };
-use crate::library::{
+use crate::videos::{
     find::{asset_of, find_own_video},
     media::Media,
 };
@@ -115,7 +115,11 @@ impl Clipper {
         let mut facts = VideoFacts {
             recorded_ms: date_to_keep(&self.library, video, &asset),
             chapters: kept.unwrap_or(whole).chapters(video.chapters(asset.chapters())),
-            marks: video.facts.marks.as_deref().map(|marks| kept.unwrap_or(whole).marks(marks)),
+            marks: video
+                .facts
+                .marks
+                .as_deref()
+                .map(|marks| kept_marks(kept.unwrap_or(whole), marks)),
             ..video.facts.clone()
         };
 

@@ -18,8 +18,8 @@ use vsd_core_state::{
 };
 
 use crate::{
-    library::{media::Media, reader::NodeReader, service::Library},
     upload::sessions::Uploader,
+    videos::{media::Media, reader::NodeReader, service::Library},
 };
 
 /// How many clips a node writes at a time. Each reads as fast as the disks allow.

@@ -18,7 +18,7 @@ use super::{
     details::ClipUpload,
     service::{ClipSource, Clipper},
 };
-use crate::library::{find::asset_of, media::ByteStream};
+use crate::videos::{find::asset_of, media::ByteStream};
 
 impl Clipper {
     /// Returns the new video. What it could not take over is added to `warnings`.

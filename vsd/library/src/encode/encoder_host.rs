@@ -23,7 +23,7 @@ use vsd_core_state::meta::table::{
     Role,
     renditions::{EncoderId, EncoderKind, Encoding},
 };
-use vsd_meta::{Meta, meta::cluster_view::ids_with_role};
+use vsd_meta::{Meta, service::cluster_view::ids_with_role};
 
 use super::trials::{self, Trial};
 use crate::ffmpeg::runner::FfmpegRunner;

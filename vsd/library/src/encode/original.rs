@@ -31,7 +31,7 @@ use crate::{
         loopback::LoopbackFile,
         runner::{Ffmpeg, FfmpegRunner},
     },
-    library::{
+    videos::{
         reader::{NodeReader, OpenVideo},
         service::Library,
     },

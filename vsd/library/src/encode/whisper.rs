@@ -15,7 +15,7 @@ use vsd_core_media::{
 
 use crate::{
     ffmpeg::child::{output_for_input, program_exists},
-    library::transcripts::HOW_TO_GET_WHISPER,
+    videos::transcripts::HOW_TO_GET_WHISPER,
 };
 
 /// Reads standard input, and writes JSON to standard output.

@@ -1,4 +1,4 @@
-//! The gRPC service `Library`, as an adapter over the [library](crate::library).
+//! The gRPC service `Library`, as an adapter over the [library](crate::videos).
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::{library::service::Library, thumbnails::service::Thumbnails};
+use crate::{thumbnails::service::Thumbnails, videos::service::Library};
 
 struct Adapter {
     library: Library,

@@ -1,4 +1,4 @@
-//! The gRPC service `Meta`, as an adapter over the [library](crate::library).
+//! The gRPC service `Meta`, as an adapter over the [library](crate::videos).
 
 use tonic::{Request, service::Routes};
 use vs_core::error::{ErrorCode, Failure};
@@ -16,7 +16,7 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-use crate::library::{
+use crate::videos::{
     change::{Change, Edit},
     service::Library,
 };

@@ -12,8 +12,8 @@ use tonic::service::Routes;
 use vsd_meta::Meta;
 
 use crate::{
-    clip::service::Clipper, library::service::Library, thumbnails::service::Thumbnails,
-    upload::sessions::Uploader,
+    clip::service::Clipper, thumbnails::service::Thumbnails, upload::sessions::Uploader,
+    videos::service::Library,
 };
 
 /// Adds the five services to the routes of the node.

@@ -7,7 +7,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::library::service::Library;
+use crate::videos::service::Library;
 
 struct Adapter {
     library: Library,

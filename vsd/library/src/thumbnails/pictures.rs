@@ -19,7 +19,7 @@ use vs_core::{
 use vsd_base::boxed;
 use vsd_core_media::{
     encode::encoder::Encoder,
-    playlists::{
+    packaging::{
         presentation::Stream,
         retime::Retimer,
         thumbnails::{self, CONTRAST_ENOUGH, Recipe},
@@ -29,7 +29,7 @@ use vsd_core_media::{
 
 use crate::{
     ffmpeg::runner::FfmpegRunner,
-    library::media::{ByteStream, Media},
+    videos::media::{ByteStream, Media},
 };
 
 const PROCESSES_MAX: usize = 2;

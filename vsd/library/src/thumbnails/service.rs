@@ -16,12 +16,12 @@ use vs_core::{
     error::Failure,
     hash::Hash,
     id::{AssetId, VideoId},
-    library::artwork::{Artwork, PictureRole},
     manifest::{POSTER_TRACK, Track, TrackKind},
 };
+use vs_library::artwork::{Artwork, PictureRole};
 use vs_wire::v1;
 use vsd_base::{boxed, metrics::Metrics};
-use vsd_core_media::playlists::{
+use vsd_core_media::packaging::{
     presentation::track_version,
     thumbnails::{BACKDROP_SIDE_MAX, POSTER_REVISION, POSTER_SIDE_MAX},
 };
@@ -35,7 +35,7 @@ use super::{
     files::ThumbnailFiles,
     pictures::{Pictures, no_picture},
 };
-use crate::library::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library};
+use crate::videos::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const WORKER_TIMEOUT: Duration = Duration::from_secs(10);

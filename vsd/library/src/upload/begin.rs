@@ -4,13 +4,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::{UploadId, VideoId},
-    library::naming::VideoFacts,
     limit::TITLE_CHARS_MAX,
     media::rendition::Rendition,
 };
+use vs_library::naming::VideoFacts;
 use vs_wire::v1;
 use vsd_base::rpc::find_account;
-use vsd_cluster::cluster::buckets::find_tier;
+use vsd_cluster::host::buckets::find_tier;
 use vsd_core_cluster::derive::policy::is_deriving_on;
 use vsd_core_media::upload::space;
 use vsd_core_state::{
@@ -23,7 +23,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_meta::meta::cluster_view::disk_usage;
+use vsd_meta::service::cluster_view::disk_usage;
 
 use super::sessions::Uploader;
 

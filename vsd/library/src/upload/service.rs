@@ -25,7 +25,7 @@ use vsd_core_state::{
         table::{AssetState, Role, Scope, UploadPhase, UploadRecord, VideoAccess},
     },
 };
-use vsd_meta::meta::cluster_view::addrs_to_try;
+use vsd_meta::service::cluster_view::addrs_to_try;
 
 use super::{
     begin::{access_of, begin_command, check_can_begin, invalid, upload_id},

@@ -32,7 +32,7 @@ use vsd_cluster::DaemonHost;
 use vsd_core_cluster::derive::received::ReceivedFile;
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::{
-    playlists::presentation::Presentation,
+    packaging::presentation::Presentation,
     upload::{
         head_start::HeadStart,
         host::ProcessingStage,

@@ -1,6 +1,6 @@
 //! Subtitles and posters as clients send them.
 
-use vs_core::library::artwork::Artwork;
+use vs_library::artwork::Artwork;
 use vs_wire::v1;
 use vsd_core_media::upload::sidecar::Sidecar;
 

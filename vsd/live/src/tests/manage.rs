@@ -4,7 +4,7 @@ use vs_core::error::ErrorCode;
 use vs_wire::v1::{StreamAction, StreamState};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::IngestStatus;
-use vsd_library::library::find::asset_of;
+use vsd_library::videos::find::asset_of;
 
 use super::studio::{Studio, TAKE_MS, WEDDING, assert_refused, creation};
 

@@ -10,12 +10,15 @@ use tokio::{
 use tokio_util::task::AbortOnDropHandle;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::{StreamAction, StreamState};
-use vsd_core_media::frames::{Frame, FrameKind, Input};
+use vsd_core_media::{
+    codec::audio::{parse_aac, silent_frame},
+    frames::{Frame, FrameKind, Input},
+};
 use vsd_core_state::{
     meta::{AccountChanges, table::AccountRole},
     stream_format::AudioFormat,
 };
-use vsd_library::library::change::Change;
+use vsd_library::videos::change::Change;
 
 use super::studio::{Studio, TAKE_MS, TIMEOUT, WEDDING, assert_refused, pictures, take};
 use crate::{publication::Publication, rtmp};
@@ -90,13 +93,13 @@ async fn audio_that_comes_late_is_recorded() {
 
     // Within two seconds it sets the format, and later it finds a track of silence.
     assert_eq!(after_pictures(19, &AudioFormat::Opus).await, Some(AudioFormat::Opus));
-    let stereo = AudioFormat::parse_aac(&[0x11, 0x90]).expect("it is valid");
+    let stereo = parse_aac(&[0x11, 0x90]).expect("it is valid");
     assert_eq!(after_pictures(35, &stereo).await, Some(stereo));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_publisher_that_has_lost_its_first_keyframe_is_waited_for() {
-    let audio = Frame::audio(0, AudioFormat::Opus.silent_frame());
+    let audio = Frame::audio(0, silent_frame(&AudioFormat::Opus));
     let picture = Frame { kind: FrameKind::Delta, ..audio.clone() };
     let twelve_seconds = [picture, audio].into_iter().cycle().take(1_200).map(Input::Frame);
 

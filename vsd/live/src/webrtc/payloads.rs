@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use vsd_core_state::stream_format::nal;
+use vsd_core_media::codec::nal;
 
 /// The longest payload. With the headers of RTP and SRTP, a datagram then fits into the smallest
 /// packet of IPv6.

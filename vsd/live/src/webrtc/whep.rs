@@ -22,7 +22,7 @@ use vsd_core_media::{
     live::item::Item,
 };
 use vsd_core_state::access::caller::Caller;
-use vsd_library::library::find::find_playable;
+use vsd_library::videos::find::find_playable;
 
 use super::{
     payloads,

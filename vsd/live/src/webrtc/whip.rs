@@ -10,8 +10,11 @@ use str0m::{
 };
 use vs_core::error::Failure;
 use vsd_base::boxed;
-use vsd_core_media::frames::{Frame, FrameKind, Input};
-use vsd_core_state::stream_format::{AudioFormat, VideoFormat, nal};
+use vsd_core_media::{
+    codec::{nal, video::of_h264_units},
+    frames::{Frame, FrameKind, Input},
+};
+use vsd_core_state::stream_format::AudioFormat;
 
 use super::peer::Peer;
 use crate::publication::Publication;
@@ -124,7 +127,7 @@ impl Tracks {
 
         // Pictures before the first keyframe are not recorded, but show that the publisher has video.
         let is_passed_on = !self.needs_keyframe || !self.has_had_keyframe;
-        let mut inputs = Vec::from_iter(VideoFormat::of_h264_units(&units).map(Input::Video));
+        let mut inputs = Vec::from_iter(of_h264_units(&units).map(Input::Video));
         if is_passed_on && !units.is_empty() {
             let kind = if is_key { FrameKind::Key } else { FrameKind::Delta };
             inputs.push(Input::Frame(Frame {

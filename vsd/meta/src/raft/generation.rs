@@ -31,7 +31,7 @@ use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use vs_core::{codec, hash::Hasher, id::AssetId, sync::lock};
 use vsd_base::opaque_debug;
-use vsd_core_cluster::catalog::Catalog;
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::{
     AssetChanges, Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response,
 };

@@ -7,7 +7,7 @@ use serde::{Deserialize, de::IgnoredAny};
 use serde_json::{Value, json};
 use vs_core::id::VideoId;
 use vsd_base::config::SearchConfig;
-use vsd_core_cluster::search::query::{Clause, Field, NEAR_WORDS, Term};
+use vsd_core_catalog::search::query::{Clause, Field, NEAR_WORDS, Term};
 
 use crate::engine::{Batch, Checkpoint, pack};
 

@@ -14,7 +14,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_base::{config::SearchConfig, system::wall_ms};
-use vsd_core_cluster::search::query::Clause;
+use vsd_core_catalog::search::query::Clause;
 
 use super::{
     bodies::{

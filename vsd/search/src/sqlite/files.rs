@@ -19,7 +19,7 @@ use vs_core::{
     id::VideoId,
     sync::lock,
 };
-use vsd_core_cluster::search::query::Clause;
+use vsd_core_catalog::search::query::Clause;
 
 use super::statements;
 use crate::engine::{Batch, Candidates, Checkpoint, Engine, Generation, IndexSize, no_index};

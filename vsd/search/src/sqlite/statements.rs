@@ -6,7 +6,7 @@
 use rusqlite::{Connection, Error, OptionalExtension, Result, Row, params, types::FromSqlError};
 use uuid::Uuid;
 use vs_core::{codec, id::VideoId};
-use vsd_core_cluster::search::{
+use vsd_core_catalog::search::{
     document::Document,
     query::{Clause, Field, NEAR_WORDS, Term},
 };

@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use vs_wire::v1::{self, IndexState};
-use vsd_library::library::change::Change;
+use vsd_library::videos::change::Change;
 
 use super::support::{TempSearch, anybody, titles, typed, wait_until};
 

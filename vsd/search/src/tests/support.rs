@@ -9,10 +9,10 @@ use std::{
 use vs_core::{
     error::Failure,
     id::{Ballot, VideoId},
-    library::folder::FOLDER_TAG,
     manifest::ORIGINAL_TRACK,
     media::details::Chapter,
 };
+use vs_library::folder::FOLDER_TAG;
 use vs_wire::v1::{self, entry::Item};
 use vsd_base::{boxed, call::Call};
 use vsd_cluster::testing::call_of;
@@ -25,8 +25,8 @@ use vsd_core_state::{
     testing as fixture,
 };
 use vsd_library::{
-    library::change::{Change, Edit},
     testing::TempLibrary,
+    videos::change::{Change, Edit},
 };
 use vsd_meta::testing::propose_accepted;
 

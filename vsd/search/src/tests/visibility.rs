@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use vs_core::{
     hash::Hash,
     id::{AccountId, PrincipalId, VideoId},
-    library::folder::FolderPath,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::boxed;
 use vsd_core_state::{

@@ -18,8 +18,8 @@ use vsd_core_state::{
 };
 use vsd_meta::{
     Meta,
-    meta::meta_node::{MetaOptions, OpenMode},
     raft::elections::RAFT_HEARTBEAT_INTERVAL,
+    service::meta_node::{MetaOptions, OpenMode},
 };
 use vsd_store::storage::identity::DirOwner;
 

@@ -6,11 +6,11 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    library::{
-        folder::{FOLDER_TAG, FolderPath},
-        naming::VideoFacts,
-    },
     text::{sanitize, shell_quote},
+};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::VideoFacts,
 };
 use vs_wire::v1;
 use vsctl_base::text::short_id;

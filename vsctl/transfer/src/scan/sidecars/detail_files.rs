@@ -7,7 +7,7 @@ use std::{
 };
 
 use vs_client::sidecar::encoding::decode;
-use vs_core::library::naming::VideoKind;
+use vs_library::naming::VideoKind;
 
 use super::{
     pictures::has_one_film,

@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use vs_client::sidecar::{SUBTITLE_FOLDERS, is_text_subtitles};
-use vs_core::{library::artwork::Artwork, subtitles::file_name::SubtitleName, text::fold};
+use vs_core::{subtitles::file_name::SubtitleName, text::fold};
+use vs_library::artwork::Artwork;
 
 use super::{
     listing::{Listing, Listings, THEME_PREFIX, videos},

@@ -9,12 +9,12 @@ use jiff::{civil::Date, tz::TimeZone};
 use serde::Deserialize;
 use serde_json::Value;
 use vs_core::{
-    library::{
-        CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG,
-        marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
-    },
     limit::{CHAPTERS_MAX, DESCRIPTION_CHARS_MAX, TAG_CHARS_MAX, TITLE_CHARS_MAX},
     media::details::{Chapter, caption},
+};
+use vs_library::{
+    CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+    marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
 };
 
 use super::detail_files::{one_line, read_with};

@@ -3,12 +3,10 @@
 use std::path::Path;
 
 use roxmltree::{Document, Node};
-use vs_core::{
-    library::{
-        about::{About, Actor, NAME_CHARS_MAX, NAMES_MAX, RATING_TENTHS_MAX},
-        naming::{DATABASES, NUMBER_MAX},
-    },
-    limit::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX},
+use vs_core::limit::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX};
+use vs_library::{
+    about::{About, Actor, NAME_CHARS_MAX, NAMES_MAX, RATING_TENTHS_MAX},
+    naming::{DATABASES, NUMBER_MAX},
 };
 
 use super::detail_files::{one_line, read_with};

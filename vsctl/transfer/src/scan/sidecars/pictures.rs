@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_core::library::{artwork::Artwork, naming::VideoKind};
+use vs_library::{artwork::Artwork, naming::VideoKind};
 
 use super::{
     listing::{Listing, Listings, THEME_PREFIX},

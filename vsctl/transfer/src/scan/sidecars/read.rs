@@ -5,11 +5,11 @@ use std::{fs::File, io::Read, path::Path};
 use encoding_rs::Encoding;
 use vs_client::sidecar::{ReadSidecar, convert, subtitle_name};
 use vs_core::{
-    library::artwork::Artwork,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     subtitles::file_name::SubtitleName,
     text::fold,
 };
+use vs_library::artwork::Artwork;
 
 use super::find::SidecarFile;
 

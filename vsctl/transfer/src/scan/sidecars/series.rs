@@ -2,10 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use vs_core::{
-    library::naming::{Naming, VideoKind, season_of_folder},
-    text::fold,
-};
+use vs_core::text::fold;
+use vs_library::naming::{Naming, VideoKind, season_of_folder};
 
 pub(crate) const SERIES_NFO: &str = "tvshow.nfo";
 /// An episode is at most so many folders deep: `Coast/Season 1/Coast.S01E01.1080p/FILE`.

@@ -19,8 +19,7 @@ use std::{
 
 use vs_core::{backoff::Backoff, id::AssetId};
 
-/// How long moves go on after a repair failed, and how long a task counts as failed the first time.
-/// Longest time that a task counts as failed.
+/// How long a task counts as failed. The first delay is also how long moves go on after a repair failed.
 const BACKOFF: Backoff =
     Backoff { first: Duration::from_secs(60), max: Duration::from_secs(3_600) };
 /// Failures in memory; with more of them all tasks count as new.

@@ -9,7 +9,7 @@ use vs_core::{
     unit::format_position,
 };
 
-use crate::playlists::presentation::{Audience, Presentation, Stream};
+use crate::packaging::presentation::{Audience, Presentation, Stream};
 
 /// Times are named in milliseconds, so a keyframe that is earlier by less than one is at the start.
 const ROUNDING_US: u64 = 999;

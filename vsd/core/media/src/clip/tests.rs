@@ -13,7 +13,7 @@ use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
 use super::{movie::Movie, plan::ClipPlan, reader::ClipReader};
 use crate::{
     frames::{Frame, FrameKind, mp4},
-    playlists::{
+    packaging::{
         pieces::Boundary,
         presentation::{Presentation, Stream},
     },

@@ -12,7 +12,7 @@ use vsd_core_cluster::cluster::NodeHost;
 
 use super::new_track::NewTrack;
 use crate::{
-    playlists::retime::Retimer,
+    packaging::retime::Retimer,
     upload::{ffmpeg_args::FfmpegVersion, host::Program, stored_part::StoredPart},
 };
 

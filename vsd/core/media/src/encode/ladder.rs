@@ -7,7 +7,7 @@ use vs_core::media::{
     rendition::{LADDER, Rendition},
 };
 
-use crate::playlists::presentation::{Audience, Presentation, Stream};
+use crate::packaging::presentation::{Audience, Presentation, Stream};
 
 /// The lines of the smallest frame of 16:9, upright or not, that holds a picture: 1920x800 has
 /// 1080.

@@ -22,7 +22,7 @@ use vsd_core_state::meta::{
 };
 
 use crate::{
-    playlists::presentation::Presentation,
+    packaging::presentation::Presentation,
     upload::{
         host::{TrackHost, UploadEvent},
         sidecar::{Sidecar, sidecar_tracks},

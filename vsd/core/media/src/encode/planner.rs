@@ -24,7 +24,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{ladder::missing_renditions, transcript::transcript_of};
-use crate::playlists::presentation::Presentation;
+use crate::packaging::presentation::Presentation;
 
 /// Assets that are looked at between two pauses.
 const SCAN_ASSETS: u32 = 20;

@@ -11,7 +11,7 @@ use vsd_core_state::meta::table::{AssetRecord, SourceInfo};
 
 use super::ladder::missing_renditions;
 use crate::{
-    playlists::{
+    packaging::{
         codec::Codec,
         pieces::Boundary,
         presentation::{Presentation, Stream},

@@ -23,7 +23,7 @@ use super::{
     new_track::NewTrack,
 };
 use crate::{
-    playlists::presentation::Audience,
+    packaging::presentation::Audience,
     upload::{host::Program, writer::ChunkedSegment},
 };
 

@@ -2,9 +2,10 @@
 
 use bytes::{Buf, Bytes, BytesMut};
 use vs_core::error::Failure;
-use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat, nal};
+use vsd_core_state::stream_format::{AudioFormat, VideoCodec};
 
 use super::frame::{Frame, FrameKind, Input, unsupported};
+use crate::codec::{audio::parse_aac, nal, video::parse_video_config};
 
 pub const AUDIO_TAG: u8 = 8;
 pub const VIDEO_TAG: u8 = 9;
@@ -63,7 +64,7 @@ fn unknown_audio() -> Failure {
 }
 
 fn aac_format(config: &[u8]) -> Result<AudioFormat, Failure> {
-    AudioFormat::parse_aac(config).ok_or_else(|| {
+    parse_aac(config).ok_or_else(|| {
         unsupported("the AAC has an unusual profile, rate or layout").hint("send stereo at 48 kHz")
     })
 }
@@ -105,7 +106,7 @@ fn parse_video(time_us: u64, mut body: Bytes) -> Result<Option<Input>, Failure> 
     let delay_us = delay_us.ok_or_else(|| unsupported("a frame has an impossible time"))?;
 
     match content {
-        CONFIG => match VideoFormat::parse(codec, &body) {
+        CONFIG => match parse_video_config(codec, &body) {
             Some(format) => Ok(Some(Input::Video(format))),
             None => Err(unsupported(
                 "the header of the video is damaged, or its picture is larger than 8K",

@@ -8,6 +8,7 @@ use vs_core::media::boxes::find;
 use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
 
 use super::frame::{Frame, FrameKind};
+use crate::codec::audio::samples_in;
 
 pub(super) const VIDEO_TRACK: u32 = 1;
 const AUDIO_TRACK: u32 = 2;
@@ -198,7 +199,7 @@ pub fn video_fragment(frames: &[Frame], end_us: u64) -> Vec<u8> {
 
 /// A fragment of audio frames that follow each other without a gap.
 pub fn audio_fragment(frames: &[Frame], format: &AudioFormat) -> Vec<u8> {
-    let durations = frames.iter().map(|frame| format.samples_in(&frame.data));
+    let durations = frames.iter().map(|frame| samples_in(format, &frame.data));
     fragment(AUDIO_TRACK, format.rate(), frames, durations)
 }
 

@@ -4,9 +4,12 @@ use bytes::Bytes;
 use vsd_core_state::stream_format::AudioFormat;
 
 use super::item::Item;
-use crate::frames::{
-    Frame,
-    mp4::{to_ticks, to_us},
+use crate::{
+    codec::audio::{samples_in, silent_frame},
+    frames::{
+        Frame,
+        mp4::{to_ticks, to_us},
+    },
 };
 
 /// How far the audio may drift from its timestamps before a frame is dropped or silence is added.
@@ -24,7 +27,7 @@ pub(super) struct AudioGrid {
 impl AudioGrid {
     pub(super) fn new(format: AudioFormat, start_us: u64) -> Self {
         Self {
-            silence: format.silent_frame(),
+            silence: silent_frame(&format),
             end_samples: to_ticks(start_us, format.rate()),
             format,
             is_in_step: false,
@@ -68,11 +71,11 @@ impl AudioGrid {
 
     fn append(&mut self, data: Bytes, items: &mut Vec<Item>) {
         let time_us = self.end_us();
-        self.end_samples += u64::from(self.format.samples_in(&data));
+        self.end_samples += u64::from(samples_in(&self.format, &data));
         items.push(Item::Frame(Frame::audio(time_us, data)));
     }
 
     fn length_us(&self, frame: &[u8]) -> u64 {
-        to_us(self.format.samples_in(frame).into(), self.format.rate())
+        to_us(samples_in(&self.format, frame).into(), self.format.rate())
     }
 }

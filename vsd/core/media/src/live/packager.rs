@@ -6,9 +6,12 @@ use bytes::Bytes;
 use vsd_core_state::stream_format::AudioFormat;
 
 use super::item::{Item, Unit};
-use crate::frames::{
-    Frame, FrameKind,
-    mp4::{self, to_ticks, to_us},
+use crate::{
+    codec::audio::samples_in,
+    frames::{
+        Frame, FrameKind,
+        mp4::{self, to_ticks, to_us},
+    },
 };
 
 /// A fragment of the video, followed by one of the audio.
@@ -69,7 +72,7 @@ impl Packager {
         let mut audio_us = None;
         if let Some((format, last)) = self.audio_format.as_ref().zip(audio.last()) {
             let end =
-                to_ticks(last.time_us, format.rate()) + u64::from(format.samples_in(&last.data));
+                to_ticks(last.time_us, format.rate()) + u64::from(samples_in(format, &last.data));
             audio_fragment = mp4::audio_fragment(&audio, format);
             audio_us = Some(audio[0].time_us..to_us(end, format.rate()));
         }

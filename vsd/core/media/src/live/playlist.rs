@@ -10,7 +10,7 @@ use super::{
     tracks::empty_tracks,
     window::{LiveSegment, Place, Window},
 };
-use crate::playlists::codec::Codec;
+use crate::packaging::codec::Codec;
 
 const HEAD: &str = "#EXTM3U\n#EXT-X-VERSION:9\n";
 /// The least target durations for a keyframe every 2 s, and for the 250 frames that encoders leave by

@@ -13,13 +13,16 @@ use super::{
     sequencer::{PART_US_MAX, Sequencer, TrackTimes},
     window::{Place, SegmentSource, Window},
 };
-use crate::frames::{Frame, FrameKind};
+use crate::{
+    codec::audio::silent_frame,
+    frames::{Frame, FrameKind},
+};
 
 const SECOND_US: u64 = 1_000_000;
 
 fn frame(kind: FrameKind, time_us: u64) -> Frame {
     let data = if kind == FrameKind::Audio {
-        AudioFormat::Opus.silent_frame()
+        silent_frame(&AudioFormat::Opus)
     } else {
         Bytes::from("picture")
     };

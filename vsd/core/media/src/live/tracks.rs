@@ -8,7 +8,7 @@ use vsd_core_state::stream_format::{AudioFormat, Format, VideoCodec, VideoFormat
 
 use crate::{
     frames::{mp4, unsupported},
-    playlists::codec::H264_BROWSER_PROFILES,
+    packaging::codec::H264_BROWSER_PROFILES,
 };
 
 pub(super) const VIDEO_TRACK: &str = "v0";

@@ -6,11 +6,11 @@
 use vs_core::{
     error::Failure,
     hash::Hash,
-    library::artwork::Artwork,
     limit::SIDECARS_MAX,
     manifest::{Track, TrackKind},
     media::picture::poster_codec,
 };
+use vs_library::artwork::Artwork;
 use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_state::meta::table::AssetRecord;
 

@@ -4,11 +4,11 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::artwork::Artwork,
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{POSTER_TRACK, Track, TrackKind},
     media::{details::TrackDetails, picture::poster_codec},
 };
+use vs_library::artwork::Artwork;
 
 use super::probe::language_code;
 

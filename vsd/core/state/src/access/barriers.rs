@@ -1,6 +1,6 @@
 //! The rules of folders that keep one caller out, in a form that a list can ask for every video.
 
-use vs_core::library::folder::FolderPath;
+use vs_library::folder::FolderPath;
 
 use crate::meta::table::FolderRule;
 

@@ -10,10 +10,8 @@
 
 use std::collections::HashSet;
 
-use vs_core::{
-    id::{AccountId, ChannelId, PlaylistId, VideoId},
-    library::folder::FolderPath,
-};
+use vs_core::id::{AccountId, ChannelId, PlaylistId, VideoId};
+use vs_library::folder::FolderPath;
 
 use super::{
     barriers::Barriers,

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use vs_core::{hash::Hash, id::AccountId, library::folder::FolderPath};
+use vs_core::{hash::Hash, id::AccountId};
+use vs_library::folder::FolderPath;
 
 use super::{caller::TokenHolder, visibility::Visibility};
 use crate::meta::{

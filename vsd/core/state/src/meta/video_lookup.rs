@@ -2,10 +2,10 @@
 
 use vs_core::{
     id::VideoId,
-    library::naming::episode_label_in,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     text::fold,
 };
+use vs_library::naming::episode_label_in;
 
 use super::{
     table::videos::{self, ByFileName, ByTitle, VideoRecord, Videos},

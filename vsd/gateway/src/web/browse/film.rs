@@ -7,11 +7,8 @@ use axum::{
     response::{IntoResponse, Redirect},
 };
 use maud::{Markup, html};
-use vs_core::{
-    library::{naming::VideoKind, watching::is_begun},
-    natural::NaturalKey,
-    unit::format_length,
-};
+use vs_core::{natural::NaturalKey, unit::format_length};
+use vs_library::{naming::VideoKind, watching::is_begun};
 use vs_wire::v1::{self, Consistency, Shelf, VideoStatus};
 use vsd_base::{
     call::Call,

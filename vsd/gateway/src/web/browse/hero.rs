@@ -1,7 +1,7 @@
 //! What the pages of a film and of a series share: backdrop, poster, plot, buttons and cast.
 
 use maud::{Markup, html};
-use vs_core::library::artwork::PictureRole;
+use vs_library::artwork::PictureRole;
 use vs_wire::v1;
 use vsd_base::call::Call;
 

@@ -4,7 +4,7 @@ use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::library::folder::FolderPath;
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, Shelf};
 use vsd_base::{
     call::Call,

@@ -1,10 +1,8 @@
 //! The page of a series.
 
 use maud::{Markup, html};
-use vs_core::{
-    error::Failure,
-    library::{folder::FolderPath, naming::season_of_folder, watching::is_begun},
-};
+use vs_core::error::Failure;
+use vs_library::{folder::FolderPath, naming::season_of_folder, watching::is_begun};
 use vs_wire::v1::{self, Consistency, Shelf};
 use vsd_base::{call::Call, http::problem::Reply};
 

@@ -4,7 +4,8 @@ use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::{error::ErrorCode, library::folder::FolderPath, text::counted};
+use vs_core::{error::ErrorCode, text::counted};
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{
     call::Call,

@@ -7,7 +7,7 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::library::{artwork::PictureRole, naming::VideoKind};
+use vs_library::{artwork::PictureRole, naming::VideoKind};
 use vs_wire::v1::{self, Consistency, entry::Item};
 use vsd_base::{
     call::Call,

@@ -11,15 +11,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::{
-        artwork::Artwork,
-        folder::{FOLDER_TAG, FolderPath},
-        naming::{NUMBER_MAX, VideoFacts, VideoKind},
-    },
     manifest::{POSTER_TRACK, TrackKind},
     media::menu::labels,
 };
 use vs_json::{filter::parse_time_ms, video::tag_text};
+use vs_library::{
+    artwork::Artwork,
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{NUMBER_MAX, VideoFacts, VideoKind},
+};
 use vs_wire::v1::{self, Consistency};
 use vsd_access::video_edit::NewViewers;
 use vsd_base::{
@@ -27,7 +27,7 @@ use vsd_base::{
     http::{problem::Reply, request::InPath},
 };
 use vsd_core_state::meta::table::groups::GROUP_PREFIX;
-use vsd_library::library::change::{Change, Edit};
+use vsd_library::videos::change::{Change, Edit};
 
 use super::{
     audience::{Audience, audience_fields},

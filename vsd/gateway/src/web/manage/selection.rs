@@ -9,17 +9,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
     text::counted,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, Consistency, VideoStatus};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
 };
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
-use vsd_library::library::change::{Change, Edit};
+use vsd_library::videos::change::{Change, Edit};
 
 use super::{edit::own_video, folder::folder_field, playlists, share};
 use crate::{

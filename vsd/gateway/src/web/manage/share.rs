@@ -12,11 +12,11 @@ use serde::Deserialize;
 use vs_core::{
     embed::FrameSite,
     error::{ErrorCode, Failure},
-    library::folder::FolderPath,
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX},
     text::counted,
     unit::{format_length, human_ago},
 };
+use vs_library::folder::FolderPath;
 use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},

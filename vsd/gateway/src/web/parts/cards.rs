@@ -1,12 +1,8 @@
 //! The cards of films, series, clips, folders and playlists, and how a list of them is laid out.
 
 use maud::{Markup, html};
-use vs_core::{
-    id::PlaylistId,
-    library::{artwork::PictureRole, folder::FolderPath, naming::VideoKind, watching::is_begun},
-    text::counted,
-    unit::format_length,
-};
+use vs_core::{id::PlaylistId, text::counted, unit::format_length};
+use vs_library::{artwork::PictureRole, folder::FolderPath, naming::VideoKind, watching::is_begun};
 use vs_wire::v1::{self, VideoStatus, entry::Item};
 use vsd_base::call::Call;
 

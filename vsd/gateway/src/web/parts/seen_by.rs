@@ -1,7 +1,8 @@
 //! Shows who sees a video, or the videos of a folder.
 
 use maud::{Markup, html};
-use vs_core::{library::folder::FolderPath, text::counted};
+use vs_core::text::counted;
+use vs_library::folder::FolderPath;
 use vs_wire::v1;
 
 /// The most lines about the videos of one folder.

@@ -1,6 +1,6 @@
 //! What pages call episodes, seasons and films.
 
-use vs_core::library::naming::episode_label;
+use vs_library::naming::episode_label;
 use vs_wire::v1;
 
 use super::words::{DAY, date};

@@ -2,10 +2,8 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::{
-    id::PlaylistId,
-    library::{artwork::PictureRole, folder::FolderPath},
-};
+use vs_core::id::PlaylistId;
+use vs_library::{artwork::PictureRole, folder::FolderPath};
 use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::Grant};
 

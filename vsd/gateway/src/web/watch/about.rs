@@ -2,12 +2,12 @@
 
 use maud::{Markup, html};
 use vs_core::{
-    library::{folder::FOLDER_TAG, naming::VideoKind},
     manifest::TrackKind,
     text::counted,
     unit::{format_length, human_bytes},
 };
 use vs_json::video::tag_text;
+use vs_library::{folder::FOLDER_TAG, naming::VideoKind};
 use vs_wire::v1::{self, VideoStatus};
 use vsd_base::call::Call;
 use vsd_core_state::access::routes::Need;

@@ -17,9 +17,9 @@ use serde::Deserialize;
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
-    library::naming::VideoKind,
     unit::format_length,
 };
+use vs_library::naming::VideoKind;
 use vs_wire::v1::{self, VideoStatus};
 use vsd_base::{
     call::Call,
@@ -28,7 +28,7 @@ use vsd_base::{
         request::{InPath, Params},
     },
 };
-use vsd_library::library::change::{Change, Edit};
+use vsd_library::videos::change::{Change, Edit};
 
 use super::parts::{
     forms::Fields,

@@ -2,18 +2,16 @@
 
 use maud::{Markup, html};
 use serde::Serialize;
-use vs_core::{
-    library::{
-        artwork::PictureRole,
-        marks::{MarkKind, Skips},
-        naming::VideoKind,
-        watching::{Languages, is_begun, lookup_ms_max},
-    },
-    unit::format_length,
+use vs_core::unit::format_length;
+use vs_library::{
+    artwork::PictureRole,
+    marks::{MarkKind, Skips},
+    naming::VideoKind,
+    watching::{Languages, is_begun, lookup_ms_max},
 };
 use vs_wire::v1;
 use vsd_base::call::Call;
-use vsd_core_media::playlists::presentation::{Audience, Presentation};
+use vsd_core_media::packaging::presentation::{Audience, Presentation};
 
 use crate::web::parts::urls;
 

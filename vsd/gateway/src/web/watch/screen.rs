@@ -5,7 +5,7 @@ use vs_core::{error::Failure, state::NodeState};
 use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::Role;
-use vsd_meta::meta::cluster_view::addrs_with_role;
+use vsd_meta::service::cluster_view::addrs_with_role;
 
 use super::{
     about::{About, WatchQueue},

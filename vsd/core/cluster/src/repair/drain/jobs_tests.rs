@@ -16,7 +16,7 @@ use vsd_core_state::{
 };
 
 use super::*;
-use crate::state_machine::node_goals::{command_of, node_job_snapshot};
+use crate::state_machine_tests::node_goals::{command_of, node_job_snapshot};
 
 #[derive(Clone, Debug)]
 enum Act {

@@ -73,7 +73,7 @@ proptest! {
                         let Some(at) = tried_at.get(&other.no) else {
                             return Err(TestCaseError::fail(format!("{other:?} was not tried, and {task:?} runs")));
                         };
-                        prop_assert!(now - *at <= RETRY_AFTER_MAX + PASS_MAX);
+                        prop_assert!(now - *at <= BACKOFF.max + PASS_MAX);
                         prop_assert!(*at > started_at || waiting.len() > LIST_MAX / 4, "it could be tried at once");
                     }
                 }

@@ -14,6 +14,7 @@ use super::{
     plan::{FRAME_SAMPLES, Plan, SAMPLE_RATE},
 };
 use crate::{
+    codec::audio::silent_frame,
     frames::{
         Frame,
         mp4::{self, audio_fragment, to_us},
@@ -116,7 +117,7 @@ impl<'a> AudioCutter<'a> {
 
     fn fill_until(&mut self, place: u64) {
         while self.next_place() < place {
-            self.append(self.format.silent_frame());
+            self.append(silent_frame(&self.format));
         }
     }
 

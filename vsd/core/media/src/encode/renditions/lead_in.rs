@@ -12,9 +12,9 @@ use vs_core::{
         mp4::{Fragment, Header, Mp4Piece, Splitter},
     },
 };
-use vsd_core_state::stream_format::nal::is_disposable_hevc;
 
 use crate::{
+    codec::nal::is_disposable_hevc,
     encode::encoder::invalid,
     frames::mp4::{TimedSample, timed_video_fragment, to_ticks},
 };

@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
 use super::{audio, h264, plan::Plan};
 use crate::{
     encode::ladder::{full_size_for, missing_renditions, useful_steps},
-    playlists::{
+    packaging::{
         codec::Codec,
         pieces::Piece,
         presentation::{Audience, Presentation, Stream, Unfinished, rendition_version},

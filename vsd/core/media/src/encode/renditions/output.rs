@@ -13,7 +13,7 @@ use vs_core::{
 };
 use vsd_core_state::stream_format::{VideoCodec, VideoFormat};
 
-use crate::encode::encoder::invalid;
+use crate::{codec::video::parse_video_config, encode::encoder::invalid};
 
 /// Added to all times, since MP4 has no negative ones.
 const OFFSET_S: i64 = 10;
@@ -74,5 +74,5 @@ impl FrameReader {
 /// The parameter sets in an init segment of H.264.
 pub(super) fn video_format(init: &[u8]) -> Option<VideoFormat> {
     let config = find_in_visual_entry(find(find(init, b"moov")?, b"trak")?, b"avcC")?;
-    VideoFormat::parse(VideoCodec::H264, config)
+    parse_video_config(VideoCodec::H264, config)
 }

@@ -17,7 +17,7 @@ use vs_core::{
 use crate::{
     encode::ladder::{lines_of, source_of},
     frames::mp4::{to_ticks, to_us},
-    playlists::{
+    packaging::{
         pieces::Boundary,
         presentation::{Presentation, Stream},
     },

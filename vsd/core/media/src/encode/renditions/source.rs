@@ -19,7 +19,7 @@ use vsd_core_cluster::cluster::{
 use vsd_core_state::meta::{View, table::AssetRecord};
 
 use super::{audio::SOURCE_MARGIN_US, lead_in::LeadIn, plan::Plan};
-use crate::playlists::retime::Retimer;
+use crate::packaging::retime::Retimer;
 
 /// The track that a rendition is made of.
 pub(crate) struct Source<'a, N> {

@@ -18,7 +18,7 @@ use vsd_core_state::meta::{
 };
 
 use super::{plan::Plan, queue::Queue};
-use crate::{encode::blockers::waits_for_tier, playlists::presentation::Presentation};
+use crate::{encode::blockers::waits_for_tier, packaging::presentation::Presentation};
 
 /// A rendition that a viewer or a job needs pieces of.
 #[derive(Debug)]

@@ -30,7 +30,7 @@ use super::{
 };
 use crate::{
     frames::mp4::to_us,
-    playlists::{
+    packaging::{
         pieces::Boundary,
         presentation::{Audience, Presentation, Stream},
     },

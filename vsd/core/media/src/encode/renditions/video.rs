@@ -14,6 +14,7 @@ use super::{
     plan::Plan,
 };
 use crate::{
+    codec::video::self_contained,
     encode::encoder::invalid,
     frames::mp4::{TimedSample, delayed_video_init, timed_video_fragment},
     upload::segment::SEGMENT_BYTES_MAX,
@@ -100,7 +101,7 @@ impl Pictures {
         let format = video_format(init).unwrap_or_else(|| self.format.clone());
         let mut frames = self.frames.clone();
         for key in frames.iter_mut().filter(|frame| frame.is_key) {
-            key.data = self.format.self_contained(key.data.clone());
+            key.data = self_contained(&self.format, key.data.clone());
         }
 
         let span = plan.start_ticks(self.no)..plan.start_ticks(self.no + 1);

@@ -5,7 +5,8 @@
 //! are, and a decoder may begin at any keyframe.
 
 use bytes::{BufMut, Bytes};
-use vsd_core_state::stream_format::{
+
+use crate::codec::{
     bits::Bits,
     nal::{hevc_type, join_with_lengths, split_at_lengths},
 };

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use vs_core::{hash::Hash, id::AccountId, library::folder::FolderPath, limit::TAG_CHARS_MAX};
+use vs_core::{hash::Hash, id::AccountId, limit::TAG_CHARS_MAX};
+use vs_library::folder::FolderPath;
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 use vs_core::{
     event_type::EventType,
     id::{AccountId, AssetId, ChannelId, DirId, GroupId, JobId, NodeId, PlaylistId, VideoId},
-    library::folder::FOLDER_TAG,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
 };
+use vs_library::folder::FOLDER_TAG;
 
 use crate::meta::{
     kv::{TableError, Txn},

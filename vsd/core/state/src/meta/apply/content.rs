@@ -4,7 +4,8 @@
 //! - Nothing is lost: the former content is in the trash afterwards, with all its details and messages.
 //! - Nothing leads from the id of the video, and so from its links, to the former content.
 
-use vs_core::{feature::Feature, library::naming::VideoFacts};
+use vs_core::feature::Feature;
+use vs_library::naming::VideoFacts;
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},

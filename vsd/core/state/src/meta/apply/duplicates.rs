@@ -5,9 +5,9 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{AssetId, VideoId},
-    library::folder::FOLDER_TAG,
     limit::TAGS_MAX,
 };
+use vs_library::folder::FOLDER_TAG;
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{

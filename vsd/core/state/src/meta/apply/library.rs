@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use vs_core::{
     id::{AccountId, UploadId, VideoId},
-    library::folder::{FOLDER_TAG, FolderPath},
     limit::{PAGE_ITEMS_MAX, TAG_CHARS_MAX},
 };
+use vs_library::folder::{FOLDER_TAG, FolderPath};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},

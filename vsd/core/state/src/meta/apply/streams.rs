@@ -5,9 +5,9 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, VideoId},
-    library::naming::VideoFacts,
     limit::DESCRIPTION_CHARS_MAX,
 };
+use vs_library::naming::VideoFacts;
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},

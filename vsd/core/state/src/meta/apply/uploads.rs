@@ -8,9 +8,9 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version},
     layout::Scheme,
-    library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, SLOT_NODES_MAX, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
 };
+use vs_library::naming::VideoFacts;
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use vs_core::{
     feature::Feature,
     id::{AccountId, VideoId},
-    library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
+use vs_library::naming::VideoFacts;
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},

@@ -1,12 +1,9 @@
 //! Positions, languages and skips of viewers. They are no events, and change no revision.
 
 use vs_core::{
-    feature::Feature,
-    id::VideoId,
-    library::{marks::Skips, watching::Languages},
-    limit::CAPTION_CHARS_MAX,
-    media::kept_range::KeptRange,
+    feature::Feature, id::VideoId, limit::CAPTION_CHARS_MAX, media::kept_range::KeptRange,
 };
+use vs_library::{marks::Skips, watching::Languages};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{

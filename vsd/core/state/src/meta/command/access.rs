@@ -7,8 +7,8 @@ use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{AccountId, GroupId, NodeId, VideoId},
-    library::folder::FolderPath,
 };
+use vs_library::folder::FolderPath;
 
 use crate::meta::table::{
     accounts::{AccountRole, ExternalId, Principals},

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
     id::{AccountId, VideoId},
-    library::folder::FolderPath,
 };
+use vs_library::folder::FolderPath;
 
 use crate::meta::table::{ChannelRecord, chats::ChatMode};
 

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, UploadId, VideoId},
-    library::{folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages},
     media::kept_range::KeptRange,
 };
+use vs_library::{folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages};
 
 use crate::meta::table::{
     accounts::Principals,

@@ -26,7 +26,6 @@ use vs_core::{
         VideoId,
     },
     layout::{DesiredState, Layout, Scheme},
-    library::{artwork::Artwork, naming::VideoFacts},
     manifest::{Track, TrackKind},
     media::{
         details::{TrackDetails, TrackFlag},
@@ -34,6 +33,7 @@ use vs_core::{
         transcript::Transcript,
     },
 };
+use vs_library::{artwork::Artwork, naming::VideoFacts};
 
 use super::{
     command::{

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AccountId, GroupId, PrincipalId, UploadId},
-    library::folder::FolderPath,
     text::fold,
 };
+use vs_library::folder::FolderPath;
 
 use crate::meta::{
     table_def::{TableDef, load},

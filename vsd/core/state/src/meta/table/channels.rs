@@ -8,8 +8,8 @@ use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{ChannelId, VideoId},
-    library::folder::{FOLDER_TAG, FolderPath},
 };
+use vs_library::folder::{FOLDER_TAG, FolderPath};
 
 use super::{
     accounts::VideoAccess,

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, PrincipalId},
-    library::folder::{FOLDER_TAG, FolderPath},
     text::fold,
 };
+use vs_library::folder::{FOLDER_TAG, FolderPath};
 
 use super::{
     accounts::{AccountRecord, Principals, VideoAccess},

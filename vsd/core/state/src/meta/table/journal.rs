@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     event_type::EventType,
     id::{AccountId, ChannelId, GroupId, INCARNATION_BIT, JobId, NodeId, PlaylistId, VideoId},
-    library::{folder::FolderPath, naming::VideoFacts},
     manifest::TrackKind,
 };
+use vs_library::{folder::FolderPath, naming::VideoFacts};
 
 use super::{
     accounts::{AccountRole, VideoAccess},

@@ -4,11 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use vs_core::{
-    hash::Hash,
-    id::VideoId,
-    library::{SOURCE_ID_TAG, SOURCE_TAG, folder::FolderPath},
-};
+use vs_core::{hash::Hash, id::VideoId};
+use vs_library::{SOURCE_ID_TAG, SOURCE_TAG, folder::FolderPath};
 
 use super::{accounts::VideoAccess, verdict::Placed, videos::VideoRecord};
 use crate::meta::{

@@ -8,8 +8,8 @@ use vs_core::{
     embed::FrameSite,
     hash::Hash,
     id::{AccountId, ChannelId, PlaylistId, VideoId},
-    library::folder::FolderPath,
 };
+use vs_library::folder::FolderPath;
 
 use super::accounts::Scope;
 use crate::meta::{

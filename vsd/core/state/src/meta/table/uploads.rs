@@ -7,8 +7,8 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, TierId, UploadId, Version, VideoId},
     layout::Scheme,
-    library::naming::VideoFacts,
 };
+use vs_library::naming::VideoFacts;
 
 use super::{accounts::VideoAccess, clock::ClusterTime, rejection::Reason};
 use crate::meta::{

@@ -3,10 +3,8 @@
 //! Invariant: the viewers of a video, those of its folders and the limit of an account only narrow.
 //! None of them lets anybody past another.
 
-use vs_core::{
-    id::{PrincipalId, VideoId},
-    library::folder::FolderPath,
-};
+use vs_core::id::{PrincipalId, VideoId};
+use vs_library::folder::FolderPath;
 
 use super::{
     accounts::{AccountRecord, AccountRole, VideoAccess},

@@ -7,12 +7,12 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{AssetId, InvalidId, VideoId},
-    library::{
-        folder::{FOLDER_TAG, FolderPath},
-        marks::{Mark, marks_of_chapters},
-        naming::{Naming, StoredNames, VideoFacts},
-    },
     media::details::Chapter,
+};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    marks::{Mark, marks_of_chapters},
+    naming::{Naming, StoredNames, VideoFacts},
 };
 
 use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};

@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     id::{AccountId, VideoId},
-    library::{marks::Skips, watching::Languages},
     limit::PAGE_ITEMS_MAX,
 };
+use vs_library::{marks::Skips, watching::Languages};
 
 use super::accounts::{AccountRecord, FIRST_ACCOUNT};
 use crate::meta::{

@@ -6,8 +6,8 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{ChannelId, NodeId, VideoId},
-    library::folder::{FOLDER_TAG, FolderPath},
 };
+use vs_library::folder::{FOLDER_TAG, FolderPath};
 
 use super::{
     access::{account, secured},

@@ -1,6 +1,7 @@
 //! Command version 20: videos that are trimmed, or get another file.
 
-use vs_core::{error::ErrorCode, library::naming::VideoFacts, media::kept_range::KeptRange};
+use vs_core::{error::ErrorCode, media::kept_range::KeptRange};
+use vs_library::naming::VideoFacts;
 
 use crate::{
     meta::{

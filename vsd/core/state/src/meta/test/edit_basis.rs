@@ -1,6 +1,7 @@
 //! Command version 17: edits that a node has decided on its own state.
 
-use vs_core::{hash::Hash, library::folder::FolderPath};
+use vs_core::hash::Hash;
+use vs_library::folder::FolderPath;
 
 use super::access::{account, secured};
 use crate::{

@@ -7,9 +7,9 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{GroupId, PrincipalId},
-    library::folder::FolderPath,
     random::SplitMix64,
 };
+use vs_library::folder::FolderPath;
 
 use super::{
     access::{account, secured},

@@ -2,12 +2,12 @@
 
 use vs_core::{
     id::{AssetId, Ballot, Version},
-    library::{
-        about::{About, Actor},
-        naming::{VideoFacts, VideoKind},
-    },
     manifest::{Track, TrackKind},
     media::details::Chapter,
+};
+use vs_library::{
+    about::{About, Actor},
+    naming::{VideoFacts, VideoKind},
 };
 
 use crate::{

@@ -1,9 +1,7 @@
 //! Command version 10: folders, the facts of videos, positions, and invitations.
 
-use vs_core::{
-    hash::Hash,
-    library::{folder::FolderPath, naming::VideoFacts, watching::Languages},
-};
+use vs_core::hash::Hash;
+use vs_library::{folder::FolderPath, naming::VideoFacts, watching::Languages};
 
 use super::access::{account, secured};
 use crate::{

@@ -7,13 +7,13 @@ use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{PlaylistId, VideoId},
-    library::{
-        SOURCE_ID_TAG, SOURCE_TAG,
-        folder::FolderPath,
-        marks::{Mark, MarkKind},
-        naming::VideoFacts,
-    },
     limit::PLAYLIST_VIDEOS_MAX,
+};
+use vs_library::{
+    SOURCE_ID_TAG, SOURCE_TAG,
+    folder::FolderPath,
+    marks::{Mark, MarkKind},
+    naming::VideoFacts,
 };
 
 use super::access::{account, secured};

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use vs_core::{
     error::ErrorCode,
     id::{AssetId, Ballot, NodeId, Version},
-    library::folder::FOLDER_TAG,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
+use vs_library::folder::FOLDER_TAG;
 
 use super::tiers::{OBJECT, TIER, access};
 use crate::{

@@ -1,0 +1,228 @@
+//! What was said of a video, by a person or by a file beside it.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX, TITLE_CHARS_MAX},
+    media::details::Chapter,
+};
+
+use crate::{
+    about::About,
+    folder::FolderPath,
+    marks::{Mark, check_marks},
+};
+
+/// The greatest season, episode or year.
+pub const NUMBER_MAX: u32 = 9_999;
+
+/// What a video is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VideoKind {
+    Film,
+    Episode,
+    /// Anything else, such as a family's recording or a lecture.
+    #[default]
+    Clip,
+    /// A trailer, a sample or the like, which belongs to a film or a series.
+    Extra,
+}
+
+impl VideoKind {
+    pub const ALL: [Self; 4] = [Self::Film, Self::Episode, Self::Clip, Self::Extra];
+
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Film => "film",
+            Self::Episode => "episode",
+            Self::Clip => "clip",
+            Self::Extra => "extra",
+        }
+    }
+
+    /// # Errors
+    /// When it is not the name of a kind.
+    pub fn parse(name: &str) -> Result<Self, Failure> {
+        Self::ALL.into_iter().find(|kind| kind.as_str() == name).ok_or_else(|| {
+            Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is no kind of video"))
+                .because("the kinds are film, episode, clip and extra")
+        })
+    }
+}
+
+/// What was said of a video. It counts more than what its name suggests.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct VideoFacts {
+    /// The folder that the file came from, or that the video was first moved out of.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub source_folder: Option<FolderPath>,
+    /// The stored title was chosen, even though it may look like one from the path.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_title_set: bool,
+    /// Empty for a video that only looks like an episode.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub series: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub season: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub episode: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub year: Option<u32>,
+    /// Wall time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recorded_ms: Option<u64>,
+
+    // These need command version 19.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kind: Option<VideoKind>,
+    /// Empty for a video that only looks like an edition.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edition: Option<String>,
+    /// The name of the film or the series that an extra belongs to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub extra_of: Option<String>,
+    /// The name that its file was given after the upload. It is read in place of the first one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub renamed_to: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about: Option<Box<About>>,
+    /// Each episode has its own copy, so whoever sees an episode sees it, and nobody else.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about_series: Option<Box<About>>,
+    /// Fallback chapters, which are used if the video file has none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub chapters: Vec<Chapter>,
+
+    // These need command version 20.
+    /// The wall time at which the video was last trimmed or got another file. It tells a restore which
+    /// content a backup has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaced_ms: Option<u64>,
+    /// The most viewers that it has had at one time as a stream. It is set when that ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub peak_viewers: Option<u64>,
+
+    /// Explicit skip marks, which override those derived from the chapters. This needs command version 21.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub marks: Option<Vec<Mark>>,
+}
+
+impl VideoFacts {
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Returns only the facts that a cluster can store before `Feature::Kinds`.
+    #[must_use]
+    pub fn before_kinds(&self) -> Self {
+        Self {
+            source_folder: self.source_folder.clone(),
+            is_title_set: self.is_title_set,
+            series: self.series.clone(),
+            season: self.season,
+            episode: self.episode,
+            year: self.year,
+            recorded_ms: self.recorded_ms,
+            ..Self::default()
+        }
+    }
+
+    /// Whether it has any of the others.
+    #[must_use]
+    pub fn needs_kinds(&self) -> bool {
+        *self != self.before_kinds()
+    }
+
+    /// Returns a copy without the large fields, on which a video's name does not depend.
+    #[must_use]
+    pub fn for_naming(&self) -> Self {
+        Self { about: None, about_series: None, chapters: Vec::new(), marks: None, ..self.clone() }
+    }
+
+    /// The details of the video, and those of its series.
+    pub fn all_about(&self) -> impl Iterator<Item = &About> {
+        self.about.as_deref().into_iter().chain(self.about_series.as_deref())
+    }
+
+    /// # Errors
+    /// When a number, a text or a list is above its limit, or the name of the series is only spaces.
+    pub fn check(&self) -> Result<(), Failure> {
+        self.all_about().try_for_each(About::check)?;
+        check_marks(self.marks.as_deref().unwrap_or_default())?;
+
+        let is_longer = |text: &String, chars_max| text.chars().nth(chars_max).is_some();
+        let mut names = [&self.edition, &self.extra_of, &self.renamed_to].into_iter().flatten();
+        let what = if self.season.max(self.episode).max(self.year) > Some(NUMBER_MAX) {
+            format!("a season, an episode or a year is at most {NUMBER_MAX}")
+        } else if self.series.iter().any(|name| !name.is_empty() && name.trim().is_empty()) {
+            "the name of the series is blank".to_owned()
+        } else if names.any(|name| is_longer(name, TITLE_CHARS_MAX)) {
+            format!("an edition or a name has at most {TITLE_CHARS_MAX} characters")
+        } else if self.chapters.len() > CHAPTERS_MAX
+            || self.chapters.iter().any(|chapter| is_longer(&chapter.title, CAPTION_CHARS_MAX))
+        {
+            format!("a video has at most {CHAPTERS_MAX} chapters of {CAPTION_CHARS_MAX} characters")
+        } else if !self.chapters.is_sorted_by(|a, b| a.start_us < b.start_us) {
+            "the chapters are not in the order of their starts".to_owned()
+        } else {
+            return Ok(());
+        };
+        Err(Failure::new(ErrorCode::Invalid, what))
+    }
+
+    /// Whether it has a fact that needs `Feature::Channels`.
+    #[must_use]
+    pub fn needs_channels(&self) -> bool {
+        self.replaced_ms.or(self.peak_viewers).is_some()
+    }
+
+    /// Removes the facts that need `Feature::Channels`.
+    #[must_use]
+    pub fn before_channels(self) -> Self {
+        Self { replaced_ms: None, peak_viewers: None, ..self }
+    }
+
+    /// Keeps a video a clip that gets its first file name, which might look like that of an episode or
+    /// a film.
+    pub fn ignore_new_file_name(&mut self) {
+        let is_episode = self.series.is_some() || self.season.or(self.episode).is_some();
+        if !is_episode {
+            self.kind.get_or_insert(VideoKind::Clip);
+        }
+    }
+
+    /// Notes the folder that a video leaves, which may have told its show.
+    pub fn remember_folder(&mut self, left: FolderPath) {
+        if !left.is_top() {
+            self.source_folder.get_or_insert(left);
+        }
+    }
+
+    /// Fills in the unset facts from `others`.
+    #[must_use]
+    pub fn or(self, others: Self) -> Self {
+        Self {
+            source_folder: self.source_folder.or(others.source_folder),
+            is_title_set: self.is_title_set || others.is_title_set,
+            series: self.series.or(others.series),
+            season: self.season.or(others.season),
+            episode: self.episode.or(others.episode),
+            year: self.year.or(others.year),
+            recorded_ms: self.recorded_ms.or(others.recorded_ms),
+            kind: self.kind.or(others.kind),
+            edition: self.edition.or(others.edition),
+            extra_of: self.extra_of.or(others.extra_of),
+            renamed_to: self.renamed_to.or(others.renamed_to),
+            about: self.about.or(others.about),
+            about_series: self.about_series.or(others.about_series),
+            chapters: if self.chapters.is_empty() { others.chapters } else { self.chapters },
+            replaced_ms: self.replaced_ms.or(others.replaced_ms),
+            peak_viewers: self.peak_viewers.or(others.peak_viewers),
+            marks: self.marks.or(others.marks),
+        }
+    }
+}

@@ -1,0 +1,432 @@
+//! Builds the catalog, and keeps it up to date.
+//!
+//! Invariant: after [`Catalog::update`] with every key that has changed, it equals one that is
+//! built anew.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::{Bound, RangeBounds},
+};
+
+use vs_core::{
+    id::{AssetId, UploadId, VideoId},
+    manifest::{POSTER_TRACK, TrackKind},
+    text::fold,
+};
+use vs_library::{folder::FolderPath, naming::episode_label_in};
+use vsd_core_cluster::{
+    derive::policy::shrinkable_bytes,
+    repair::{margin::spare_members, scheme_policy::SchemeFacts},
+};
+use vsd_core_state::{
+    access::visibility::Visibility,
+    meta::{
+        LayoutCache, TableError, View,
+        table::{
+            AssetRecord, AssetState, ClusterTime, IngestStatus, ListPosition, UploadRecord,
+            VideoRecord, assets::Assets, uploads::Uploads, videos::Videos,
+        },
+        table_def::{TableDef, id_of},
+    },
+    recorded::Recording,
+};
+
+use super::{
+    copy_index::CopyIndex,
+    limit_index::LimitIndex,
+    searchable::WordMatcher,
+    title_index::TitleIndex,
+    video::{AgeKey, VideoSummary},
+};
+
+/// Looking a video up takes longer than passing it in a scan, so a limited account that may see more
+/// videos than this is served by a scan.
+const LOOKED_UP_MAX: usize = 10_000;
+
+/// Summaries of all videos and live assets, and the ids of open uploads.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Catalog {
+    videos: BTreeMap<AgeKey, VideoSummary>,
+    ages: BTreeMap<VideoId, AgeKey>,
+    limit_index: LimitIndex,
+    pub(super) copy_index: CopyIndex,
+    pub(super) titles: TitleIndex,
+    assets: BTreeMap<AssetId, AssetRow>,
+    trash: BTreeSet<(ClusterTime, VideoId)>,
+    open_uploads: BTreeSet<UploadId>,
+}
+
+/// The summary comes from the record of the asset, and the usage from those of its videos. They may
+/// be updated in any order.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct AssetRow {
+    summary: Option<AssetSummary>,
+    usage: AssetUsage,
+}
+
+/// A live asset.
+#[derive(Debug, PartialEq, Eq)]
+pub struct AssetSummary {
+    pub status: IngestStatus,
+    pub facts: SchemeFacts,
+    pub uploaded_bytes: u64,
+    pub logical_bytes: u64,
+    pub physical_bytes: u64,
+    /// The part of `logical_bytes` that is stored only for the original.
+    pub original_bytes: u64,
+    /// About how much of `physical_bytes` comes back when its original is derived.
+    pub shrinkable_bytes: u64,
+    pub is_damaged: bool,
+    pub is_misplaced: bool,
+    /// The losses of nodes that it survives if every member is in its place. `None` in a tier.
+    pub spare_members: Option<u8>,
+    pub(super) stored_tracks: u16,
+    /// Present if it is in a tier, or the policy has sent it to one.
+    pub(super) tiering: Option<Box<Tiering>>,
+    pub(super) has_picture: bool,
+    /// In a frame of its first video track.
+    pub(super) pixels: u32,
+    /// The known languages of the asset's audio tracks.
+    pub(super) languages: Box<[String]>,
+    pub duration_ms: u64,
+    /// By the tags of its container.
+    pub(super) recorded: Option<Recording>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Tiering {
+    pub(super) bytes: u64,
+    pub(super) objects: u64,
+    pub(super) has_lost_object: bool,
+    pub(super) written_index: u64,
+    pub(super) sent_ms: Option<u64>,
+}
+
+impl Tiering {
+    fn of(asset: &AssetRecord) -> Option<Self> {
+        let tiering = Self {
+            bytes: asset.tiered_bytes(),
+            objects: asset.object_count(),
+            has_lost_object: asset.lost_object.is_some(),
+            written_index: asset.objects.written_index,
+            sent_ms: asset.assignment.map(|assignment| assignment.at_ms),
+        };
+        (tiering != Self::default()).then_some(tiering)
+    }
+}
+
+/// The videos of an asset.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct AssetUsage {
+    pub listed: u32,
+    pub trashed: u32,
+    pub views: u64,
+}
+
+impl AssetUsage {
+    fn add(&mut self, video: &VideoSummary) {
+        *self.count_of(video) += 1;
+        self.views = self.views.wrapping_add(video.views);
+    }
+
+    fn remove(&mut self, video: &VideoSummary) {
+        *self.count_of(video) -= 1;
+        self.views = self.views.wrapping_sub(video.views);
+    }
+
+    fn count_of(&mut self, video: &VideoSummary) -> &mut u32 {
+        if video.trashed_at.is_some() { &mut self.trashed } else { &mut self.listed }
+    }
+}
+
+#[allow(
+    clippy::missing_errors_doc,
+    reason = "it fails when the tables cannot be read, and only then"
+)]
+impl Catalog {
+    /// Whether a change of this key of the state concerns it.
+    #[must_use]
+    pub fn depends_on(key: &[u8]) -> bool {
+        matches!(key, [Videos::TAG | Assets::TAG | Uploads::TAG, ..])
+    }
+
+    /// Reads all assets, videos and uploads.
+    pub fn build(view: &View<'_>, layouts: &LayoutCache) -> Result<Self, TableError> {
+        let mut catalog = Self::default();
+        view.for_each::<Assets>(|asset| catalog.set_asset(asset.id, Some(asset), view, layouts))?;
+        catalog.read_videos(view)?;
+        view.for_each::<Uploads>(|upload| {
+            catalog.set_upload(upload.id, Some(upload));
+            Ok(())
+        })?;
+
+        // Inserting one by one has left the nodes of the tree half empty. Collecting packs them.
+        catalog.assets = catalog.assets.into_iter().collect();
+        Ok(catalog)
+    }
+
+    /// The summaries are made in the order in which lists go through them. Their texts then lie in
+    /// that order in memory too, which saves each list a cache miss for every video.
+    fn read_videos(&mut self, view: &View<'_>) -> Result<(), TableError> {
+        let mut ages = Vec::new();
+        view.for_each::<Videos>(|video| {
+            ages.push(video.position().key());
+            Ok(())
+        })?;
+        self.ages = ages.iter().map(|age @ (.., id)| (*id, *age)).collect();
+        ages.sort_unstable();
+
+        let mut videos = Vec::with_capacity(ages.len());
+        for age @ (.., id) in ages {
+            videos.extend(view.video(id)?.map(|record| (age, self.count_in(&record))));
+        }
+        self.videos = videos.into_iter().collect();
+        Ok(())
+    }
+
+    /// Reads the record under a key again.
+    pub fn update(
+        &mut self,
+        key: &[u8],
+        view: &View<'_>,
+        layouts: &LayoutCache,
+    ) -> Result<(), TableError> {
+        match key {
+            [Videos::TAG, ..] => {
+                let id = id_of::<Videos>(key)?;
+                self.set_video(id, view.video(id)?.as_ref());
+            }
+            [Assets::TAG, ..] => {
+                let id = id_of::<Assets>(key)?;
+                self.set_asset(id, view.asset(id)?.as_ref(), view, layouts)?;
+            }
+            [Uploads::TAG, ..] => {
+                let id = id_of::<Uploads>(key)?;
+                self.set_upload(id, view.upload(id)?.as_ref());
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// The videos with all these words that a caller sees, newest first.
+    pub fn search<'a>(
+        &'a self,
+        words: &[String],
+        visibility: &'a Visibility,
+        after: Option<ListPosition>,
+    ) -> impl Iterator<Item = &'a VideoSummary> {
+        let wanted = WordMatcher::new(words.iter().map(|word| fold(word)).collect());
+        self.candidates(visibility, after)
+            .filter(move |video| video.text.has(&wanted) && visibility.sees_placed(video.placed()))
+    }
+
+    /// The videos of which a title or the name of the file may be `name`, in any case.
+    #[must_use]
+    pub fn named_alike(&self, name: &str) -> Vec<VideoId> {
+        let name = fold(name);
+        let first_line = name.split('\n').next().unwrap_or_default().to_owned();
+
+        // The former title of an episode has only its number in common with all that it is called now.
+        let label = episode_label_in(&name).map(str::to_owned);
+        let is_episode = label.is_some();
+        let wanted = WordMatcher::new(vec![label.unwrap_or(name)]);
+
+        let is_alike = |video: &&VideoSummary| {
+            let mut lines = video.text.as_str().split('\n');
+            video.text.has(&wanted) && (is_episode || lines.any(|it| it.starts_with(&first_line)))
+        };
+        self.videos().filter(is_alike).map(|video| video.id).collect()
+    }
+
+    /// The videos that are directly in a folder or in one below it, newest first within each.
+    pub(super) fn by_folder<'a>(
+        &'a self,
+        top: &FolderPath,
+    ) -> impl Iterator<Item = (&'a FolderPath, impl DoubleEndedIterator<Item = &'a VideoSummary>)>
+    {
+        let summaries =
+            |ages: &'a BTreeSet<AgeKey>| ages.iter().filter_map(|age| self.videos.get(age));
+        self.limit_index.within(top).map(move |(folder, ages)| (folder, summaries(ages)))
+    }
+
+    /// All videos, newest first, including those in the trash.
+    pub fn videos(&self) -> impl DoubleEndedIterator<Item = &VideoSummary> {
+        self.videos.values()
+    }
+
+    /// Lists candidates after `after`, newest first. May skip videos that a limited account cannot
+    /// see, but the caller must still check visibility.
+    pub(super) fn candidates(
+        &self,
+        visibility: &Visibility,
+        after: Option<ListPosition>,
+    ) -> impl DoubleEndedIterator<Item = &VideoSummary> + use<'_> {
+        let wanted =
+            (after.map_or(Bound::Unbounded, |it| Bound::Excluded(it.key())), Bound::Unbounded);
+        let account = visibility.limited_account();
+        let few = account.and_then(|account| self.limit_index.candidates(account, LOOKED_UP_MAX));
+
+        let all = few.is_none().then(|| self.videos.range(wanted).map(|(_, video)| video));
+        let few = few.into_iter().flatten().filter(move |age| wanted.contains(age));
+        few.filter_map(|age| self.videos.get(&age)).chain(all.into_iter().flatten())
+    }
+
+    /// How many videos that are not in the trash were uploaded after this wall time.
+    #[must_use]
+    pub fn added_after(&self, wall_ms: u64) -> usize {
+        self.videos()
+            .filter(|video| video.created_ms > wall_ms && video.trashed_at.is_none())
+            .count()
+    }
+
+    pub fn video(&self, id: VideoId) -> Option<&VideoSummary> {
+        self.videos.get(self.ages.get(&id)?)
+    }
+
+    pub(super) fn video_of_age(&self, age: &AgeKey) -> Option<&VideoSummary> {
+        self.videos.get(age)
+    }
+
+    /// The summary of an asset, if it is live.
+    #[must_use]
+    pub fn asset(&self, id: AssetId) -> Option<&AssetSummary> {
+        self.assets.get(&id)?.summary.as_ref()
+    }
+
+    /// All live assets, in the order of their ids.
+    pub fn assets(&self) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
+        self.assets.iter().filter_map(|(id, row)| Some((*id, row.summary.as_ref()?, row.usage)))
+    }
+
+    /// Lists live assets with a usage that counts only the videos visible to the caller, so that no
+    /// total reveals a private video.
+    pub fn assets_seen(
+        &self,
+        visibility: &Visibility,
+    ) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
+        let mut reduced = BTreeMap::new();
+        if !visibility.sees_everything() {
+            for hidden in self.videos().filter(|video| !visibility.sees_placed(video.placed())) {
+                let Some(row) = self.assets.get(&hidden.asset) else { continue };
+                reduced.entry(hidden.asset).or_insert(row.usage).remove(hidden);
+            }
+        }
+
+        self.assets().filter_map(move |(id, asset, usage)| match reduced.get(&id) {
+            Some(seen) => (seen.listed + seen.trashed > 0).then_some((id, asset, *seen)),
+            None => Some((id, asset, usage)),
+        })
+    }
+
+    /// The latest time at which a video that is in the trash was moved there.
+    #[must_use]
+    pub fn last_trashed_at(&self) -> Option<ClusterTime> {
+        self.trash.last().map(|(at, _)| *at)
+    }
+
+    /// The records of the open uploads, without reading those of the many that have ended.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn open_upload_records(&self, view: &View<'_>) -> Result<Vec<UploadRecord>, TableError> {
+        self.open_uploads.iter().filter_map(|upload| view.upload(*upload).transpose()).collect()
+    }
+
+    fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
+        // Take back what the old record has added, then add the new one.
+        if let Some((age, old)) =
+            self.ages.remove(&id).and_then(|age| self.videos.remove_entry(&age))
+        {
+            self.limit_index.remove(age, &old);
+            self.titles.remove(age, &old);
+            if let Some(work) = old.work {
+                self.copy_index.remove(work, id);
+            }
+            self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
+            self.change_asset(old.asset, |row| row.usage.remove(&old));
+        }
+
+        let Some(record) = record else { return };
+        let summary = self.count_in(record);
+        self.ages.insert(id, record.position().key());
+        self.videos.insert(record.position().key(), summary);
+    }
+
+    /// Adds a video to the trash, the indexes and its asset, and returns its summary.
+    fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
+        let summary = VideoSummary::new(record);
+        self.limit_index.insert(record.position().key(), &summary);
+        self.titles.insert(record.position().key(), &summary);
+        if let Some(work) = summary.work {
+            self.copy_index.insert(work, record.id);
+        }
+        self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
+        self.change_asset(summary.asset, |row| row.usage.add(&summary));
+        summary
+    }
+
+    fn set_asset(
+        &mut self,
+        id: AssetId,
+        record: Option<&AssetRecord>,
+        view: &View<'_>,
+        layouts: &LayoutCache,
+    ) -> Result<(), TableError> {
+        let summary = match record.filter(|asset| asset.state == AssetState::Live) {
+            Some(asset) => {
+                let room = layouts.width(view, asset.placement_epoch)?;
+                let physical_bytes = asset.physical_bytes(room);
+                let spare = u8::try_from(spare_members(asset.scheme, room)).ok();
+                let video = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
+                let audio = asset.tracks.iter().filter(|track| track.kind == TrackKind::Audio);
+                Some(AssetSummary {
+                    status: asset.status.clone(),
+                    facts: asset.into(),
+                    uploaded_bytes: asset.bytes,
+                    logical_bytes: asset.track_bytes(),
+                    physical_bytes,
+                    original_bytes: asset.original_bytes(),
+                    shrinkable_bytes: shrinkable_share(asset, physical_bytes),
+                    is_damaged: asset.damaged,
+                    is_misplaced: asset.has_misplaced_replicas(),
+                    spare_members: spare.filter(|_| asset.tier().is_none()),
+                    stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
+                    tiering: Tiering::of(asset).map(Box::new),
+                    has_picture: video.is_some() || asset.track(POSTER_TRACK).is_some(),
+                    pixels: video.map_or(0, |track| track.width.saturating_mul(track.height)),
+                    languages: audio.filter_map(|track| track.language.clone()).collect(),
+                    duration_ms: asset.duration_ms(),
+                    recorded: Recording::of_container(asset),
+                })
+            }
+            None => None,
+        };
+        self.change_asset(id, |row| row.summary = summary);
+        Ok(())
+    }
+
+    /// Changes the row of an asset, and removes it if nothing is left in it.
+    fn change_asset(&mut self, id: AssetId, change: impl FnOnce(&mut AssetRow)) {
+        let row = self.assets.entry(id).or_default();
+        change(row);
+        if *row == AssetRow::default() {
+            self.assets.remove(&id);
+        }
+    }
+
+    fn set_upload(&mut self, id: UploadId, record: Option<&UploadRecord>) {
+        if record.is_none_or(UploadRecord::is_over) {
+            self.open_uploads.remove(&id);
+        } else {
+            self.open_uploads.insert(id);
+        }
+    }
+}
+
+/// What shrinking saves of an asset's bytes on disk, with its copies or parity.
+fn shrinkable_share(asset: &AssetRecord, physical_bytes: u64) -> u64 {
+    let saved = u128::from(shrinkable_bytes(asset).unwrap_or(0)) * u128::from(physical_bytes);
+    let share = saved.checked_div(asset.track_bytes().into()).unwrap_or(0);
+    u64::try_from(share).unwrap_or(u64::MAX)
+}

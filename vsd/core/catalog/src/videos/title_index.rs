@@ -1,0 +1,48 @@
+//! Finds the episodes of a series, the editions of a film and the extras of either, without going
+//! through all videos.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use vs_core::natural::NaturalKey;
+use vs_library::naming::VideoKind;
+
+use super::video::{AgeKey, VideoSummary};
+
+/// Videos by a name, newest first within each.
+pub(super) type ByName = BTreeMap<NaturalKey, BTreeSet<AgeKey>>;
+
+/// An index of series, films and extras by name. It includes videos in the trash, and ignores visibility.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct TitleIndex {
+    pub(super) series: ByName,
+    pub(super) films: ByName,
+    /// By the name of what they belong to.
+    pub(super) extras: ByName,
+}
+
+impl TitleIndex {
+    pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
+        if let Some((by_name, name)) = self.place_of(video) {
+            by_name.entry(name.clone()).or_default().insert(age);
+        }
+    }
+
+    pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
+        if let Some((by_name, name)) = self.place_of(video)
+            && let Some(videos) = by_name.get_mut(name)
+            && videos.remove(&age)
+            && videos.is_empty()
+        {
+            by_name.remove(name);
+        }
+    }
+
+    fn place_of<'a>(&mut self, video: &'a VideoSummary) -> Option<(&mut ByName, &'a NaturalKey)> {
+        match &video.film {
+            Some(film) => Some((&mut self.films, &film.key)),
+            None if video.series().is_some() => Some((&mut self.series, &video.name_key)),
+            None if video.kind == VideoKind::Extra => Some((&mut self.extras, &video.name_key)),
+            None => None,
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Reads the headers of codecs, all of which are untrusted. Nothing here decodes a picture or a sample.
+
+pub mod audio;
+pub mod bits;
+pub mod nal;
+pub mod picture_size;
+pub mod video;

@@ -1,0 +1,306 @@
+//! Edits a video, moves it into the trash and out of it, and purges it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+    id::VideoId,
+    unit::format_position,
+};
+use vs_library::{
+    folder::{FOLDER_TAG, FolderPath},
+    marks::Mark,
+    naming::{VideoFacts, VideoKind},
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::previous_response};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::{
+        Command, LibraryCommand, View,
+        table::{Response, Scope, SettingName, VideoRecord, edit_basis::EditBasis},
+    },
+};
+
+use super::{
+    find::{asset_of, find_own_video, find_video},
+    folders::check_move,
+    service::Library,
+};
+
+/// What is to be done with a video.
+#[derive(Clone, Debug)]
+pub enum Change {
+    Edit(Box<Edit>),
+    Trash,
+    Restore,
+    Purge,
+}
+
+/// New details of a video. What is left out stays as it is.
+#[derive(Clone, Debug, Default)]
+pub struct Edit {
+    pub title: Option<String>,
+    pub description: Option<String>,
+    pub set_tags: BTreeMap<String, String>,
+    pub unset_tags: BTreeSet<String>,
+    /// The edit is refused if the video has another revision. 0 accepts any.
+    pub if_revision: u64,
+    pub facts: VideoFacts,
+    /// Whether the video may move to a folder where more people see it.
+    pub may_widen: bool,
+}
+
+impl Edit {
+    pub fn move_to(&mut self, folder: &FolderPath) {
+        if folder.is_top() {
+            self.unset_tags.insert(FOLDER_TAG.to_owned());
+        } else {
+            self.set_tags.insert(FOLDER_TAG.to_owned(), folder.to_string());
+        }
+    }
+
+    /// The folder that its tags move the video to, if they do.
+    fn new_folder(&self) -> Option<FolderPath> {
+        let set = self.set_tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value));
+        set.or_else(|| self.unset_tags.contains(FOLDER_TAG).then(FolderPath::default))
+    }
+
+    /// The kind that its facts need in order to count, if the video has been given another.
+    fn implied_kind(&self, record: &VideoRecord) -> Option<VideoKind> {
+        let is_named = |name: &Option<String>| name.as_ref().is_some_and(|name| !name.is_empty());
+        if is_named(&self.facts.extra_of) {
+            Some(VideoKind::Extra)
+        } else if self.facts.series == record.facts.series {
+            None
+        } else if is_named(&self.facts.series) {
+            record.facts.kind.map(|_| VideoKind::Episode)
+        } else {
+            let leaves_series = self.facts.series.is_some();
+            (leaves_series && record.facts.kind == Some(VideoKind::Episode))
+                .then_some(VideoKind::Clip)
+        }
+    }
+
+    fn into_command(
+        mut self,
+        view: &View<'_>,
+        record: &VideoRecord,
+        basis: Option<EditBasis>,
+    ) -> Result<Command, Failure> {
+        self.facts.check()?;
+        if let Some(marks) = &mut self.facts.marks {
+            view.upgrade()?.require(Feature::Playlists)?;
+            fit_marks(marks, asset_of(view, record)?.duration_ms())?;
+        }
+        // Only other content changes this.
+        self.facts.replaced_ms = None;
+        self.facts.kind = self.facts.kind.or(self.implied_kind(record));
+        if self.new_folder().is_some() {
+            view.folder_rules()?.respell_tag(&mut self.set_tags);
+        }
+        if let Some(folder) = self.new_folder().filter(|_| !self.may_widen) {
+            check_move(view, std::slice::from_ref(record), &folder)?;
+        }
+
+        // A title that looks like one from the path would be replaced when it is shown. That of a
+        // renamed file is meant to be.
+        if let Some(title) = &self.title
+            && self.facts.renamed_to.is_none()
+            && view.upgrade()?.supports(Feature::Library)
+        {
+            let renamed = VideoRecord { title: title.clone(), ..record.clone() };
+            self.facts.is_title_set |= renamed.naming().title != *title;
+        }
+
+        let video = record.id;
+        let expected_revision = Some(self.if_revision).filter(|revision| *revision > 0);
+        let Self { title, description, set_tags: tags_set, unset_tags: tags_unset, facts, .. } =
+            self;
+        // The older command also works before an upgrade is finished.
+        Ok(if facts.is_empty() && basis.is_none() {
+            Command::VideoEdit {
+                video,
+                expected_revision,
+                title,
+                description,
+                tags_set,
+                tags_unset,
+            }
+        } else {
+            LibraryCommand::VideoEdit {
+                video,
+                expected_revision,
+                title,
+                description,
+                tags_set,
+                tags_unset,
+                facts: Box::new(facts),
+                basis,
+            }
+            .into()
+        })
+    }
+}
+
+impl Change {
+    fn into_command(self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
+        let video = record.id;
+        Ok(match self {
+            Self::Edit(edit) => edit.into_command(view, record, None)?,
+            Self::Trash => Command::VideoTrash { video },
+            Self::Restore => Command::VideoRestore { video },
+            Self::Purge => Command::VideoPurge { video },
+        })
+    }
+}
+
+impl Library {
+    /// Changes one video, and returns it as it is afterwards. A purged video is returned as it was
+    /// before, and so is the video of a dry run.
+    #[boxed]
+    pub async fn change(
+        &self,
+        call: &Call,
+        name: &str,
+        change: Change,
+        dry_run: bool,
+    ) -> Result<v1::Video, Failure> {
+        if let Change::Edit(edit) = &change
+            && !dry_run
+            && let Some(command) = self.edit_without_read(&call.caller, name, edit)
+        {
+            let response = self.meta.propose_for(call, command).await?;
+            if response != Response::Outdated {
+                return Ok(self.changed_video(&call.caller, response).await?.unwrap_or_default());
+            }
+        }
+
+        let state = self.meta.read().await?;
+        let is_purge = matches!(change, Change::Purge);
+        if is_purge {
+            check_named_for_purge(&state.view(), &call.caller, name)?;
+        }
+        if let Some(response) = previous_response(&state.view(), call)? {
+            return Ok(self.changed_video(&call.caller, response).await?.unwrap_or_default());
+        }
+
+        let record = find_own_video(&state.view(), &call.caller, name)?;
+        if is_purge && !call.caller.controls(&record.access) {
+            let what = "an editor deletes for good only what it has uploaded";
+            return Err(Failure::new(ErrorCode::Denied, what)
+                .hint("leave it in the trash, which empties itself, or ask an operator"));
+        }
+        let is_removal = matches!(change, Change::Trash | Change::Purge);
+        let command = change.into_command(&state.view(), &record)?;
+        let as_before = || self.describe_changed(&state.view(), &call.caller, &record);
+        if dry_run {
+            return as_before();
+        }
+        let purged = is_purge.then(as_before).transpose()?;
+        if is_removal {
+            self.hand_progress_to_copies(&record).await?;
+        }
+
+        let response = self.meta.propose_for(call, command).await?;
+        let changed = self.changed_video(&call.caller, response).await?;
+        Ok(changed.or(purged).unwrap_or_default())
+    }
+
+    /// The command for an edit that this node's own state allows, with the records that allow it.
+    /// `None` if the edit needs the newest state, which is also so for every refusal.
+    fn edit_without_read(&self, caller: &Caller, name: &str, edit: &Edit) -> Option<Command> {
+        // Any other video may come to have a title, and a move depends on all accounts and links.
+        let id = name.parse::<VideoId>().ok()?;
+        if edit.new_folder().is_some() || caller.is_guest() {
+            return None;
+        }
+        let state = self.meta.local();
+        let view = state.view();
+        if !view.upgrade().ok()?.supports(Feature::EditBasis) {
+            return None;
+        }
+
+        let record = find_own_video(&view, caller, name).ok().filter(|record| record.id == id)?;
+        let account = caller.account().filter(|_| !caller.has(Scope::Operate));
+        let basis = view.edit_basis(record.id, account).ok()?;
+        edit.clone().into_command(&view, &record, Some(basis)).ok()
+    }
+
+    /// The video that a command has changed. None if it is gone.
+    async fn changed_video(
+        &self,
+        caller: &Caller,
+        response: Response,
+    ) -> Result<Option<v1::Video>, Failure> {
+        let Response::Video { video, revision, .. } = response.into_result()? else {
+            return Ok(None);
+        };
+
+        // The leader has applied the command, but a follower may not have.
+        let mut state = self.meta.local();
+        let mut record = state.view().video(video)?;
+        if record.as_ref().is_none_or(|record| record.revision < revision) {
+            state = self.meta.read().await?;
+            record = state.view().video(video)?;
+        }
+
+        // Others may have changed or purged it since, so the revision is that of this change.
+        let visibility = Visibility::new(&state.view(), caller)?;
+        let described = match record.filter(|record| visibility.sees(record)) {
+            Some(record) => self.describe_changed(&state.view(), caller, &record)?,
+            None => v1::Video { id: video.to_string(), ..v1::Video::default() },
+        };
+        Ok(Some(v1::Video { revision, ..described }))
+    }
+
+    /// A video as lists show it, with the space that purging it frees.
+    fn describe_changed(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        record: &VideoRecord,
+    ) -> Result<v1::Video, Failure> {
+        let (video, _) = self.describe(view, record, &self.describe_context(view, caller)?)?;
+
+        let is_shared = view.videos_of(record.asset, 2)?.len() > 1;
+        let bytes = if is_shared { 0 } else { video.physical_bytes };
+        let delay_ms = view.setting(SettingName::DropDelay)?;
+        Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
+    }
+}
+
+/// Ends the last mark with its video, and refuses one that begins after that.
+fn fit_marks(marks: &mut [Mark], duration_ms: u64) -> Result<(), Failure> {
+    let Some(last) = marks.last_mut() else { return Ok(()) };
+    if last.start_ms >= duration_ms {
+        let what = format!(
+            "the {} begins at {}, which is not in the video",
+            last.kind,
+            format_position(last.start_ms)
+        );
+        return Err(Failure::new(ErrorCode::Invalid, what)
+            .because(format!("that ends at {}", format_position(duration_ms))));
+    }
+    last.end_ms = last.end_ms.min(duration_ms);
+    Ok(())
+}
+
+/// A file name or three characters of an id may name a video by accident, so they purge only what
+/// is in the trash.
+fn check_named_for_purge(view: &View<'_>, caller: &Caller, name: &str) -> Result<(), Failure> {
+    // A name that finds nothing is refused later, unless the call is a repeated one.
+    let Ok(video) = find_video(view, caller, name) else { return Ok(()) };
+
+    let title = video.naming().title;
+    if video.trashed.is_none() && title != name && view.videos_with_id_or_title(name)?.is_empty() {
+        return Err(Failure::new(
+            ErrorCode::NotFound,
+            format!("no video has the id or title `{name}`"),
+        )
+        .because(format!("it may mean {title}, which is not in the trash"))
+        .hint(format!("vsctl purge {}", video.id)));
+    }
+    Ok(())
+}

@@ -1,0 +1,154 @@
+//! The library as a tree of files: each original, with its subtitles and its poster beside it.
+//!
+//! Invariant: names depend only on videos that the caller sees, so that none gives a private one
+//! away.
+
+use std::{collections::HashSet, path::Path};
+
+use tokio::task::block_in_place;
+use vs_core::{
+    error::Failure,
+    hash::Hash,
+    id::VideoId,
+    manifest::{Track, TrackKind},
+    natural::NaturalKey,
+    text::{fold, is_same_text},
+};
+use vs_library::{
+    artwork::Artwork,
+    file_names::{paths_beside, portable_name, split_name},
+    folder::FolderPath,
+};
+use vsd_base::boxed;
+use vsd_core_catalog::videos::{
+    VideoSummary,
+    listings::{History, Listings},
+};
+use vsd_core_media::live::joined::JoinedFile;
+use vsd_core_state::{access::caller::Caller, meta::View};
+
+use super::{find::asset_of, service::Library};
+
+/// One track of a video, as a file.
+#[derive(Debug)]
+pub struct LibraryFile {
+    pub name: String,
+    pub video: VideoId,
+    pub track: String,
+    pub bytes: u64,
+    pub sha256: Hash,
+    /// Wall time.
+    pub modified_ms: u64,
+    /// Whether that time changes with the bytes. Subtitles and posters have that of their video.
+    pub has_own_date: bool,
+}
+
+/// What is directly in a folder, each by name.
+#[derive(Debug, Default)]
+pub struct Directory {
+    pub folders: Vec<String>,
+    pub files: Vec<LibraryFile>,
+}
+
+impl Library {
+    /// Lists a folder by this node's state. With `only`, it lists just what has that name, in
+    /// any Unicode form.
+    #[boxed]
+    pub async fn directory(
+        &self,
+        caller: &Caller,
+        path: &FolderPath,
+        only: Option<&str>,
+    ) -> Result<Directory, Failure> {
+        let read_names = |listings: Listings<'_>| {
+            let (folders, videos) = listings.entries(path);
+            Ok((folders.into_iter().map(str::to_owned).collect(), unique_stems(&videos)))
+        };
+        let (state, (folders, stems)) =
+            self.with_listings(caller, &History::new(), read_names).await?;
+
+        let mut directory = Directory { folders, files: Vec::new() };
+        let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
+        let folded = only.map(fold);
+        block_in_place(|| {
+            for (video, stem) in stems {
+                if folded.as_ref().is_none_or(|name| name.starts_with(&fold(&stem))) {
+                    directory.files.extend(files_of(&state.view(), video, &stem, &mut taken)?);
+                }
+            }
+            Ok::<_, Failure>(())
+        })?;
+
+        if let Some(name) = only {
+            directory.folders.retain(|folder| is_same_text(folder, name));
+            directory.files.retain(|file| is_same_text(&file.name, name));
+        }
+        directory.folders.sort_by_cached_key(|name| NaturalKey::of(name));
+        directory.files.sort_by_cached_key(|file| NaturalKey::of(&file.name));
+        Ok(directory)
+    }
+}
+
+/// The name of each video without an extension, oldest first. Of several with one name, the oldest
+/// keeps it, and the others get the start of their id.
+fn unique_stems(newest_first: &[&VideoSummary]) -> Vec<(VideoId, String)> {
+    let mut taken = HashSet::new();
+    let mut stems = Vec::new();
+    for video in newest_first.iter().rev() {
+        let mut stem = portable_name(&video.file_stem);
+        if stem.is_empty() || !taken.insert(fold(&stem)) {
+            stem = format!("{stem} ({})", video.id.short()).trim_start().to_owned();
+        }
+        stems.push((video.id, stem));
+    }
+    stems
+}
+
+/// A video without an original has no files, unless it is a recording.
+fn files_of(
+    view: &View<'_>,
+    id: VideoId,
+    stem: &str,
+    taken: &mut HashSet<String>,
+) -> Result<Vec<LibraryFile>, Failure> {
+    let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
+    let asset = asset_of(view, &video)?;
+    let recording = JoinedFile::of(&asset.tracks)
+        .filter(|_| asset.is_finished())
+        .map(|file| file.as_original());
+    let Some(original) = asset.original().or(recording.as_ref()) else { return Ok(Vec::new()) };
+
+    let file = |name: String, track: &Track| LibraryFile {
+        name,
+        video: id,
+        track: track.name.clone(),
+        bytes: track.bytes,
+        sha256: track.sha256,
+        modified_ms: video.facts.replaced_ms.or(video.file_modified_ms).unwrap_or(video.created_ms),
+        has_own_date: track.name == original.name,
+    };
+
+    // A file without an extension may have the name of a folder.
+    let extension = if recording.is_some() {
+        ".mp4".to_owned()
+    } else {
+        split_name(&video.file_name, original).1
+    };
+    let mut name = format!("{stem}{extension}");
+    if !taken.insert(name.clone()) {
+        name = format!("{stem} ({}){extension}", id.short());
+    }
+    let mut files = vec![file(name, original)];
+
+    let with_any_extension = format!("{stem}.video");
+    for track in &asset.tracks {
+        let is_of_series = Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series);
+        if matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster) && !is_of_series {
+            let free_name = paths_beside(Path::new(&with_any_extension), track)
+                .map(|path| path.to_string_lossy().into_owned())
+                .find(|name| taken.insert(name.clone()));
+            files.extend(free_name.map(|name| file(name, track)));
+        }
+    }
+    Ok(files)
+}

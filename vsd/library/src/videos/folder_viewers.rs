@@ -1,0 +1,192 @@
+//! Sets who sees the videos of a folder.
+
+use std::collections::HashMap;
+
+use tokio::task::block_in_place;
+use vs_core::{error::Failure, id::AccountId, text::counted};
+use vs_library::folder::FolderPath;
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::find_viewers, system::wall_ms};
+use vsd_core_catalog::videos::Catalog;
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility, widening::Widening},
+    meta::{
+        LibraryCommand, View,
+        table::{AccountRecord, FolderRules, Grant, Placed, Principals},
+    },
+};
+
+use super::{
+    describe::viewer_names, folders::check_hidden_stay_closed, service::Library,
+    shortfall::shortfall_of_folder,
+};
+
+/// The rule that a caller sets for a folder.
+struct NewRule {
+    folder: FolderPath,
+    /// The account whose videos the rule applies to, or `None` for all videos.
+    owner: Option<AccountId>,
+    viewers: Option<Principals>,
+}
+
+impl Library {
+    /// Limits a folder to some accounts and groups, or lifts that limit.
+    #[boxed]
+    pub async fn set_folder_viewers(
+        &self,
+        call: &Call,
+        request: v1::SetFolderViewersRequest,
+    ) -> Result<v1::SetFolderViewersResponse, Failure> {
+        let caller = &call.caller;
+        let state = self.meta.read().await?;
+        let folder = self.target_folder(caller, &request.folder).await?;
+        let names = request.viewers.map(|viewers| viewers.names);
+        let rule = NewRule {
+            owner: rule_owner(&state.view(), caller, &folder)?,
+            viewers: names.as_ref().map(|names| find_viewers(&state.view(), names)).transpose()?,
+            folder,
+        };
+
+        // The effect is worked out first, since an editor can shut itself out with the change.
+        let (state, catalog) = self.meta.catalog().await?;
+        let effect = block_in_place(|| effect_of(&state.view(), &catalog, caller, &rule))?;
+        drop(catalog);
+
+        let NewRule { folder, owner, viewers } = rule;
+        if !request.dry_run {
+            call.audit(match names {
+                Some(names) => format!("{folder} private {}", names.join(",")),
+                None => format!("{folder} everyone"),
+            });
+        }
+        let command = LibraryCommand::FolderViewersSet { folder, owner, viewers };
+        self.meta.change(call, command, request.dry_run).await?;
+        Ok(effect)
+    }
+
+    /// The viewers that [`Self::set_folder_viewers`] would replace for this caller.
+    #[boxed]
+    pub async fn own_viewers(
+        &self,
+        caller: &Caller,
+        folder: &str,
+    ) -> Result<Option<v1::Viewers>, Failure> {
+        let state = self.meta.read().await?;
+        let folder = self.target_folder(caller, folder).await?;
+
+        let owner = rule_owner(&state.view(), caller, &folder)?;
+        let rules = state.view().folder_rules()?.rules;
+        let own = rules.iter().find(|rule| rule.folder == folder && rule.owner == owner);
+        own.map(|rule| viewer_names(&state.view(), &rule.viewers)).transpose()
+    }
+}
+
+/// The account whose videos alone the caller's rule for this folder covers. `None` if it covers all.
+fn rule_owner(
+    view: &View<'_>,
+    caller: &Caller,
+    folder: &FolderPath,
+) -> Result<Option<AccountId>, Failure> {
+    let governs = Visibility::new(view, caller)?.governs(folder);
+    Ok(caller.account().filter(|_| !governs))
+}
+
+/// How many videos a new rule covers, and where it falls short of what is meant. It fails if the
+/// caller may not set the rule.
+fn effect_of(
+    view: &View<'_>,
+    catalog: &Catalog,
+    caller: &Caller,
+    NewRule { folder, owner, viewers }: &NewRule,
+) -> Result<v1::SetFolderViewersResponse, Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let (seen, hidden): (Vec<_>, Vec<_>) = catalog
+        .videos()
+        .map(|video| video.placed())
+        .filter(|video| folder.contains(video.folder))
+        .partition(|video| visibility.sees_placed(*video));
+
+    let mut rules = view.folder_rules()?;
+    rules.set(folder, *owner, viewers.clone(), 0);
+    let mut of_hidden = Widening::of_rules(view, rules.clone(), wall_ms())?;
+    for video in hidden {
+        of_hidden.compare(video, video);
+    }
+    check_hidden_stay_closed(of_hidden)?;
+
+    let (covered, of_others): (Vec<_>, Vec<_>) = seen
+        .into_iter()
+        .filter(|video| !video.is_trashed)
+        .partition(|video| owner.is_none() || video.access.owner == *owner);
+
+    let mut warnings = Vec::new();
+    if !of_others.is_empty() {
+        let videos = counted(of_others.len(), "video");
+        warnings.push(format!("this does not apply to {videos} of other accounts"));
+    } else if covered.is_empty() {
+        warnings.push("the folder has no videos yet, so check its spelling".to_owned());
+    }
+
+    let narrower = count_narrower(view, &covered, &rules, viewers.as_ref())?;
+    if narrower > 0 {
+        warnings.push(format!(
+            "fewer accounts see {}, because the viewers of videos and of other folders still hold",
+            counted(narrower, "video")
+        ));
+    }
+
+    let mut channels = view.channels()?;
+    channels.retain(|channel| folder.contains(&channel.folder));
+    let has_covered = |playlist| {
+        covered.iter().any(|placed| view.playlist_has(playlist, placed.id).unwrap_or(true))
+    };
+    let is_link_into_it = |grant: &Grant| match grant {
+        Grant::PlaylistLink { playlist, .. } => has_covered(*playlist),
+        Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
+        Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
+        Grant::ChannelLink { channel, .. } => channels.iter().any(|it| it.id == *channel),
+        _ => false,
+    };
+    let mut links = view.tokens()?;
+    links.retain(|token| token.is_open_link(wall_ms()) && is_link_into_it(&token.grant));
+    if !links.is_empty() && viewers.is_some() {
+        warnings.push(format!("this does not end {} to it", counted(links.len(), "shared link")));
+    }
+
+    Ok(v1::SetFolderViewersResponse {
+        videos: covered.len() as u64,
+        warnings,
+        shortfall: shortfall_of_folder(view, folder, *owner, caller.account(), viewers.as_ref())?,
+    })
+}
+
+/// How many of these videos have other viewers that keep out some of those who are `meant`.
+fn count_narrower(
+    view: &View<'_>,
+    videos: &[Placed<'_>],
+    rules: &FolderRules,
+    meant: Option<&Principals>,
+) -> Result<usize, Failure> {
+    let accounts = view.accounts()?;
+    let is_meant =
+        |account: &&AccountRecord| meant.is_some_and(|meant| account.named_in(meant).is_some());
+    let meant_accounts: Vec<_> = accounts.iter().filter(is_meant).collect();
+    let keeps_somebody_out = |other: &Principals| match meant {
+        Some(meant) => {
+            !meant.is_subset(other) && meant_accounts.iter().any(|it| it.named_in(other).is_none())
+        }
+        None => true,
+    };
+
+    // Many videos have the same viewers, and a set of them can stand for a thousand accounts.
+    let mut known = HashMap::new();
+    let mut narrower = 0;
+    for video in videos {
+        let of_folders = rules.covering(video.folder, video.access.owner).map(|rule| &rule.viewers);
+        let mut others = video.access.viewers.iter().chain(of_folders);
+        let is_narrower =
+            others.any(|other| *known.entry(other).or_insert_with(|| keeps_somebody_out(other)));
+        narrower += usize::from(is_narrower);
+    }
+    Ok(narrower)
+}

@@ -1,0 +1,292 @@
+//! Adds tracks to a video, removes them, and has them made anew.
+
+use bytes::Bytes;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+    hash::Hash,
+    manifest::{POSTER_TRACK, Track},
+    media::{
+        details::TrackDetails, picture::poster_codec, rendition::Rendition, transcript::Transcript,
+    },
+    text::sanitize,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::previous_response};
+use vsd_core_media::{
+    encode::{
+        ladder::missing_renditions,
+        new_track::{add_sidecar, sidecar_track},
+    },
+    packaging::presentation::Presentation,
+    upload::{sidecar::Sidecar, warnings::single_copy_warning},
+};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        Command, View,
+        table::{AssetRecord, IngestStatus, Response, Role},
+    },
+};
+use vsd_meta::service::cluster_view::addrs_with_role;
+
+use super::{
+    find::{asset_of, find_own_content},
+    service::Library,
+};
+use crate::upload::sidecar::sidecar_from_wire;
+
+impl Library {
+    /// Adds a subtitle or a poster at once, or opens a job that makes renditions or a transcript.
+    #[boxed]
+    pub async fn add_track(
+        &self,
+        call: &Call,
+        request: v1::AddTrackRequest,
+    ) -> Result<v1::AddTrackResponse, Failure> {
+        let state = self.meta.read().await?;
+        let asset = ready_asset(&state.view(), &call.caller, &request.video)?;
+
+        if let Some(sent) = request.sidecar {
+            let mut sidecar = sidecar_from_wire(sent);
+            if !state.view().upgrade()?.supports(Feature::TrackDetails) {
+                sidecar.details = TrackDetails::default();
+            }
+            let tracks =
+                self.add_sidecar(call, &asset, sidecar, &request.video, request.dry_run).await?;
+
+            let state = self.meta.local();
+            let mut warnings = Vec::new();
+            if !tracks.is_empty() && !request.dry_run {
+                warnings.extend(single_copy_warning(&state.view(), &asset)?);
+            }
+            return Ok(v1::AddTrackResponse { tracks, job: None, warnings });
+        }
+
+        let presentation = Presentation::load(&state.view(), &asset)?.ok_or_else(not_indexed)?;
+        let tracks = if Transcript::is_named(&request.renditions) {
+            Vec::from_iter(self.missing_transcript(&asset, &request.renditions)?)
+        } else {
+            // Those that have failed are tried again.
+            let mut wanted = Rendition::parse_list(&request.renditions)?;
+            let failed = asset.renditions.iter().filter(|(_, record)| record.failure.is_some());
+            wanted.extend(
+                failed
+                    .filter_map(|(name, _)| Rendition::from_name(name))
+                    .filter(|it| !it.is_quick()),
+            );
+            missing_renditions(&presentation, wanted)
+        };
+        if tracks.is_empty() || request.dry_run {
+            return Ok(v1::AddTrackResponse { tracks, ..Default::default() });
+        }
+
+        self.check_worker()?;
+
+        let command = Command::EncodeRequest {
+            asset: asset.id,
+            renditions: tracks.clone(),
+            is_automatic: false,
+        };
+        let opened = self.meta.propose_for(call, command).await?.into_result()?;
+        Ok(v1::AddTrackResponse { tracks, job: job_id(&opened), ..Default::default() })
+    }
+
+    /// Returns the name of the new track, unless the video has this file already.
+    async fn add_sidecar(
+        &self,
+        call: &Call,
+        asset: &AssetRecord,
+        sidecar: Sidecar,
+        video: &str,
+        dry_run: bool,
+    ) -> Result<Vec<String>, Failure> {
+        // This also covers a repeated call. One picture may be both a poster and a season's poster.
+        let sha256 = Hash::of(&sidecar.data);
+        let picture = sidecar.picture_name();
+        let is_same =
+            |track: &&Track| track.sha256 == sha256 && picture.is_none_or(|it| it == track.name);
+        if let Some(known) = asset.tracks.iter().find(is_same) {
+            // An earlier release has stored it without the flags and the region in its name.
+            if known.details.is_empty() && !sidecar.details.is_empty() && !dry_run {
+                check_no_worker_writes(asset)?;
+                call.audit(format!("{} {}", asset.id, known.name));
+                let describe = Command::TrackDescribe {
+                    asset: asset.id,
+                    track: known.name.clone(),
+                    details: sidecar.details,
+                };
+                self.meta.propose_for(call, describe).await?.into_result()?;
+            }
+            return Ok(Vec::new());
+        }
+
+        let name = sidecar_track(asset, &sidecar)?.name;
+        if asset.track(&name).is_some() {
+            let hint = format!("remove it first: `vsctl track rm {video} {name}`");
+            return Err(Failure::new(ErrorCode::Conflict, format!("the video has a {name}"))
+                .because("it can have only one, so the old one has to be removed first")
+                .hint(hint));
+        }
+
+        check_no_worker_writes(asset)?;
+        if !dry_run {
+            call.audit(format!("{} {name}", asset.id));
+            Box::pin(add_sidecar(&*self.host, asset.id, sidecar)).await?;
+        }
+        Ok(vec![name])
+    }
+
+    /// Makes a picture the poster of a video, in place of the one that it has.
+    #[boxed]
+    pub async fn set_poster(
+        &self,
+        call: &Call,
+        video: &str,
+        picture: Bytes,
+    ) -> Result<(), Failure> {
+        let state = self.meta.read().await?;
+        let asset = ready_asset(&state.view(), &call.caller, video)?;
+        if poster_codec(&picture).is_none() {
+            return Err(Failure::new(ErrorCode::Invalid, "the poster is no JPEG, PNG or WebP")
+                .hint("send the bytes of the picture as the body, not in a form"));
+        }
+        if is_cut_off(&picture) {
+            return Err(Failure::new(ErrorCode::Invalid, "the poster is cut off")
+                .hint("send the whole file"));
+        }
+
+        match asset.track(POSTER_TRACK) {
+            Some(old) if old.sha256 == Hash::of(&picture) => return Ok(()),
+            Some(_) => state.view().upgrade()?.require(Feature::Events)?,
+            None => {}
+        }
+        check_no_worker_writes(&asset)?;
+
+        call.audit(format!("{} {POSTER_TRACK}", asset.id));
+        let poster = Sidecar {
+            data: picture,
+            language: String::new(),
+            details: TrackDetails::default(),
+            artwork: None,
+        };
+        Box::pin(add_sidecar(&*self.host, asset.id, poster)).await
+    }
+
+    /// Opens a job that makes the tracks of a video anew from its original.
+    #[boxed]
+    pub(crate) async fn reprocess(
+        &self,
+        call: &Call,
+        request: v1::VideoRef,
+    ) -> Result<v1::ReprocessVideoResponse, Failure> {
+        let state = self.meta.read().await?;
+        let record = find_own_content(&state.view(), &call.caller, &request.video)?;
+        let context = self.describe_context(&state.view(), &call.caller)?;
+        let (video, asset) = self.describe(&state.view(), &record, &context)?;
+
+        let refused = |why: &str| {
+            let what = format!("\"{}\" is left as it is", sanitize(&video.title));
+            Err(Failure::new(ErrorCode::Conflict, what).because(why))
+        };
+        if record.trashed.is_some() {
+            return refused("it is in the trash");
+        } else if video.stream().is_open() {
+            return refused("it is a live stream, which has no original to make tracks of");
+        } else if !asset.is_finished() {
+            return refused("it is still being processed");
+        } else if asset.original().is_none() {
+            return refused("it has no original to make tracks of");
+        } else if asset.damaged {
+            return refused("chunks of it are missing; upload its file again");
+        }
+        self.check_worker()?;
+
+        let command = Command::ReprocessRequest { asset: asset.id, is_automatic: false };
+        let job = if request.dry_run {
+            self.meta.dry_run(command).await?.into_result().map(|_| None)?
+        } else {
+            call.audit(record.id.to_string());
+            job_id(&self.meta.propose_for(call, command).await?.into_result()?)
+        };
+        Ok(v1::ReprocessVideoResponse { video: Some(video), job })
+    }
+
+    fn check_worker(&self) -> Result<(), Failure> {
+        if addrs_with_role(&self.meta.cluster_state(), Role::Worker).is_empty() {
+            return Err(Failure::new(ErrorCode::Conflict, "no node with the role `worker` is up")
+                .hint("add it to node.roles of one node, and restart that node"));
+        }
+        Ok(())
+    }
+
+    /// Removes one track of a video, or hides it if the original is derived from it.
+    #[boxed]
+    pub async fn remove_track(
+        &self,
+        call: &Call,
+        request: v1::RemoveTrackRequest,
+    ) -> Result<v1::RemoveTrackResponse, Failure> {
+        let state = self.meta.read().await?;
+        let previous = previous_response(&state.view(), call)?;
+        let mut hidden = false;
+        let answer = if let Some(previous) = previous {
+            previous
+        } else {
+            let asset = ready_asset(&state.view(), &call.caller, &request.video)?;
+            check_no_worker_writes(&asset)?;
+            hidden = asset.is_source(&request.track);
+            let command = Command::TrackRemove { asset: asset.id, track: request.track };
+            if request.dry_run {
+                self.meta.dry_run(command).await?
+            } else {
+                self.meta.propose_for(call, command).await?
+            }
+        };
+
+        answer.into_result()?;
+        Ok(v1::RemoveTrackResponse { hidden })
+    }
+}
+
+fn job_id(response: &Response) -> Option<u64> {
+    if let Response::Job { id, .. } = response { Some(id.0) } else { None }
+}
+
+fn ready_asset(view: &View<'_>, caller: &Caller, name: &str) -> Result<AssetRecord, Failure> {
+    let video = find_own_content(view, caller, name)?;
+    let asset = asset_of(view, &video)?;
+    if asset.status != IngestStatus::Ready || video.trashed.is_some() {
+        return Err(Failure::new(ErrorCode::Conflict, "the video is not ready")
+            .hint(format!("vsctl show {}", video.id)));
+    }
+    Ok(asset)
+}
+
+fn check_no_worker_writes(asset: &AssetRecord) -> Result<(), Failure> {
+    let Some(job) = asset.pending.and_then(|pending| pending.lease?.job) else { return Ok(()) };
+    Err(Failure::new(ErrorCode::Conflict, "a worker is making tracks of the video").hint(format!(
+        "wait for it with `vsctl job watch {job}`, or stop it with `vsctl job pause {job}`"
+    )))
+}
+
+/// The error for a video of an earlier release that has no index yet.
+pub(crate) fn not_indexed() -> Failure {
+    Failure::new(ErrorCode::Conflict, "the video is not indexed yet")
+        .because(
+            "videos of earlier releases are indexed in the background, once all nodes are upgraded",
+        )
+        .hint("see whether they are: `vsctl status`")
+}
+
+/// Whether a picture lacks the end that its format has.
+fn is_cut_off(picture: &[u8]) -> bool {
+    let lacks = |end: &[u8]| picture.windows(end.len()).rev().all(|bytes| bytes != end);
+    match *picture {
+        [b'R', b'I', b'F', b'F', a, b, c, d, ref rest @ ..] => {
+            rest.len() < u32::from_le_bytes([a, b, c, d]) as usize
+        }
+        [0x89, b'P', b'N', b'G', ..] => lacks(b"IEND"),
+        _ => lacks(b"\xff\xd9"),
+    }
+}
