@@ -5,7 +5,7 @@ use vs_library::{
     about::{About, Actor},
     folder::{FOLDER_TAG, FolderPath},
     marks::{Mark, MarkKind, Skips},
-    naming::{VideoFacts, VideoKind},
+    naming::{TitleParts, VideoFacts, VideoKind},
     watching::Languages,
 };
 
@@ -39,24 +39,19 @@ impl v1::Video {
         }
     }
 
-    /// The title of a film before its year, and its edition and part, which follow the year.
+    /// Returns the parts of the title. An earlier release sends none, so they are then worked out here.
     #[must_use]
-    pub fn film_name_and_cut(&self) -> (&str, &str) {
-        let around_year = self.year.and_then(|year| self.title.rsplit_once(&format!(" ({year})")));
-        let (name, cut) = around_year.unwrap_or((&self.title, ""));
-        (name, cut.trim_start_matches([' ', '-']))
+    pub fn parts(&self) -> TitleParts<'_> {
+        if let Some(v1::TitleParts { label, name, cut }) = &self.title_parts {
+            return TitleParts { label, name, cut };
+        }
+        let whole = if self.series.is_empty() { &self.extra_of } else { &self.series };
+        TitleParts::of(&self.title, self.video_kind(), whole, self.year)
     }
 
     /// What a search has found in it, the best first.
     pub fn moments(&self) -> impl Iterator<Item = &v1::Moment> {
         self.best_moment.as_deref().into_iter().chain(&self.further_moments)
-    }
-
-    /// Returns the title without the leading series name, for a list of that series' episodes.
-    #[must_use]
-    pub fn title_in_series(&self) -> &str {
-        let rest = self.title.strip_prefix(&self.series).and_then(|rest| rest.strip_prefix(' '));
-        rest.unwrap_or(&self.title)
     }
 }
 
@@ -322,5 +317,11 @@ impl From<v1::Skips> for Skips {
 impl From<Skips> for v1::Skips {
     fn from(skips: Skips) -> Self {
         Self { kinds: skips.into_iter().map(|kind| v1::MarkKind::from(kind).into()).collect() }
+    }
+}
+
+impl From<TitleParts<'_>> for v1::TitleParts {
+    fn from(TitleParts { label, name, cut }: TitleParts<'_>) -> Self {
+        Self { label: label.to_owned(), name: name.to_owned(), cut: cut.to_owned() }
     }
 }

@@ -48,11 +48,11 @@ impl RowText {
 
         let (name, note) = match (video.video_kind(), video.year) {
             (VideoKind::Film, Some(year)) if line.mark != BEGUN => {
-                (video.film_name_and_cut().0, format!("{year} · {}", line.note))
+                (video.parts().name, format!("{year} · {}", line.note))
             }
-            (VideoKind::Film, _) => (video.film_name_and_cut().0, line.note),
+            (VideoKind::Film, _) => (video.parts().name, line.note),
             _ if video.series.is_empty() => return line,
-            _ => (video.series.as_str(), video.title_in_series().to_owned()),
+            _ => (video.series.as_str(), video.parts().in_series()),
         };
         Self { mark: line.mark, name: sanitize(name), note: sanitize(&note) }
     }
@@ -73,11 +73,11 @@ fn title_in(video: &v1::Video, place: &Place) -> String {
     match (place, video.season.zip(video.episode)) {
         // A title that somebody has set may not say which episode it is.
         (Place::Shelf(Shelf::Series, _), Some((season, episode)))
-            if video.title_in_series() == video.title =>
+            if video.parts().in_series() == video.title =>
         {
             format!("{} {}", episode_label(season, episode), video.title)
         }
-        (Place::Shelf(Shelf::Series, _), _) => video.title_in_series().to_owned(),
+        (Place::Shelf(Shelf::Series, _), _) => video.parts().in_series(),
         _ => video.title.clone(),
     }
 }

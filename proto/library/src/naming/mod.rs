@@ -15,10 +15,12 @@ mod release;
 pub mod stored_title;
 #[cfg(test)]
 mod tests;
+mod title_parts;
 mod words;
 
 pub use facts::{NUMBER_MAX, VideoFacts, VideoKind};
 pub use release::{DATABASES, named_lines, trailing_count};
+pub use title_parts::TitleParts;
 pub use words::year_in;
 
 use std::collections::BTreeSet;
@@ -245,12 +247,10 @@ impl Naming {
         edition.and_then(|ending| title.strip_suffix(&ending)).unwrap_or(title)
     }
 
-    /// The title of an episode without its series and its number.
     #[must_use]
-    pub fn episode_name(&self) -> &str {
-        let start =
-            self.series.as_ref().zip(self.label.as_ref()).map(|(name, it)| format!("{name} {it}"));
-        start.and_then(|start| self.title.strip_prefix(&start)).unwrap_or(&self.title).trim_start()
+    pub fn title_parts(&self) -> TitleParts<'_> {
+        let whole = self.series.as_ref().or(self.extra_of.as_ref());
+        TitleParts::of(&self.title, self.kind, whole.map_or("", String::as_str), self.year)
     }
 }
 

@@ -1610,6 +1610,9 @@ pub struct Video {
     pub favourites: u64,
     #[prost(bool, tag = "47")]
     pub is_favourite: bool,
+    /// Absent in the responses of earlier releases.
+    #[prost(message, optional, tag = "48")]
+    pub title_parts: ::core::option::Option<TitleParts>,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2324,6 +2327,18 @@ pub struct LogPosition {
     /// The wall time of the last command up to that entry.
     #[prost(uint64, tag = "3")]
     pub wall_ms: u64,
+}
+/// What lists show apart of a title. A part that the title does not have is empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TitleParts {
+    /// The number or the date of an episode, such as `S01E02`.
+    #[prost(string, tag = "1")]
+    pub label: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The edition and the part of a film.
+    #[prost(string, tag = "3")]
+    pub cut: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

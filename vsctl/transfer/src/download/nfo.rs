@@ -125,22 +125,13 @@ pub fn is_needed(detail: &v1::VideoDetail) -> bool {
 
 /// The title without what other elements say.
 fn own_name(video: &v1::Video) -> String {
-    let mut name = video.title.as_str();
-
-    // One word follows the series, such as `S01E02`, `S01E02-E03` or `2024-03-14`.
-    let in_series = name.strip_prefix(&format!("{} ", video.series));
-    if let Some(rest) = in_series.filter(|_| video.episode.is_some()) {
-        let (label, own) = rest.split_once(' ').unwrap_or((rest, ""));
-        if label.ends_with(|c: char| c.is_ascii_digit()) {
-            name = own;
-        }
-    }
-
-    if video.video_kind() == VideoKind::Film {
-        name = name.strip_suffix(&format!(" - {}", video.edition)).unwrap_or(name);
-        name = video.year.and_then(|year| name.strip_suffix(&format!(" ({year})"))).unwrap_or(name);
-    }
-    name.to_owned()
+    let parts = video.parts();
+    let is_rest_said = match video.video_kind() {
+        VideoKind::Episode => video.episode.is_some(),
+        VideoKind::Film => parts.cut.is_empty() || parts.cut == video.edition,
+        VideoKind::Clip | VideoKind::Extra => false,
+    };
+    if is_rest_said { parts.name } else { &video.title }.to_owned()
 }
 
 /// The lines inside the root of a document.

@@ -91,8 +91,8 @@ impl<'a> Describer<'a> {
         let in_series = self.place_of_episode(&naming, shown);
 
         let (r#type, name) = match naming.kind {
-            _ if in_series.is_some() => (ItemType::Episode, episode_name(&naming)),
-            VideoKind::Film => (ItemType::Movie, without_year(&naming.title, naming.year)),
+            _ if in_series.is_some() => (ItemType::Episode, item_name(&naming)),
+            VideoKind::Film => (ItemType::Movie, item_name(&naming)),
             _ if self.request.client.is_findroid() => (ItemType::Movie, naming.title.as_str()),
             _ => (ItemType::Video, naming.title.as_str()),
         };
@@ -385,14 +385,10 @@ fn user_data_of_episodes(id: ItemId, episodes: usize, watched: usize) -> UserDat
     }
 }
 
-/// Apps show the series and the numbers themselves.
-fn episode_name(naming: &Naming) -> &str {
-    Some(naming.episode_name()).filter(|name| !name.is_empty()).unwrap_or(&naming.title)
-}
-
-/// Apps show the year beside the title.
-fn without_year(title: &str, year: Option<u32>) -> &str {
-    year.and_then(|year| title.strip_suffix(&format!(" ({year})"))).unwrap_or(title)
+/// Apps show the series, the numbers and the year themselves, but not the edition.
+fn item_name(naming: &Naming) -> &str {
+    let parts = naming.title_parts();
+    if parts.name.is_empty() || !parts.cut.is_empty() { &naming.title } else { parts.name }
 }
 
 fn season_name(number: u32) -> String {

@@ -212,6 +212,7 @@ impl Library {
         let tags = record.tags.iter();
         let video = v1::Video {
             id: record.id.to_string(),
+            title_parts: Some(naming.title_parts().into()),
             title: naming.title,
             status: status.into(),
             duration_ms: asset.duration_ms(),

@@ -178,7 +178,11 @@ impl VideoSummary {
         let sequence = whole.map(|_| Sequence {
             series: series.clone(),
             step,
-            title_key: NaturalKey::of(naming.episode_name()),
+            title_key: NaturalKey::of(if naming.series.is_some() {
+                naming.title_parts().name
+            } else {
+                &naming.title
+            }),
         });
 
         Self {

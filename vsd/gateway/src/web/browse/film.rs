@@ -46,7 +46,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let cuts = Cuts::of(film, &others);
 
     let about = &detail.about.clone().unwrap_or_default();
-    let (name, _) = film.film_name_and_cut();
+    let name = film.parts().name;
     let duration_ms = cuts.parts.iter().map(|part| part.duration_ms).sum();
     let hero = Hero {
         name,
@@ -96,7 +96,7 @@ impl<'a> Cuts<'a> {
         let all = [&[film], others].concat();
         let mut parts: Vec<_> =
             all.iter().copied().filter(|cut| cut.edition == film.edition).collect();
-        parts.sort_by_cached_key(|part| NaturalKey::of(part.film_name_and_cut().1));
+        parts.sort_by_cached_key(|part| NaturalKey::of(part.parts().cut));
         Self { all, parts }
     }
 
@@ -106,7 +106,7 @@ impl<'a> Cuts<'a> {
         let first = self.parts[0];
         let next = begun.or(unwatched).copied().unwrap_or(first);
 
-        let cut = if self.all.len() > 1 { next.film_name_and_cut().1 } else { "" };
+        let cut = if self.all.len() > 1 { next.parts().cut } else { "" };
         let label = match begun {
             Some(_) => format!("Resume at {}", format_length(next.position_ms)),
             None if unwatched.is_none() => "Play again".to_owned(),

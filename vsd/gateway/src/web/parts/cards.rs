@@ -2,12 +2,17 @@
 
 use maud::{Markup, html};
 use vs_core::{id::PlaylistId, text::counted, unit::format_length};
-use vs_library::{artwork::PictureRole, folder::FolderPath, naming::VideoKind, watching::is_begun};
+use vs_library::{
+    artwork::PictureRole,
+    folder::FolderPath,
+    naming::{TitleParts, VideoKind},
+    watching::is_begun,
+};
 use vs_wire::v1::{self, VideoStatus, entry::Item};
 use vsd_base::call::Call;
 
 use super::{
-    titles::{dotted, extra_title, season_name, short_title, when_made},
+    titles::{dotted, season_name, short_title, when_made},
     urls::{self, ClipList},
     words::{DAY, date},
 };
@@ -254,10 +259,10 @@ impl<'a> Cards<'a> {
             return (video.title.clone(), format!("Kept until {until}"));
         }
 
-        let (film, cut) = video.film_name_and_cut();
+        let TitleParts { name: film, cut, .. } = video.parts();
         match (video.video_kind(), self.purpose) {
             (VideoKind::Extra, Purpose::PartOfTitle) => {
-                (extra_title(video).to_owned(), String::new())
+                (video.parts().name.to_owned(), String::new())
             }
             (VideoKind::Film, Purpose::PartOfTitle) if !cut.is_empty() => {
                 (cut.to_owned(), String::new())
@@ -270,7 +275,7 @@ impl<'a> Cards<'a> {
     }
 
     fn film_card(self, film: &v1::Video) -> Card {
-        let (name, cut) = film.film_name_and_cut();
+        let TitleParts { name, cut, .. } = film.parts();
         let year = film.year.map(|year| year.to_string()).unwrap_or_default();
         let url = match self.call.link {
             Some(_) => urls::play(self.call, &film.id, ClipList::default()),

@@ -1,6 +1,5 @@
 //! What pages call episodes, seasons and films.
 
-use vs_library::naming::episode_label;
 use vs_wire::v1;
 
 use super::words::{DAY, date};
@@ -10,22 +9,17 @@ const FIRST_YEAR: u32 = 1_900;
 
 /// An episode as `Episode 10 · Ebb`, since its series and season stand beside it.
 pub(crate) fn short_title(video: &v1::Video) -> String {
-    let title = video.title_in_series();
+    let parts = video.parts();
     let is_dated = video.season >= Some(FIRST_YEAR);
     let Some(episode) = video.episode.filter(|_| !is_dated && !video.series.is_empty()) else {
-        return title.to_owned();
+        return if video.series.is_empty() { video.title.clone() } else { parts.in_series() };
     };
 
-    let label = video.season.map_or(format!("E{episode:02}"), |it| episode_label(it, episode));
-    let name = title.strip_prefix(&label).unwrap_or(title);
-    let (numbers, name) = match name.strip_prefix("-E") {
-        Some(rest) => {
-            let (last, name) = rest.split_once(' ').unwrap_or((rest, ""));
-            (format!("Episodes {episode}–{}", last.trim_start_matches('0')), name)
-        }
-        None => (format!("Episode {episode}"), name.trim_start()),
+    let numbers = match parts.label.split_once("-E") {
+        Some((_, last)) => format!("Episodes {episode}–{}", last.trim_start_matches('0')),
+        None => format!("Episode {episode}"),
     };
-    if name.is_empty() { numbers } else { format!("{numbers} · {name}") }
+    dotted([numbers.as_str(), parts.name])
 }
 
 pub(crate) fn season_name(season: Option<u32>) -> String {
@@ -41,13 +35,6 @@ pub(crate) fn season_name(season: Option<u32>) -> String {
 pub(crate) fn when_made(video: &v1::Video) -> String {
     let day = date(video.recorded_local_ms(), DAY).or_else(|| date(video.created_at_ms, DAY));
     video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
-}
-
-/// An extra without the name of what it belongs to, as `Trailer`.
-pub(crate) fn extra_title(extra: &v1::Video) -> &str {
-    let own =
-        extra.title.strip_prefix(&extra.extra_of).map(|rest| rest.trim_start_matches([' ', '-']));
-    own.filter(|own| !own.is_empty()).unwrap_or(&extra.title)
 }
 
 /// Joins the non-empty texts with middle dots.
