@@ -3,7 +3,6 @@
 use std::ffi::OsStr;
 
 use clap_complete::CompletionCandidate;
-pub(crate) use vs_client::cli::completion::library::{folders, playlists, videos};
 use vs_client::cli::{
     completion::{
         any_path,
@@ -18,7 +17,10 @@ use vs_json::{
     filter::key_names,
     video::{STATUSES, session_state_name, status_names},
 };
+use vs_library::field::Field;
 use vs_wire::v1::{self, VideoStatus};
+
+pub(crate) use vs_client::cli::completion::library::{folders, playlists, videos};
 
 /// Most candidates worth reading.
 const CANDIDATES_MAX: u32 = 500;
@@ -42,6 +44,11 @@ pub(crate) fn videos_and_folders(current: &OsStr) -> Vec<CompletionCandidate> {
 /// Completes the words of `vsctl download`.
 pub(crate) fn videos_or_paths(current: &OsStr) -> Vec<CompletionCandidate> {
     videos(current).into_iter().chain(any_path(current)).collect()
+}
+
+/// The fields that an edit can clear.
+pub(crate) fn fields() -> Vec<CompletionCandidate> {
+    Field::ALL.map(|field| CompletionCandidate::new(field.name())).into()
 }
 
 /// Names of contexts.

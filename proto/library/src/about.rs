@@ -48,7 +48,47 @@ pub struct Actor {
     pub role: String,
 }
 
+impl Actor {
+    /// Reads `NAME` or `NAME=ROLE`.
+    #[must_use]
+    pub fn parse(text: &str) -> Self {
+        let (name, role) = text.split_once('=').unwrap_or((text, ""));
+        Self { name: name.trim().to_owned(), role: role.trim().to_owned() }
+    }
+}
+
+/// Reads a rating such as `7.4` into tenths.
+///
+/// # Errors
+/// Unless it is a number from 0 to 10 with at most one decimal.
+pub fn parse_rating(text: &str) -> Result<u32, Failure> {
+    let rating = text.trim().parse::<f64>().ok();
+    (0..=RATING_TENTHS_MAX).find(|tenths| Some(f64::from(*tenths) / 10.0) == rating).ok_or_else(
+        || {
+            Failure::new(
+                ErrorCode::Invalid,
+                "a rating is a number from 0 to 10 with at most one decimal, such as 7.4",
+            )
+        },
+    )
+}
+
 impl About {
+    /// Fills in the missing details from `others`.
+    #[must_use]
+    pub fn or(self, others: Self) -> Self {
+        Self {
+            plot: self.plot.or(others.plot),
+            year: self.year.or(others.year),
+            genres: if self.genres.is_empty() { others.genres } else { self.genres },
+            directors: if self.directors.is_empty() { others.directors } else { self.directors },
+            cast: if self.cast.is_empty() { others.cast } else { self.cast },
+            rating_tenths: self.rating_tenths.or(others.rating_tenths),
+            age_rating: self.age_rating.or(others.age_rating),
+            set: self.set.or(others.set),
+        }
+    }
+
     /// `None` if it says nothing.
     #[must_use]
     pub fn unless_empty(self) -> Option<Box<Self>> {

@@ -3,10 +3,12 @@
 
 pub mod about;
 pub mod artwork;
+pub mod field;
 pub mod file_names;
 pub mod folder;
 pub mod marks;
 pub mod naming;
+pub mod patch;
 pub mod watching;
 
 /// The tag of the few seconds of video that belong to a Live Photo. Lists of new videos leave those out.

@@ -1,11 +1,13 @@
 //! Conversions for folders, playlists, the facts of videos and the preferences of viewers.
 
-use vs_core::text::counted;
+use vs_core::{error::Failure, text::counted};
 use vs_library::{
     about::{About, Actor},
+    field::Field,
     folder::{FOLDER_TAG, FolderPath},
     marks::{Mark, MarkKind, Skips},
     naming::{TitleParts, VideoFacts, VideoKind},
+    patch::VideoPatch,
     watching::Languages,
 };
 
@@ -323,5 +325,49 @@ impl From<Skips> for v1::Skips {
 impl From<TitleParts<'_>> for v1::TitleParts {
     fn from(TitleParts { label, name, cut }: TitleParts<'_>) -> Self {
         Self { label: label.to_owned(), name: name.to_owned(), cut: cut.to_owned() }
+    }
+}
+
+impl v1::EditVideoRequest {
+    /// Returns a request that applies the patch, and changes nothing else.
+    #[must_use]
+    pub fn of_patch(patch: &VideoPatch) -> Self {
+        let mut facts = patch.to_facts(&VideoFacts::default());
+        Self {
+            about: facts.about.take().map(|about| (*about).into()),
+            facts: (!facts.is_empty()).then(|| facts.into()),
+            clear: patch.clear.iter().map(|field| field.name().to_owned()).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the editable facts of the request.
+    ///
+    /// # Errors
+    /// If it clears an unknown field.
+    pub fn patch(&self) -> Result<VideoPatch, Failure> {
+        let VideoFacts {
+            kind, edition, extra_of, series, season, episode, year, recorded_ms, ..
+        } = self.facts.clone().unwrap_or_default().into();
+        let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
+            self.about.clone().unwrap_or_default().into();
+        let clear = self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;
+        Ok(VideoPatch {
+            kind,
+            edition,
+            extra_of,
+            series,
+            season,
+            episode,
+            year,
+            recorded_ms,
+            genres,
+            directors,
+            cast,
+            rating_tenths,
+            age_rating,
+            set,
+            clear,
+        })
     }
 }

@@ -12,6 +12,7 @@ pub(crate) mod context;
 pub(crate) mod disk;
 pub(crate) mod doctor;
 pub(crate) mod download;
+pub(crate) mod edit;
 pub(crate) mod events;
 mod explain;
 pub(crate) mod folder;

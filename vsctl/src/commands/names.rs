@@ -2,11 +2,17 @@
 
 use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
 };
+use vs_json::video::VideoRow;
 use vs_wire::v1;
-use vsctl_terminal::app::App;
+use vsctl_terminal::{
+    app::{App, exit_for_batch},
+    output,
+};
+
+use crate::tables::video::VIDEOS;
 
 /// How many titles a question names.
 const TITLES_MAX: usize = 5;
@@ -66,4 +72,40 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
     };
     let confirmed = app.ui.confirm(&format!("{problems}go on with {others}?")).await;
     confirmed.map_err(|failure| failure.hint("put a title that has spaces in quotes"))
+}
+
+/// Does the same to several videos, and continues after a failure. `act` tells people the result,
+/// so rows are written only in other formats.
+pub(super) async fn for_each_video(
+    typed: &[String],
+    app: &App,
+    act: impl AsyncFn(String) -> Result<v1::Video, Failure>,
+) -> anyhow::Result<Exit> {
+    VIDEOS.check(&app.style)?;
+    confirm_unless_all_found(typed, app).await?;
+
+    // Names are resolved before anything changes, since after a removal `@last` would be another
+    // video.
+    let mut names = Vec::new();
+    for typed in typed {
+        names.push(app.resolve_video(typed).await);
+    }
+
+    let mut done = Vec::new();
+    let mut failures = Vec::new();
+    for name in names {
+        let result = match name {
+            Ok(name) => act(name).await,
+            Err(failure) => Err(failure),
+        };
+        match result {
+            Ok(video) => done.push(VideoRow::new(&video)),
+            Err(failure) => failures.push(failure),
+        }
+    }
+
+    if !app.style.is_plain() {
+        output::list(&app.style, &VIDEOS, &done, None)?;
+    }
+    exit_for_batch(failures, done.len(), app)
 }

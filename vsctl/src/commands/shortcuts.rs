@@ -16,10 +16,11 @@ use vsctl_terminal::{
 };
 
 use super::{
+    edit::EditArgs,
     ls::LsArgs,
     names::{NameMatch, match_name},
     playlist_videos::find_videos,
-    video::{self, EditArgs, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
+    video::{self, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
 };
 use crate::completion;
 

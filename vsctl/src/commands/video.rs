@@ -23,8 +23,9 @@ use vsctl_terminal::{
 
 use super::{
     access::{owner, seen_by, viewers},
+    edit::{EditArgs, edit},
     ls, marks,
-    names::confirm_unless_all_found,
+    names::{confirm_unless_all_found, for_each_video},
     replace, reprocess, show,
     space::reclaim_time,
     stats,
@@ -48,10 +49,6 @@ const VIDEO_RM_AFTER_HELP: &str = "\
 Examples:
   vsctl video rm 8f3c2a1e
   vsctl video rm @last --dry-run";
-const EDIT_AFTER_HELP: &str = "\
-Examples:
-  vsctl video edit 8f3c2a1e --title \"Big Buck Bunny\"
-  vsctl video edit @last --tag genre=short --untag draft";
 const RM_AFTER_HELP: &str = "\
 Examples:
   vsctl rm 8f3c2a1e 77aa01bc
@@ -112,54 +109,6 @@ pub(crate) struct WatchedArgs {
     not: bool,
 }
 
-/// Change a video's title, description, tags, kind or series
-#[derive(Args, Debug, Default)]
-#[command(after_help = EDIT_AFTER_HELP)]
-pub(crate) struct EditArgs {
-    /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    pub(super) id: String,
-    /// The new title
-    #[arg(long)]
-    pub(super) title: Option<String>,
-    /// The new description; empty removes it
-    #[arg(long)]
-    pub(super) description: Option<String>,
-    /// Set a tag; may be repeated
-    #[arg(long, value_name = "K[=V]")]
-    pub(super) tag: Vec<String>,
-    /// Remove a tag; may be repeated
-    #[arg(long, value_name = "K")]
-    pub(super) untag: Vec<String>,
-    /// film, episode, clip or extra
-    #[arg(long, value_parser = VideoKind::parse)]
-    pub(super) kind: Option<VideoKind>,
-    /// The cut, such as Extended; empty for none
-    #[arg(long, value_name = "NAME")]
-    pub(super) edition: Option<String>,
-    /// Make it an extra of this film or series
-    #[arg(long, value_name = "NAME")]
-    pub(super) extra_of: Option<String>,
-    /// The series that it belongs to; empty for none
-    #[arg(long, value_name = "NAME")]
-    pub(super) series: Option<String>,
-    /// The season number; 0 for a special
-    #[arg(long, value_name = "N")]
-    pub(super) season: Option<u32>,
-    /// The episode number within the season
-    #[arg(long, value_name = "N")]
-    pub(super) episode: Option<u32>,
-    /// The year in which it was made
-    #[arg(long)]
-    pub(super) year: Option<u32>,
-    /// When it was recorded, as in 2024-07-14
-    #[arg(long, value_name = "DATE", value_parser = parse_time_ms)]
-    pub(super) recorded: Option<u64>,
-    /// Refuse unless the video is at this revision
-    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
-    pub(super) if_revision: u64,
-}
-
 /// Move videos to the trash; `restore` undoes it
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
@@ -205,84 +154,6 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Skip(args) => marks::skip(args, app).await,
         VideoCommand::Owner(args) => owner::run(args, app).await,
     }
-}
-
-async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
-    let is_extra_of = args.extra_of.as_ref().is_some_and(|name| !name.is_empty());
-    let facts = v1::VideoFacts {
-        series: args.series,
-        season: args.season,
-        episode: args.episode,
-        year: args.year,
-        recorded_at_ms: args.recorded,
-        kind: args.kind.map(|kind| v1::VideoKind::from(kind).into()),
-        edition: args.edition,
-        extra_of: args.extra_of,
-        ..Default::default()
-    };
-    let facts = Some(facts).filter(|facts| *facts != v1::VideoFacts::default());
-    if facts.is_none()
-        && args.title.is_none()
-        && args.description.is_none()
-        && args.tag.is_empty()
-        && args.untag.is_empty()
-    {
-        return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
-            .hint("say what to change: `vsctl video edit ID --title TITLE`")
-            .into());
-    }
-
-    if is_extra_of && args.kind.is_some_and(|kind| kind != VideoKind::Extra) {
-        let what = "only an extra belongs to a film or a series";
-        return Err(Failure::new(ErrorCode::Invalid, what)
-            .hint("leave out --kind or --extra-of")
-            .into());
-    }
-
-    // An earlier release would ignore them, and report success.
-    let needs_kinds = facts.clone().is_some_and(|facts| VideoFacts::from(facts).needs_kinds());
-    if needs_kinds && !app.supports(Feature::Kinds).await? {
-        return Err(Failure::new(
-            ErrorCode::NotSupported,
-            "this library stores no kinds and editions yet",
-        )
-        .because("that begins when the upgrade of all its nodes is finished")
-        .hint("vsctl cluster upgrade status")
-        .into());
-    }
-
-    let set_tags: Vec<_> = args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect();
-    for_each_video(std::slice::from_ref(&args.id), app, async |video| {
-        let request = v1::EditVideoRequest {
-            video,
-            title: args.title.clone(),
-            description: args.description.clone(),
-            set_tags: set_tags.clone(),
-            unset_tags: args.untag.clone(),
-            if_revision: args.if_revision,
-            facts: facts.clone(),
-            may_widen: false,
-            dry_run: app.dry_run,
-        };
-        let video = asking_if_wider(app, async |may_widen| {
-            let request = v1::EditVideoRequest { may_widen, ..request.clone() };
-            app.mutate(request, rpc!(meta.edit_video)).await
-        })
-        .await?;
-
-        let edited = format!(
-            "{}  {}  revision {}",
-            sanitize(&video.title),
-            short_id(&video.id),
-            video.revision
-        );
-        app.report_change(&format!("change {edited}"), &format!("changed {edited}"));
-        if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
-            seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
-        }
-        Ok(video)
-    })
-    .await
 }
 
 /// Moves videos to the trash.
@@ -379,42 +250,6 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
             format!("\n  {}", word(human::bytes(&app.style, bytes), reclaim_time(delay_ms)))
         }
     }
-}
-
-/// Does the same to several videos, and continues after a failure. `act` tells people the result,
-/// so rows are written only in other formats.
-pub(super) async fn for_each_video(
-    typed: &[String],
-    app: &App,
-    act: impl AsyncFn(String) -> Result<v1::Video, Failure>,
-) -> anyhow::Result<Exit> {
-    VIDEOS.check(&app.style)?;
-    confirm_unless_all_found(typed, app).await?;
-
-    // Names are resolved before anything changes, since after a removal `@last` would be another
-    // video.
-    let mut names = Vec::new();
-    for typed in typed {
-        names.push(app.resolve_video(typed).await);
-    }
-
-    let mut done = Vec::new();
-    let mut failures = Vec::new();
-    for name in names {
-        let result = match name {
-            Ok(name) => act(name).await,
-            Err(failure) => Err(failure),
-        };
-        match result {
-            Ok(video) => done.push(VideoRow::new(&video)),
-            Err(failure) => failures.push(failure),
-        }
-    }
-
-    if !app.style.is_plain() {
-        output::list(&app.style, &VIDEOS, &done, None)?;
-    }
-    exit_for_batch(failures, done.len(), app)
 }
 
 /// Runs `vsctl video watched`.

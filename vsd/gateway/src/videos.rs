@@ -1,6 +1,6 @@
 //! `/videos` as JSON, with the keys of `vsctl -o json`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
 use schemars::JsonSchema;
@@ -19,8 +19,11 @@ use vs_json::{
     views::DayRow,
 };
 use vs_library::{
+    about::{Actor, parse_rating},
+    field::Field,
     folder::{FOLDER_TAG, FolderPath},
     naming::{VideoFacts, VideoKind},
+    patch::VideoPatch,
 };
 use vs_wire::track_info;
 use vsd_base::{
@@ -107,6 +110,25 @@ pub(crate) struct EditBody {
     edition: Option<String>,
     /// Makes it an extra of the film or the series with this name.
     extra_of: Option<String>,
+    /// A list replaces the stored one, and an empty list removes it.
+    genres: Option<Vec<String>>,
+    directors: Option<Vec<String>>,
+    cast: Option<Vec<ActorBody>>,
+    /// From 0 to 10, with at most one decimal.
+    rating: Option<f64>,
+    age_rating: Option<String>,
+    /// The films that it belongs with, such as a trilogy.
+    set: Option<String>,
+    /// The fields from `series` on whose stored values are removed.
+    clear: Option<Vec<String>>,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "EditedActor")]
+struct ActorBody {
+    name: String,
+    role: Option<String>,
 }
 
 impl TryFrom<EditBody> for Edit {
@@ -114,7 +136,20 @@ impl TryFrom<EditBody> for Edit {
 
     fn try_from(body: EditBody) -> Result<Self, Failure> {
         let EditBody { title, description, mut tags, if_revision, may_widen, .. } = body;
-        let facts = VideoFacts {
+
+        let mut clear = body
+            .clear
+            .iter()
+            .flatten()
+            .map(|name| Field::parse(name))
+            .collect::<Result<BTreeSet<_>, _>>()?;
+        clear.extend(body.genres.as_ref().is_some_and(Vec::is_empty).then_some(Field::Genres));
+        clear
+            .extend(body.directors.as_ref().is_some_and(Vec::is_empty).then_some(Field::Directors));
+        clear.extend(body.cast.as_ref().is_some_and(Vec::is_empty).then_some(Field::Cast));
+
+        let cast = body.cast.into_iter().flatten();
+        let patch = VideoPatch {
             series: body.series,
             season: body.season,
             episode: body.episode,
@@ -123,14 +158,25 @@ impl TryFrom<EditBody> for Edit {
             kind: body.kind.as_deref().map(VideoKind::parse).transpose()?,
             edition: body.edition,
             extra_of: body.extra_of,
-            ..VideoFacts::default()
+            genres: body.genres.unwrap_or_default(),
+            directors: body.directors.unwrap_or_default(),
+            cast: cast
+                .map(|ActorBody { name, role }| Actor { name, role: role.unwrap_or_default() })
+                .collect(),
+            rating_tenths: body
+                .rating
+                .map(|rating| parse_rating(&rating.to_string()))
+                .transpose()?,
+            age_rating: body.age_rating,
+            set: body.set,
+            clear,
         };
         if let Some(folder) = body.folder.as_deref().map(FolderPath::parse).transpose()? {
             tags.insert(FOLDER_TAG.to_owned(), (!folder.is_top()).then(|| folder.to_string()));
         }
 
         let mut edit =
-            Self { title, description, if_revision, facts, may_widen, ..Self::default() };
+            Self { title, description, if_revision, patch, may_widen, ..Self::default() };
         for (key, value) in tags {
             if let Some(value) = value {
                 edit.set_tags.insert(key, value);

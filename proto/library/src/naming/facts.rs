@@ -140,7 +140,15 @@ impl VideoFacts {
     /// Returns a copy without the large fields, on which a video's name does not depend.
     #[must_use]
     pub fn for_naming(&self) -> Self {
-        Self { about: None, about_series: None, chapters: Vec::new(), marks: None, ..self.clone() }
+        Self {
+            kind: self.kind,
+            edition: self.edition.clone(),
+            extra_of: self.extra_of.clone(),
+            renamed_to: self.renamed_to.clone(),
+            replaced_ms: self.replaced_ms,
+            peak_viewers: self.peak_viewers,
+            ..self.before_kinds()
+        }
     }
 
     /// The details of the video, and those of its series.

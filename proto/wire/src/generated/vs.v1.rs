@@ -1965,6 +1965,15 @@ pub struct EditVideoRequest {
     /// Without this, a change of folder that lets more people see a video is refused as not confirmed.
     #[prost(bool, tag = "9")]
     pub may_widen: bool,
+    /// The facts to remove, by their names in JSON. Needs cluster version 24.
+    #[prost(string, repeated, tag = "10")]
+    pub clear: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Single details to change, whereas `facts.about` replaces all. Earlier releases ignore this.
+    #[prost(message, optional, tag = "11")]
+    pub about: ::core::option::Option<About>,
+    /// The facts were stored together before, as in a backup, so they are not judged as a new edit.
+    #[prost(bool, tag = "12")]
+    pub is_restore: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetManifestRequest {

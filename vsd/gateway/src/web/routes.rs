@@ -12,7 +12,7 @@ use super::{
     account::{apps, device, groups, login, password, people, preview, register, sign_on},
     browse::{self, film, library, lists, shared, suggestions},
     live,
-    manage::{edit, folder, playlist, playlists, selection, share, trim},
+    manage::{edit, edit_form, folder, playlist, playlists, selection, share, trim},
     parts::{assets, urls::ClipList},
     status, upload, watch,
 };
@@ -98,7 +98,7 @@ fn managing() -> Routes {
             .gives(HTML),
         Route::new("POST /edit/{id}", UPLOAD, edit::save)
             .summary("Save it")
-            .takes::<edit::VideoForm>(FORM)
+            .takes::<edit_form::VideoForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "To the video"),
         Route::new("POST /edit/{id}/remove", UPLOAD, edit::remove_track)

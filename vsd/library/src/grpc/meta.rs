@@ -67,7 +67,13 @@ impl meta_server::Meta for Adapter {
 
     async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Reply<v1::Video> {
         let (call, request) = split(request)?;
+        let patch = match request.patch() {
+            Ok(patch) => patch,
+            Err(failure) => return reply(Err(failure)),
+        };
         let edit = Edit {
+            patch,
+            is_restore: request.is_restore,
             title: request.title,
             description: request.description,
             set_tags: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),

@@ -9,9 +9,11 @@ use vs_core::{
     unit::format_position,
 };
 use vs_library::{
+    field::Field,
     folder::{FOLDER_TAG, FolderPath},
     marks::Mark,
     naming::{VideoFacts, VideoKind},
+    patch::VideoPatch,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::previous_response};
@@ -47,7 +49,11 @@ pub struct Edit {
     pub unset_tags: BTreeSet<String>,
     /// The edit is refused if the video has another revision. 0 accepts any.
     pub if_revision: u64,
+    pub patch: VideoPatch,
+    /// Facts that programs set, such as marks and chapters. The patch overrides them.
     pub facts: VideoFacts,
+    /// Whether the facts were stored together before, so that they are taken as they are.
+    pub is_restore: bool,
     /// Whether the video may move to a folder where more people see it.
     pub may_widen: bool,
 }
@@ -83,12 +89,44 @@ impl Edit {
         }
     }
 
+    /// Checks the patch, and puts its values into the facts. Returns the stored facts that it removes.
+    fn merge_patch(
+        &mut self,
+        view: &View<'_>,
+        record: &VideoRecord,
+    ) -> Result<BTreeSet<Field>, Failure> {
+        if !self.is_restore {
+            // Earlier clients send the stored facts back with the new ones.
+            let extra_of = self
+                .patch
+                .extra_of
+                .clone()
+                .filter(|_| self.patch.extra_of != record.facts.extra_of);
+            VideoPatch { extra_of, ..self.patch.clone() }.validate()?;
+        }
+
+        // The details that are kept come from this revision, and must not replace those of a later one.
+        let patched = self.patch.to_facts(&record.facts);
+        if patched.about.is_some() && self.if_revision == 0 {
+            self.if_revision = record.revision;
+        }
+        self.facts = patched.or(std::mem::take(&mut self.facts));
+
+        let mut cleared = self.patch.clear.clone();
+        cleared.retain(|field| field.is_set_in(&record.facts));
+        if !cleared.is_empty() {
+            view.upgrade()?.require(Feature::ClearedFacts)?;
+        }
+        Ok(cleared)
+    }
+
     fn into_command(
         mut self,
         view: &View<'_>,
         record: &VideoRecord,
         basis: Option<EditBasis>,
     ) -> Result<Command, Failure> {
+        let cleared = self.merge_patch(view, record)?;
         self.facts.check()?;
         if let Some(marks) = &mut self.facts.marks {
             view.upgrade()?.require(Feature::Playlists)?;
@@ -96,7 +134,9 @@ impl Edit {
         }
         // Only other content changes this.
         self.facts.replaced_ms = None;
-        self.facts.kind = self.facts.kind.or(self.implied_kind(record));
+        if !self.is_restore {
+            self.facts.kind = self.facts.kind.or(self.implied_kind(record));
+        }
         if self.new_folder().is_some() {
             view.folder_rules()?.respell_tag(&mut self.set_tags);
         }
@@ -119,7 +159,7 @@ impl Edit {
         let Self { title, description, set_tags: tags_set, unset_tags: tags_unset, facts, .. } =
             self;
         // The older command also works before an upgrade is finished.
-        Ok(if facts.is_empty() && basis.is_none() {
+        Ok(if facts.is_empty() && cleared.is_empty() && basis.is_none() {
             Command::VideoEdit {
                 video,
                 expected_revision,
@@ -138,6 +178,7 @@ impl Edit {
                 tags_unset,
                 facts: Box::new(facts),
                 basis,
+                cleared,
             }
             .into()
         })

@@ -31,6 +31,7 @@ use vsd_library::videos::change::{Change, Edit};
 
 use super::{
     audience::{Audience, audience_fields},
+    edit_form::{VideoForm, fact_fields},
     folder::folder_field,
     view_chart::view_chart,
 };
@@ -45,114 +46,11 @@ use crate::{
     },
 };
 
-/// The details of a video, as the page shows and sends them.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub(crate) struct VideoForm {
-    /// The revision that the page has shown.
-    revision: u64,
-    title: String,
-    description: String,
-    /// One on each line.
-    tags: String,
-    folder: String,
-    /// A day such as `2024-07-14`.
-    recorded: String,
-    series: String,
-    season: Option<u32>,
-    episode: Option<u32>,
-    year: Option<u32>,
-    /// `film`, `episode`, `clip` or `extra`. The pages of earlier releases do not send it.
-    kind: Option<String>,
-    audience: Option<Audience>,
-    #[serde(default)]
-    viewer: Vec<String>,
-    /// Whether a move may let more people see it.
-    #[serde(default)]
-    confirmed: bool,
-    /// Whether to set the viewers although some of them will not see it.
-    #[serde(default)]
-    anyway: bool,
-}
-
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct TrackForm {
     track: String,
     #[serde(default)]
     confirmed: bool,
-}
-
-impl VideoForm {
-    fn of(video: &v1::Video) -> Self {
-        let tags = video.tags.iter().filter(|tag| tag.key != FOLDER_TAG);
-        let (audience, viewer) = Audience::of(video.settings.clone().and_then(|own| own.viewers));
-        Self {
-            revision: video.revision,
-            title: video.title.clone(),
-            description: video.description.clone(),
-            tags: tags.map(|tag| tag_text(&tag.key, &tag.value)).collect::<Vec<_>>().join("\n"),
-            folder: video.folder().as_str().to_owned(),
-            recorded: date(video.recorded_local_ms(), ISO_DAY).unwrap_or_default(),
-            series: video.series.clone(),
-            season: video.season,
-            episode: video.episode,
-            year: video.year,
-            kind: Some(video.video_kind().as_str().to_owned()),
-            audience: Some(audience),
-            viewer,
-            confirmed: false,
-            anyway: false,
-        }
-    }
-
-    /// The edit that turns `before` into this form. It has only what differs, so that a title or a
-    /// date that comes from the file stays so.
-    fn changes_to(&self, before: &Self) -> Result<Edit, Failure> {
-        let changed = |new: &str, old: &str| (new != old).then(|| new.to_owned());
-        let recorded = changed(&self.recorded, &before.recorded).filter(|day| !day.is_empty());
-        let kind = self.kind.as_deref().filter(|_| self.kind != before.kind);
-        let mut edit = Edit {
-            title: changed(self.title.trim(), &before.title),
-            // Browsers send the lines of a text area with CRLF.
-            description: changed(&self.description.replace("\r\n", "\n"), &before.description),
-            facts: VideoFacts {
-                series: changed(self.series.trim(), &before.series),
-                season: self.season.filter(|_| self.season != before.season),
-                episode: self.episode.filter(|_| self.episode != before.episode),
-                year: self.year.filter(|_| self.year != before.year),
-                recorded_ms: recorded.as_deref().map(parse_time_ms).transpose()?,
-                kind: kind.map(VideoKind::parse).transpose()?,
-                ..VideoFacts::default()
-            },
-            if_revision: self.revision,
-            may_widen: self.confirmed,
-            ..Edit::default()
-        };
-
-        let old_tags = before.parsed_tags();
-        edit.set_tags = self.parsed_tags();
-        edit.unset_tags =
-            old_tags.keys().filter(|key| !edit.set_tags.contains_key(*key)).cloned().collect();
-        edit.set_tags.retain(|key, value| old_tags.get(key) != Some(value));
-        if self.folder != before.folder {
-            edit.move_to(&FolderPath::parse(self.folder.trim())?);
-        }
-        Ok(edit)
-    }
-
-    /// `None` if they stay as they are.
-    fn new_viewers(&self, before: &Self) -> Option<NewViewers> {
-        let ticked: BTreeSet<_> = self.viewer.iter().collect();
-        let is_same = self.audience == before.audience && ticked == before.viewer.iter().collect();
-        match self.audience.filter(|_| !is_same)? {
-            Audience::Everyone => Some(NewViewers::Everyone),
-            Audience::Chosen => Some(NewViewers::Chosen(self.viewer.clone())),
-        }
-    }
-
-    fn parsed_tags(&self) -> BTreeMap<String, String> {
-        let lines = self.tags.lines().map(str::trim).filter(|line| !line.is_empty());
-        lines.map(vs_wire::parse_tag).map(|tag| (tag.key, tag.value)).collect()
-    }
 }
 
 /// The video, if the caller may change it.
@@ -345,20 +243,7 @@ async fn forms(
             label { "Description" textarea name="description" rows="3" { "\n" (form.description) } }
             label { "Tags, one on each line" textarea name="tags" rows="2" { (form.tags) } }
             (folder)
-            .columns {
-                label {
-                    "Date of recording"
-                    input type="date" name="recorded" value=(form.recorded)
-                        required[video.recorded_at_ms > 0];
-                }
-                (number_field("Year", "year", form.year))
-                (kind_field(form.kind.as_deref()))
-            }
-            .columns {
-                label { "Series" input name="series" value=(form.series); }
-                (number_field("Season", "season", form.season))
-                (number_field("Episode", "episode", form.episode))
-            }
+            (fact_fields(form, video))
             (audience)
             @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
             (seen_by)
@@ -371,31 +256,6 @@ async fn forms(
             button name="action" value="trash" { "Move to the trash" }
         }
     })
-}
-
-fn kind_field(chosen: Option<&str>) -> Markup {
-    html! {
-        label {
-            "Kind"
-            select name="kind" {
-                @for name in VideoKind::ALL.map(VideoKind::as_str) {
-                    option selected[chosen == Some(name)] { (name) }
-                }
-            }
-        }
-    }
-}
-
-/// A field for a number. A number can be changed but not removed. Those of an episode go with its
-/// series.
-fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
-    html! {
-        label {
-            (label)
-            input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value]
-                required[value.is_some()];
-        }
-    }
 }
 
 fn picture_label(track: &str) -> &'static str {

@@ -2,6 +2,7 @@
 
 mod audience;
 pub(super) mod edit;
+pub(super) mod edit_form;
 pub(super) mod folder;
 pub(super) mod playlist;
 pub(super) mod playlists;

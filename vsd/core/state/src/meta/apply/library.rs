@@ -39,13 +39,14 @@ impl ApplyContext<'_, '_> {
                 tags_unset,
                 facts,
                 basis,
+                cleared,
             } => {
                 if let Some(basis) = basis
                     && self.view().edit_basis(*video, basis.account)? != *basis
                 {
                     return Ok(Response::Outdated);
                 }
-                let edit = VideoChanges { title, description, tags_set, tags_unset };
+                let edit = VideoChanges { title, description, tags_set, tags_unset, cleared };
                 return self.video_edit(*video, *expected_revision, &edit, Some(facts));
             }
             LibraryCommand::VideosMove { videos, folder } => self.videos_move(videos, folder)?,

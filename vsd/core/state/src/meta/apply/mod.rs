@@ -57,6 +57,8 @@ pub(crate) mod versions;
 pub(crate) mod videos;
 mod watching;
 
+use std::collections::BTreeSet;
+
 use super::{
     command::{Command, CommandEntry},
     kv::{TableError, Txn},
@@ -210,7 +212,13 @@ impl ApplyContext<'_, '_> {
             UploadAbort { upload } => self.upload_abort(*upload),
 
             VideoEdit { video, expected_revision, title, description, tags_set, tags_unset } => {
-                let edit = videos::VideoChanges { title, description, tags_set, tags_unset };
+                let edit = videos::VideoChanges {
+                    title,
+                    description,
+                    tags_set,
+                    tags_unset,
+                    cleared: &BTreeSet::new(),
+                };
                 self.video_edit(*video, *expected_revision, &edit, None)
             }
             VideoTrash { video } => self.video_trash(*video),

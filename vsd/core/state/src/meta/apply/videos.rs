@@ -7,7 +7,7 @@ use vs_core::{
     id::{AccountId, VideoId},
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
-use vs_library::naming::VideoFacts;
+use vs_library::{field::Field, naming::VideoFacts};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
@@ -32,6 +32,7 @@ pub(crate) struct VideoChanges<'a> {
     pub(crate) description: &'a Option<String>,
     pub(crate) tags_set: &'a BTreeMap<String, String>,
     pub(crate) tags_unset: &'a BTreeSet<String>,
+    pub(crate) cleared: &'a BTreeSet<Field>,
 }
 
 impl ApplyContext<'_, '_> {
@@ -56,6 +57,7 @@ impl ApplyContext<'_, '_> {
         video.tags.retain(|key, _| !edit.tags_unset.contains(key));
         video.tags.extend(edit.tags_set.clone());
 
+        edit.cleared.iter().for_each(|field| field.clear(&mut video.facts));
         if let Some(facts) = facts {
             check_facts(facts)?;
             video.facts = facts.clone().or(video.facts);

@@ -7,7 +7,9 @@ use vs_core::{
     id::{AccountId, UploadId, VideoId},
     media::kept_range::KeptRange,
 };
-use vs_library::{folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages};
+use vs_library::{
+    field::Field, folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages,
+};
 
 use crate::meta::table::{
     accounts::Principals,
@@ -32,6 +34,9 @@ pub enum LibraryCommand {
         /// Set if no linearizable read came before the edit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         basis: Option<EditBasis>,
+        /// The facts that are removed before the given ones are set.
+        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+        cleared: BTreeSet<Field>,
     },
     /// Moves all of these videos, or none. They are at most a page.
     VideosMove {
@@ -107,6 +112,7 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::VideoEdit { cleared, .. } if !cleared.is_empty() => 24,
             Self::SkipsSet { .. } | Self::PurgedSourcesAdd { .. } => 21,
             Self::ContentReplace(new) if new.facts.marks.is_some() => 21,
             Self::VideoEdit { facts, .. } if facts.marks.is_some() => 21,

@@ -22,6 +22,7 @@ fn retitle(title: &str, basis: Option<EditBasis>) -> Command {
         tags_unset: [].into(),
         facts: Box::default(),
         basis,
+        cleared: [].into(),
     }
     .into()
 }

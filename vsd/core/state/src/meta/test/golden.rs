@@ -22,8 +22,9 @@ use vs_core::{
 };
 
 use super::{
-    access, apps, channels, cluster_size, content, daily_views, derived, edit_basis, events,
-    groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery, restore, tiers,
+    access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
+    events, groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery, restore,
+    tiers,
 };
 use crate::{
     meta::{
@@ -386,6 +387,10 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(
         &notifiers::entries(),
         include_bytes!("../golden/commands-v24-notifiers.bin"),
+    );
+    assert_written_as(
+        &cleared_facts::entries(),
+        include_bytes!("../golden/commands-v24-cleared-facts.bin"),
     );
 }
 

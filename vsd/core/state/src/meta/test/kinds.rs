@@ -49,6 +49,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         tags_unset: [].into(),
         facts: Box::new(facts()),
         basis: None,
+        cleared: [].into(),
     };
     let source = SourceInfo { recorded_offset_minutes: Some(-210), ..SourceInfo::default() };
     let commands = [

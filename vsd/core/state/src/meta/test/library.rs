@@ -70,6 +70,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         tags_unset: ["c".to_owned()].into(),
         facts: Box::new(facts),
         basis: None,
+        cleared: [].into(),
     };
     let languages = Languages { audio: Some("de".to_owned()), subtitles: Some("off".to_owned()) };
 

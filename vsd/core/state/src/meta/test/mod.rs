@@ -4,6 +4,7 @@
 mod access;
 mod apps;
 mod channels;
+mod cleared_facts;
 mod cluster_size;
 mod content;
 mod daily_views;

@@ -1,0 +1,198 @@
+//! An edit of the facts of a video, as flags, JSON and the Edit page make it.
+//!
+//! Each of them builds a [`VideoPatch`] without `..`, so a new field does not compile until all name it.
+
+use std::collections::BTreeSet;
+
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::{
+    about::{About, Actor},
+    field::Field,
+    naming::{VideoFacts, VideoKind},
+};
+
+/// Sets the fields that have a value, clears those in `clear`, and keeps the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct VideoPatch {
+    pub kind: Option<VideoKind>,
+    /// An empty edition, `extra_of` or series says that the video has none, whatever its path suggests.
+    pub edition: Option<String>,
+    pub extra_of: Option<String>,
+    pub series: Option<String>,
+    pub season: Option<u32>,
+    pub episode: Option<u32>,
+    pub year: Option<u32>,
+    pub recorded_ms: Option<u64>,
+    /// A list that is not empty replaces the stored one.
+    pub genres: Vec<String>,
+    pub directors: Vec<String>,
+    pub cast: Vec<Actor>,
+    pub rating_tenths: Option<u32>,
+    pub age_rating: Option<String>,
+    pub set: Option<String>,
+    /// For a cleared field, what the video's path or file says counts again.
+    pub clear: BTreeSet<Field>,
+}
+
+impl VideoPatch {
+    /// Returns the facts to store over those of a video. Its details are stored as a whole, so those that the patch
+    /// keeps are taken from `stored`.
+    #[must_use]
+    pub fn to_facts(&self, stored: &VideoFacts) -> VideoFacts {
+        let Self {
+            kind,
+            edition,
+            extra_of,
+            series,
+            season,
+            episode,
+            year,
+            recorded_ms,
+            genres,
+            directors,
+            cast,
+            rating_tenths,
+            age_rating,
+            set,
+            clear,
+        } = self.clone();
+        let changes = About {
+            plot: None,
+            year: None,
+            genres,
+            directors,
+            cast,
+            rating_tenths,
+            age_rating,
+            set,
+        };
+
+        let about = changes.unless_empty().map(|changes| {
+            let mut kept = VideoFacts { about: stored.about.clone(), ..VideoFacts::default() };
+            clear.iter().for_each(|field| field.clear(&mut kept));
+            Box::new(changes.or(*kept.about.unwrap_or_default()))
+        });
+        VideoFacts {
+            kind,
+            edition,
+            extra_of,
+            series,
+            season,
+            episode,
+            year,
+            recorded_ms,
+            about,
+            ..VideoFacts::default()
+        }
+    }
+
+    /// Judges the patch by itself, so a contradiction among stored facts never blocks another edit.
+    ///
+    /// # Errors
+    /// If a value is beyond its limit or blank, or two fields contradict each other.
+    pub fn validate(&self) -> Result<(), Failure> {
+        let facts = self.to_facts(&VideoFacts::default());
+        facts.check()?;
+
+        if let Some(field) = self.clear.iter().find(|field| field.is_set_in(&facts)) {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                format!("`{}` is both set and cleared", field.name()),
+            )
+            .hint("leave one of the two out"));
+        }
+
+        let people = self.directors.iter().chain(self.cast.iter().map(|actor| &actor.name));
+        if people
+            .chain(&self.genres)
+            .chain(&self.age_rating)
+            .chain(&self.set)
+            .any(|name| name.trim().is_empty())
+        {
+            return Err(Failure::new(ErrorCode::Invalid, "a genre or a name is blank")
+                .hint("to remove a field, clear it"));
+        }
+
+        let belongs_to_another = self.extra_of.as_ref().is_some_and(|name| !name.is_empty());
+        if belongs_to_another && self.kind.is_some_and(|kind| kind != VideoKind::Extra) {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "only an extra belongs to a film or a series",
+            )
+            .hint("leave out the kind, or what it is an extra of"));
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn full() -> VideoPatch {
+        let name = Some("Heat".to_owned());
+        VideoPatch {
+            kind: Some(VideoKind::Extra),
+            edition: name.clone(),
+            extra_of: name.clone(),
+            series: name.clone(),
+            season: Some(1),
+            episode: Some(2),
+            year: Some(1995),
+            recorded_ms: Some(3),
+            genres: vec!["Crime".to_owned()],
+            directors: vec!["Ana".to_owned()],
+            cast: vec![Actor::parse("Ben=Driver")],
+            rating_tenths: Some(74),
+            age_rating: name.clone(),
+            set: name,
+            clear: BTreeSet::new(),
+        }
+    }
+
+    #[test]
+    fn clearing_a_field_removes_only_that() {
+        for cleared in Field::ALL {
+            let mut facts = full().to_facts(&VideoFacts::default());
+            cleared.clear(&mut facts);
+            assert_eq!(
+                Vec::from_iter(Field::ALL.into_iter().filter(|field| !field.is_set_in(&facts))),
+                [cleared]
+            );
+        }
+    }
+
+    #[test]
+    fn every_field_of_a_patch_can_be_cleared() {
+        let mut facts = full().to_facts(&VideoFacts::default());
+        Field::ALL.iter().for_each(|field| field.clear(&mut facts));
+        assert_eq!(facts, VideoFacts::default());
+    }
+
+    #[test]
+    fn a_new_genre_keeps_the_details_that_are_not_cleared() {
+        let patch = VideoPatch {
+            genres: vec!["Drama".to_owned()],
+            clear: [Field::Rating].into(),
+            ..VideoPatch::default()
+        };
+        let about =
+            patch.to_facts(&full().to_facts(&VideoFacts::default())).about.expect("it has details");
+        assert_eq!(
+            (about.genres, about.cast, about.rating_tenths),
+            (patch.genres, full().cast, None)
+        );
+    }
+
+    #[test]
+    fn a_contradiction_is_refused() {
+        assert_eq!(full().validate(), Ok(()));
+        for patch in [
+            VideoPatch { kind: Some(VideoKind::Film), ..full() },
+            VideoPatch { clear: [Field::Cast].into(), ..full() },
+        ] {
+            assert!(patch.validate().is_err(), "{patch:?}");
+        }
+    }
+}

@@ -1,0 +1,171 @@
+//! `vsctl video edit`.
+
+use clap::Args;
+use clap_complete::{ArgValueCandidates, ArgValueCompleter};
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    feature::Feature,
+    text::sanitize,
+};
+use vs_json::filter::parse_time_ms;
+use vs_library::{
+    about::{Actor, parse_rating},
+    field::Field,
+    folder::FOLDER_TAG,
+    naming::{VideoFacts, VideoKind},
+    patch::VideoPatch,
+};
+use vs_wire::v1;
+use vsctl_base::text::short_id;
+use vsctl_terminal::app::App;
+
+use super::{access::seen_by, names::for_each_video, widening::asking_if_wider};
+use crate::completion;
+
+const EDIT_AFTER_HELP: &str = "\
+Examples:
+  vsctl video edit 8f3c2a1e --title \"Big Buck Bunny\"
+  vsctl video edit @last --genre Drama --genre Crime --clear year";
+
+/// Change a video's title, description, tags or other details
+#[derive(Args, Debug, Default)]
+#[command(after_help = EDIT_AFTER_HELP)]
+pub(crate) struct EditArgs {
+    /// Id, unique prefix, exact title or @last
+    #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
+    pub(super) id: String,
+    /// The new title
+    #[arg(long)]
+    pub(super) title: Option<String>,
+    /// The new description; empty removes it
+    #[arg(long)]
+    pub(super) description: Option<String>,
+    /// Set a tag; may be repeated
+    #[arg(long, value_name = "K[=V]")]
+    pub(super) tag: Vec<String>,
+    /// Remove a tag; may be repeated
+    #[arg(long, value_name = "K")]
+    pub(super) untag: Vec<String>,
+    /// film, episode, clip or extra
+    #[arg(long, value_parser = VideoKind::parse)]
+    pub(super) kind: Option<VideoKind>,
+    /// The cut, such as Extended; empty for none
+    #[arg(long, value_name = "NAME")]
+    pub(super) edition: Option<String>,
+    /// Make it an extra of this film or series
+    #[arg(long, value_name = "NAME")]
+    pub(super) extra_of: Option<String>,
+    /// The series that it belongs to; empty for none
+    #[arg(long, value_name = "NAME")]
+    pub(super) series: Option<String>,
+    /// The season number; 0 for a special
+    #[arg(long, value_name = "N")]
+    pub(super) season: Option<u32>,
+    /// The episode number within the season
+    #[arg(long, value_name = "N")]
+    pub(super) episode: Option<u32>,
+    /// The year in which it was made
+    #[arg(long)]
+    pub(super) year: Option<u32>,
+    /// When it was recorded, as in 2024-07-14
+    #[arg(long, value_name = "DATE", value_parser = parse_time_ms)]
+    pub(super) recorded: Option<u64>,
+    /// Replace the genres; may be repeated
+    #[arg(long, value_name = "NAME")]
+    pub(super) genre: Vec<String>,
+    /// Replace the directors; may be repeated
+    #[arg(long, value_name = "NAME")]
+    pub(super) director: Vec<String>,
+    /// Replace the cast; may be repeated
+    #[arg(long, value_name = "NAME[=ROLE]")]
+    pub(super) actor: Vec<String>,
+    /// From 0 to 10, as in 7.4
+    #[arg(long, value_name = "N", value_parser = parse_rating)]
+    pub(super) rating: Option<u32>,
+    /// As in PG-13
+    #[arg(long, value_name = "TEXT")]
+    pub(super) age_rating: Option<String>,
+    /// The films that it belongs with, such as a trilogy
+    #[arg(long, value_name = "NAME")]
+    pub(super) set: Option<String>,
+    /// Forget what was set, as in year,genres
+    #[arg(long, value_name = "FIELD", value_delimiter = ',', value_parser = Field::parse)]
+    #[arg(add = ArgValueCandidates::new(completion::fields))]
+    pub(super) clear: Vec<Field>,
+    /// Refuse unless the video is at this revision
+    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
+    pub(super) if_revision: u64,
+}
+
+/// Runs `vsctl video edit`.
+pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
+    let patch = VideoPatch {
+        kind: args.kind,
+        edition: args.edition,
+        extra_of: args.extra_of,
+        series: args.series,
+        season: args.season,
+        episode: args.episode,
+        year: args.year,
+        recorded_ms: args.recorded,
+        genres: args.genre,
+        directors: args.director,
+        cast: args.actor.iter().map(|text| Actor::parse(text)).collect(),
+        rating_tenths: args.rating,
+        age_rating: args.age_rating,
+        set: args.set,
+        clear: args.clear.into_iter().collect(),
+    };
+    if patch == VideoPatch::default()
+        && args.title.is_none()
+        && args.description.is_none()
+        && args.tag.is_empty()
+        && args.untag.is_empty()
+    {
+        return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
+            .hint("say what to change: `vsctl video edit ID --title TITLE`")
+            .into());
+    }
+
+    // An earlier release would accept a contradiction, ignore newer fields, and report success.
+    patch.validate()?;
+    let patched = v1::EditVideoRequest::of_patch(&patch);
+    if patched.about.is_some() || !patch.clear.is_empty() {
+        app.require(Feature::ClearedFacts, "edits of these details").await?;
+    } else if patch.to_facts(&VideoFacts::default()).needs_kinds() {
+        app.require(Feature::Kinds, "kinds and editions").await?;
+    }
+
+    let set_tags: Vec<_> = args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect();
+    for_each_video(std::slice::from_ref(&args.id), app, async |video| {
+        let request = v1::EditVideoRequest {
+            video,
+            title: args.title.clone(),
+            description: args.description.clone(),
+            set_tags: set_tags.clone(),
+            unset_tags: args.untag.clone(),
+            if_revision: args.if_revision,
+            dry_run: app.dry_run,
+            ..patched.clone()
+        };
+        let video = asking_if_wider(app, async |may_widen| {
+            let request = v1::EditVideoRequest { may_widen, ..request.clone() };
+            app.mutate(request, rpc!(meta.edit_video)).await
+        })
+        .await?;
+
+        let edited = format!(
+            "{}  {}  revision {}",
+            sanitize(&video.title),
+            short_id(&video.id),
+            video.revision
+        );
+        app.report_change(&format!("change {edited}"), &format!("changed {edited}"));
+        if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
+            seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
+        }
+        Ok(video)
+    })
+    .await
+}

@@ -1,0 +1,306 @@
+//! The fields of the Edit page, and the edit that they make.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::error::Failure;
+use vs_json::{filter::parse_time_ms, video::tag_text};
+use vs_library::{
+    about::{Actor, parse_rating},
+    field::Field,
+    folder::{FOLDER_TAG, FolderPath},
+    naming::{NUMBER_MAX, VideoFacts, VideoKind},
+    patch::VideoPatch,
+};
+use vs_wire::v1;
+use vsd_access::video_edit::NewViewers;
+use vsd_library::videos::change::Edit;
+
+use super::audience::Audience;
+use crate::web::parts::words::{ISO_DAY, date};
+
+/// The details of a video, as the page shows and sends them.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct VideoForm {
+    /// The revision that the page has shown.
+    pub(super) revision: u64,
+    pub(super) title: String,
+    pub(super) description: String,
+    /// One on each line.
+    pub(super) tags: String,
+    pub(super) folder: String,
+    /// A day such as `2024-07-14`.
+    pub(super) recorded: String,
+    pub(super) series: String,
+    pub(super) season: Option<u32>,
+    pub(super) episode: Option<u32>,
+    pub(super) year: Option<u32>,
+    /// `film`, `episode`, `clip` or `extra`. The pages of earlier releases do not send it.
+    pub(super) kind: Option<String>,
+    /// Whether the form has the fields from `edition` to `set`. Emptying one of them, a number or the date then removes it.
+    #[serde(default)]
+    pub(super) with_details: bool,
+    #[serde(default)]
+    pub(super) edition: String,
+    #[serde(default)]
+    pub(super) extra_of: String,
+    /// One on each line, like `directors`, and `cast` as `NAME=ROLE`.
+    #[serde(default)]
+    pub(super) genres: String,
+    #[serde(default)]
+    pub(super) directors: String,
+    #[serde(default)]
+    pub(super) cast: String,
+    #[serde(default)]
+    pub(super) rating: String,
+    #[serde(default)]
+    pub(super) age_rating: String,
+    #[serde(default)]
+    pub(super) set: String,
+    /// The fields whose stored values are removed.
+    #[serde(default)]
+    pub(super) clear: Vec<String>,
+    pub(super) audience: Option<Audience>,
+    #[serde(default)]
+    pub(super) viewer: Vec<String>,
+    /// Whether a move may let more people see it.
+    #[serde(default)]
+    pub(super) confirmed: bool,
+    /// Whether to set the viewers although some of them will not see it.
+    #[serde(default)]
+    pub(super) anyway: bool,
+}
+
+impl VideoForm {
+    pub(super) fn of(video: &v1::Video) -> Self {
+        let tags = video.tags.iter().filter(|tag| tag.key != FOLDER_TAG);
+        let (audience, viewer) = Audience::of(video.settings.clone().and_then(|own| own.viewers));
+        let about = stored_facts(video).about.unwrap_or_default();
+        let cast = about.cast.iter().map(|actor| tag_text(&actor.name, &actor.role));
+        Self {
+            revision: video.revision,
+            title: video.title.clone(),
+            description: video.description.clone(),
+            tags: tags.map(|tag| tag_text(&tag.key, &tag.value)).collect::<Vec<_>>().join("\n"),
+            folder: video.folder().as_str().to_owned(),
+            recorded: date(video.recorded_local_ms(), ISO_DAY).unwrap_or_default(),
+            series: video.series.clone(),
+            season: video.season,
+            episode: video.episode,
+            year: video.year,
+            kind: Some(video.video_kind().as_str().to_owned()),
+            with_details: true,
+            edition: video.edition.clone(),
+            extra_of: video.extra_of.clone(),
+            genres: about.genres.join("\n"),
+            directors: about.directors.join("\n"),
+            cast: Vec::from_iter(cast).join("\n"),
+            rating: about
+                .rating_tenths
+                .map(|tenths| (f64::from(tenths) / 10.0).to_string())
+                .unwrap_or_default(),
+            age_rating: about.age_rating.unwrap_or_default(),
+            set: about.set.unwrap_or_default(),
+            clear: Vec::new(),
+            audience: Some(audience),
+            viewer,
+            confirmed: false,
+            anyway: false,
+        }
+    }
+
+    /// The edit that turns `before` into this form. It has only what differs, so that a title or a
+    /// date that comes from the file stays so.
+    pub(super) fn changes_to(&self, before: &Self) -> Result<Edit, Failure> {
+        let mut edit = Edit {
+            title: changed(self.title.trim(), &before.title),
+            // Browsers send the lines of a text area with CRLF.
+            description: changed(&self.description.replace("\r\n", "\n"), &before.description),
+            patch: self.patch_to(before)?,
+            if_revision: self.revision,
+            may_widen: self.confirmed,
+            ..Edit::default()
+        };
+
+        let old_tags = before.parsed_tags();
+        edit.set_tags = self.parsed_tags();
+        edit.unset_tags =
+            old_tags.keys().filter(|key| !edit.set_tags.contains_key(*key)).cloned().collect();
+        edit.set_tags.retain(|key, value| old_tags.get(key) != Some(value));
+        if self.folder != before.folder {
+            edit.move_to(&FolderPath::parse(self.folder.trim())?);
+        }
+        Ok(edit)
+    }
+
+    fn patch_to(&self, before: &Self) -> Result<VideoPatch, Failure> {
+        let mut clear: BTreeSet<_> =
+            self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;
+        if self.with_details {
+            clear.extend(
+                Field::ALL
+                    .into_iter()
+                    .filter(|field| self.is_blank(*field) && !before.is_blank(*field)),
+            );
+        }
+
+        let details = if self.with_details { self } else { before };
+        let kind = self.kind.as_deref().filter(|_| self.kind != before.kind);
+        Ok(VideoPatch {
+            kind: kind.map(VideoKind::parse).transpose()?,
+            edition: changed(details.edition.trim(), before.edition.trim()),
+            extra_of: changed(details.extra_of.trim(), before.extra_of.trim()),
+            series: changed(self.series.trim(), &before.series),
+            season: self.season.filter(|_| self.season != before.season),
+            episode: self.episode.filter(|_| self.episode != before.episode),
+            year: self.year.filter(|_| self.year != before.year),
+            recorded_ms: new_lines(&self.recorded, &before.recorded)
+                .first()
+                .map(|day| parse_time_ms(day))
+                .transpose()?,
+            genres: new_lines(&details.genres, &before.genres),
+            directors: new_lines(&details.directors, &before.directors),
+            cast: new_lines(&details.cast, &before.cast)
+                .iter()
+                .map(|line| Actor::parse(line))
+                .collect(),
+            rating_tenths: new_lines(&details.rating, &before.rating)
+                .first()
+                .map(|text| parse_rating(text))
+                .transpose()?,
+            age_rating: new_lines(&details.age_rating, &before.age_rating).pop(),
+            set: new_lines(&details.set, &before.set).pop(),
+            clear,
+        })
+    }
+
+    /// Whether a field has no value. An empty name is a value: it says that the video has none.
+    fn is_blank(&self, field: Field) -> bool {
+        match field {
+            Field::Kind | Field::Edition | Field::ExtraOf | Field::Series => false,
+            Field::Season => self.season.is_none(),
+            Field::Episode => self.episode.is_none(),
+            Field::Year => self.year.is_none(),
+            Field::RecordedAt => self.recorded.is_empty(),
+            Field::Genres => self.genres.trim().is_empty(),
+            Field::Directors => self.directors.trim().is_empty(),
+            Field::Cast => self.cast.trim().is_empty(),
+            Field::Rating => self.rating.trim().is_empty(),
+            Field::AgeRating => self.age_rating.trim().is_empty(),
+            Field::Set => self.set.trim().is_empty(),
+        }
+    }
+
+    /// `None` if they stay as they are.
+    pub(super) fn new_viewers(&self, before: &Self) -> Option<NewViewers> {
+        let ticked: BTreeSet<_> = self.viewer.iter().collect();
+        let is_same = self.audience == before.audience && ticked == before.viewer.iter().collect();
+        match self.audience.filter(|_| !is_same)? {
+            Audience::Everyone => Some(NewViewers::Everyone),
+            Audience::Chosen => Some(NewViewers::Chosen(self.viewer.clone())),
+        }
+    }
+
+    fn parsed_tags(&self) -> BTreeMap<String, String> {
+        lines(&self.tags).map(vs_wire::parse_tag).map(|tag| (tag.key, tag.value)).collect()
+    }
+}
+
+fn kind_field(chosen: Option<&str>) -> Markup {
+    html! {
+        label {
+            "Kind"
+            select name="kind" {
+                @for name in VideoKind::ALL.map(VideoKind::as_str) {
+                    option selected[chosen == Some(name)] { (name) }
+                }
+            }
+        }
+    }
+}
+
+fn changed(new: &str, old: &str) -> Option<String> {
+    (new != old).then(|| new.to_owned())
+}
+
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().map(str::trim).filter(|line| !line.is_empty())
+}
+
+/// Returns the lines of a field, or none if they are as before.
+fn new_lines(new: &str, old: &str) -> Vec<String> {
+    if lines(new).eq(lines(old)) { Vec::new() } else { lines(new).map(str::to_owned).collect() }
+}
+
+fn stored_facts(video: &v1::Video) -> VideoFacts {
+    video.settings.as_ref().map(v1::VideoSettings::video_facts).unwrap_or_default()
+}
+
+pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
+    // A value that comes from the path or the file would come back, so it cannot be emptied.
+    let stored = stored_facts(video);
+    let names = [
+        (Field::Kind, "kind"),
+        (Field::Series, "series"),
+        (Field::Edition, "edition"),
+        (Field::ExtraOf, "film of this extra"),
+    ];
+
+    html! {
+        .columns {
+            label {
+                "Date of recording"
+                input type="date" name="recorded" value=(form.recorded)
+                    required[video.recorded_at_ms > 0 && stored.recorded_ms.is_none()];
+            }
+            (number_field("Year", "year", form.year, stored.year.is_none() && video.year.is_some()))
+            (kind_field(form.kind.as_deref()))
+        }
+        .columns {
+            label { "Series" input name="series" value=(form.series); }
+            (number_field("Season", "season", form.season, stored.season.is_none() && video.season.is_some()))
+            (number_field("Episode", "episode", form.episode, stored.episode.is_none() && video.episode.is_some()))
+        }
+        @if form.with_details {
+            details {
+                summary { "More details" }
+                .fields {
+                    (detail_fields(form))
+                    @for (field, words) in names.into_iter().filter(|(field, _)| field.is_set_in(&stored)) {
+                        label.row {
+                            input type="checkbox" name="clear" value=(field.name())
+                                checked[form.clear.iter().any(|name| name == field.name())];
+                            "Take the " (words) " from the name of the file again"
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn detail_fields(form: &VideoForm) -> Markup {
+    html! {
+        input type="hidden" name="with_details" value="true";
+        .columns {
+            label { "Edition" input name="edition" value=(form.edition); }
+            label { "Extra of" input name="extra_of" value=(form.extra_of); }
+            label { "Set of films" input name="set" value=(form.set); }
+        }
+        label { "Genres, one on each line" textarea name="genres" rows="2" { (form.genres) } }
+        label { "Directors, one on each line" textarea name="directors" rows="2" { (form.directors) } }
+        label { "Cast, as Name or Name=Role on each line" textarea name="cast" rows="3" { (form.cast) } }
+        .columns {
+            label { "Rating" input type="number" name="rating" min="0" max="10" step="0.1" value=(form.rating); }
+            label { "Age rating" input name="age_rating" value=(form.age_rating); }
+        }
+    }
+}
+
+fn number_field(label: &str, name: &str, value: Option<u32>, is_required: bool) -> Markup {
+    html! {
+        label { (label) input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value] required[is_required]; }
+    }
+}
