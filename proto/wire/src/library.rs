@@ -78,19 +78,6 @@ impl v1::PlaylistKind {
     }
 }
 
-impl v1::CreatePlaylistRequest {
-    /// A private playlist for videos that are shared together. The same `nonce` gives the same playlist.
-    #[must_use]
-    pub fn for_selection(first_title: &str, videos: usize, nonce: u128) -> Self {
-        Self {
-            name: format!("{first_title:.150} and {} more", videos.saturating_sub(1)),
-            viewers: Some(v1::Viewers::default()),
-            source: format!("selection {nonce:032x}"),
-            dry_run: false,
-        }
-    }
-}
-
 impl v1::ChangePlaylistRequest {
     #[must_use]
     pub fn of(playlist: &str, change: Change) -> Self {

@@ -249,8 +249,13 @@ async fn create(
     // A mistyped video must not leave an empty playlist behind.
     let videos = find_videos(ids, app).await?;
 
-    let request =
-        v1::CreatePlaylistRequest { name, viewers, source: String::new(), dry_run: app.dry_run };
+    let request = v1::CreatePlaylistRequest {
+        name,
+        viewers,
+        source: String::new(),
+        videos_to_share: Vec::new(),
+        dry_run: app.dry_run,
+    };
     let mut playlist = app.mutate(request, rpc!(playlists.create_playlist)).await?;
     if !app.dry_run && !videos.is_empty() {
         let videos = videos.iter().map(|video| video.id.clone()).collect();

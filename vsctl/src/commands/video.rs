@@ -168,7 +168,8 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
             0 => String::new(),
             at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
         };
-        let sooner = if may_purge(&video, app).await {
+        let may_purge = video.reclaim.and_then(|reclaim| reclaim.may_purge);
+        let sooner = if may_purge.unwrap_or(video.owner.is_empty()) {
             format!("; sooner: vsctl purge {id}")
         } else {
             String::new()
@@ -183,18 +184,6 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         Ok(video)
     })
     .await
-}
-
-/// An editor trashes the videos of other accounts, and may not purge them.
-async fn may_purge(video: &v1::Video, app: &App) -> bool {
-    if video.owner.is_empty() {
-        return true;
-    }
-    let identity = identity(app).await;
-    let is_editors = |token: &v1::TokenInfo| token.scopes.iter().any(|scope| scope == "edit");
-
-    let token = identity.ok().and_then(|identity| identity.token);
-    token.filter(is_editors).is_none_or(|token| token.account == video.owner)
 }
 
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
@@ -246,7 +235,7 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
         Some(v1::Reclaim { bytes: 0, .. }) => {
             "\n  no disk space comes back: another video has the same bytes".to_owned()
         }
-        Some(v1::Reclaim { bytes, delay_ms }) => {
+        Some(v1::Reclaim { bytes, delay_ms, .. }) => {
             format!("\n  {}", word(human::bytes(&app.style, bytes), reclaim_time(delay_ms)))
         }
     }

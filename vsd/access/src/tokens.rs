@@ -162,6 +162,46 @@ pub(crate) async fn create(
     call: &Call,
     request: v1::CreateTokenRequest,
 ) -> Result<v1::TokenInfo, Failure> {
+    let Some(Asked::VideosLink(asked)) = request.grant.clone() else {
+        return add(meta, library, call, request).await;
+    };
+
+    // A dry run makes every check that needs no playlist.
+    let planned =
+        add(meta, library, call, v1::CreateTokenRequest { dry_run: true, ..request.clone() })
+            .await?;
+    if request.dry_run {
+        return Ok(planned);
+    }
+
+    // A repeated call has the same secret, and so finds its playlist.
+    let gather = v1::CreatePlaylistRequest {
+        name: asked.name,
+        source: Hash::of(&request.secret_sha256).to_string(),
+        videos_to_share: asked.videos,
+        ..Default::default()
+    };
+    let playlist = library.gather_to_share(&call.caller, gather).await?.id;
+
+    let grant = Asked::PlaylistLink(v1::PlaylistLinkGrant {
+        playlist: playlist.clone(),
+        download: asked.download,
+    });
+    let added =
+        add(meta, library, call, v1::CreateTokenRequest { grant: Some(grant), ..request }).await;
+    if let Err(failure) = &added {
+        library.discard_gathered(&call.caller, &playlist, failure).await;
+    }
+    added
+}
+
+#[boxed]
+async fn add(
+    meta: &Meta,
+    library: &Library,
+    call: &Call,
+    request: v1::CreateTokenRequest,
+) -> Result<v1::TokenInfo, Failure> {
     let caller = &call.caller;
     let state = meta.read().await?;
     let view = state.view();
@@ -264,6 +304,25 @@ async fn granted(
             let (playlist, notices) = library.playlist_to_share(caller, &asked.playlist).await?;
             let grant = Grant::PlaylistLink { playlist: playlist.id, may_download: asked.download };
             Ok(ResolvedGrant { notices, ..link(grant, playlist.name)? })
+        }
+        // Only a dry run gets here, and it has no playlist to link to.
+        Asked::VideosLink(v1::VideosLinkGrant { videos, name, download }) => {
+            require_all_sharing(caller)?;
+            let first = videos.first().cloned().unwrap_or_default();
+            let gather = v1::CreatePlaylistRequest {
+                name,
+                videos_to_share: videos,
+                dry_run: true,
+                ..Default::default()
+            };
+            let playlist = library.gather_to_share(caller, gather).await?;
+            link(
+                Grant::Link {
+                    video: find_own_video(view, caller, &first)?.id,
+                    may_download: download,
+                },
+                playlist.name,
+            )
         }
         Asked::ChannelLink(asked) => {
             let channel = find_own_channel(view, caller, &asked.channel)?;

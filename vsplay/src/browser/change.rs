@@ -29,11 +29,6 @@ pub(super) enum Change {
     },
     Keep(Membership),
     Share(Grant),
-    /// Makes a playlist of these videos, and one link to it.
-    ShareTogether {
-        first_title: String,
-        videos: Vec<String>,
-    },
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -92,28 +87,6 @@ impl Change {
                 Ok(format!("moved {} to {}", name_of(&before), FolderPath::of_tag(folder)))
             }
             Self::Share(grant) => Box::pin(share(library, grant.clone(), undo)).await,
-            Self::ShareTogether { first_title, videos } => {
-                let request = v1::CreatePlaylistRequest::for_selection(
-                    first_title,
-                    videos.len(),
-                    rand::random(),
-                );
-                let playlist = playlists::create(request, library).await?.id;
-                let deletion = change_playlist_request::Change::Delete(v1::DeletePlaylist {});
-                undo.push(Undo::Playlist(v1::ChangePlaylistRequest::of(&playlist, deletion)));
-
-                playlists::send(
-                    v1::ChangePlaylistRequest::setting(&playlist, videos.clone(), true),
-                    library,
-                )
-                .await?;
-                Box::pin(share(
-                    library,
-                    Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist, download: false }),
-                    undo,
-                ))
-                .await
-            }
             Self::Keep(membership) => {
                 let (done, steps) = membership.apply(library).await?;
                 undo.extend(steps.into_iter().map(Undo::Playlist));
@@ -199,12 +172,23 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
     let page = match &grant {
         Grant::Link(link) => Some(format!("watch/{}", link.video)),
         Grant::PlaylistLink(link) => Some(format!("playlist/{}", link.playlist)),
+        Grant::VideosLink(link) if identity.authority.is_empty() => {
+            let request = v1::CreatePlaylistRequest {
+                source: format!("{:032x}", rand::random::<u128>()),
+                videos_to_share: link.videos.clone(),
+                ..Default::default()
+            };
+            let playlist = playlists::create(request, library).await?.id;
+            undo.push(deletion_of(&playlist));
+            Some(format!("playlist/{playlist}"))
+        }
         _ => None,
     };
     if let Some(page) = page.filter(|_| identity.authority.is_empty()) {
         return Ok(format!("whoever reaches this library can open {}/{page}", identity.web_url));
     }
 
+    let makes_playlist = matches!(grant, Grant::VideosLink(_));
     let secret = Secret(rand::random());
     let request = v1::CreateTokenRequest {
         secret_sha256: secret.hash().0.to_vec(),
@@ -213,6 +197,7 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
         ..Default::default()
     };
     let link = cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?.value;
+    undo.extend(makes_playlist.then(|| deletion_of(&link.playlist)));
     undo.push(Undo::Revoke(link.id));
     let shared = link.label;
     let notices = link.notices.join("; ");
@@ -222,4 +207,9 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
         "this link to {shared} works for {LINK_DAYS} days: {web_url}/s/{}  {notices}  {web_warning}",
         secret.reveal()
     ))
+}
+
+fn deletion_of(playlist: &str) -> Undo {
+    let deletion = change_playlist_request::Change::Delete(v1::DeletePlaylist {});
+    Undo::Playlist(v1::ChangePlaylistRequest::of(playlist, deletion))
 }

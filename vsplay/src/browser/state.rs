@@ -390,8 +390,9 @@ impl State {
             }
             (Action::Rename, [only]) => self.mode = editing(Field::Title, &only.title),
             (Action::Rename, _) => self.tell("this works on one video, and several are selected"),
-            (Action::Share, [first, ..]) => {
-                return Some(Change::ShareTogether { first_title: first.title.clone(), videos });
+            (Action::Share, _) => {
+                let grant = v1::VideosLinkGrant { videos, ..Default::default() };
+                return Some(Change::Share(Grant::VideosLink(grant)));
             }
             (Action::Move, [first, ..]) => {
                 self.mode = editing(Field::Folder, first.folder().as_str())

@@ -1699,6 +1699,9 @@ pub struct Reclaim {
     /// The least time between the purge and the deletion of its chunks.
     #[prost(uint64, tag = "2")]
     pub delay_ms: u64,
+    /// Whether the caller may purge the video. Earlier releases do not say.
+    #[prost(bool, optional, tag = "3")]
+    pub may_purge: ::core::option::Option<bool>,
 }
 /// A unique prefix of at least 3 characters of the id, the whole id, the exact title, or the name of the file.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4116,7 +4119,7 @@ pub struct CreateTokenRequest {
     /// For a link: the only sites that may frame its player, such as `<https://school.example`.> Needs cluster version 20.
     #[prost(string, repeated, tag = "11")]
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10, 12")]
+    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9, 10, 12, 13")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
 /// Nested message and enum types in `CreateTokenRequest`.
@@ -4137,6 +4140,8 @@ pub mod create_token_request {
         ChannelLink(super::ChannelLinkGrant),
         #[prost(message, tag = "12")]
         PlaylistLink(super::PlaylistLinkGrant),
+        #[prost(message, tag = "13")]
+        VideosLink(super::VideosLinkGrant),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4337,6 +4342,18 @@ pub struct AuditEntry {
     /// Equal refusals are counted together.
     #[prost(uint64, tag = "9")]
     pub count: u64,
+}
+/// Puts videos into a new private playlist, and links to that. If the link is refused, no playlist stays.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideosLinkGrant {
+    /// At most 1,000, each of which the caller may share by itself.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The name of the playlist. Empty: after the first video.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub download: bool,
 }
 /// Generated client implementations.
 pub mod access_client {
@@ -14783,6 +14800,9 @@ pub struct CreatePlaylistRequest {
     pub source: ::prost::alloc::string::String,
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
+    /// Makes the playlist that a `VideosLinkGrant` would, for a library without accounts. `source` is then any new text.
+    #[prost(string, repeated, tag = "5")]
+    pub videos_to_share: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangePlaylistRequest {

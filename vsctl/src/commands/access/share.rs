@@ -83,44 +83,9 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
-        None if args.ids.len() > 1 => share_together(args, app).await,
+
         None => make_link(args, app).await,
     }
-}
-
-/// Puts several videos into a new private playlist, and makes one link to that.
-async fn share_together(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
-    app.require(Feature::Playlists, "playlists").await?;
-    let videos = find_videos(&args.ids, app).await?;
-    let first_title = videos.first().map_or("", |video| &video.title);
-    let request =
-        v1::CreatePlaylistRequest::for_selection(first_title, videos.len(), rand::random());
-    if app.dry_run {
-        app.ui.plan(&format!(
-            "plan: make a playlist of {}, and a link to it",
-            counted(videos.len(), "video")
-        ));
-        return Ok(Exit::Ok);
-    }
-
-    let playlist = app.mutate(request, rpc!(playlists.create_playlist)).await?;
-    let shared = async {
-        let videos = videos.into_iter().map(|video| video.id).collect();
-        add_videos(&playlist.id, v1::PlaceVideos { videos, ..Default::default() }, app).await?;
-        make_link(ShareArgs { playlist: Some(playlist.id.clone()), ..args }, app).await
-    };
-    let shared = Box::pin(shared).await;
-
-    if shared.is_ok() {
-        app.ui.message(&format!(
-            "  the videos are in your new playlist {}",
-            sanitize(&playlist.name)
-        ));
-    } else {
-        // The error to report is that of the link.
-        drop(change(&playlist.id, Change::Delete(v1::DeletePlaylist {}), app).await);
-    }
-    shared
 }
 
 async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
@@ -136,6 +101,9 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
         }
         Grant::FolderLink(_) => {
             "open it in a browser; it shows subfolders too, but nothing that has its own viewers"
+        }
+        Grant::VideosLink(_) => {
+            "open it in a browser; the videos are in a new private playlist: `vsctl playlist ls`"
         }
         Grant::PlaylistLink(_) => "open it in a browser; for mpv, VLC or a TV add /playlist.m3u",
         _ => "open it in a browser; for mpv, VLC or a TV add /source.m3u8",
@@ -175,6 +143,12 @@ async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String),
     }
 
     // Without anything else, clap requires an id.
-    let v1::Video { id, title, .. } = find_videos(&args.ids, app).await?.pop().unwrap_or_default();
-    Ok((Grant::Link(v1::LinkGrant { video: id, download }), title))
+    let videos = find_videos(&args.ids, app).await?;
+    let v1::Video { id, title, .. } = videos.first().cloned().unwrap_or_default();
+    if args.ids.len() == 1 {
+        return Ok((Grant::Link(v1::LinkGrant { video: id, download }), title));
+    }
+
+    let videos = videos.into_iter().map(|video| video.id).collect();
+    Ok((Grant::VideosLink(v1::VideosLinkGrant { videos, name: String::new(), download }), title))
 }

@@ -10,7 +10,7 @@ use vs_client::{
 };
 use vs_core::{
     embed::{PlayerSize, iframe_html},
-    error::Exit,
+    error::{ErrorCode, Exit, Failure},
     text::sanitize,
     token::Secret,
 };
@@ -170,9 +170,11 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
     let link = match grant {
-        Grant::Link(_) | Grant::FolderLink(_) | Grant::ChannelLink(_) | Grant::PlaylistLink(_) => {
-            Some("s")
-        }
+        Grant::Link(_)
+        | Grant::FolderLink(_)
+        | Grant::ChannelLink(_)
+        | Grant::PlaylistLink(_)
+        | Grant::VideosLink(_) => Some("s"),
         Grant::Invitation(_) => Some("welcome"),
         Grant::Api(_) | Grant::Join(_) => None,
     };
@@ -189,7 +191,7 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         frame_sites,
         dry_run: app.dry_run,
     };
-    let info = app.query(request, rpc!(access.create_token)).await?;
+    let info = app.query(request, rpc!(access.create_token)).await.map_err(with_upgrade_hint)?;
 
     let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
         format!("expires {}", human::when(&app.style, at_ms))
@@ -267,4 +269,13 @@ pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::
     app.report_change(&format!("revoke {what}"), &format!("revoked {what}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
     Ok(Exit::Ok)
+}
+
+/// A node of an earlier release sees no kind in a request for a kind of link that it does not know.
+fn with_upgrade_hint(failure: Failure) -> Failure {
+    if failure.what != "the kind of token is missing" {
+        return failure;
+    }
+    Failure::new(ErrorCode::NotSupported, "the node's release cannot make this kind of link")
+        .hint("upgrade it, or put the videos into a playlist and use `vsctl share --playlist NAME`")
 }

@@ -30,6 +30,7 @@ pub(super) async fn complete(
         name,
         source,
         viewers: is_private.then(v1::Viewers::default),
+        videos_to_share: Vec::new(),
         dry_run: false,
     };
     let id = app.mutate(request, rpc!(playlists.create_playlist)).await?.id;

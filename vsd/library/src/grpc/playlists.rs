@@ -25,6 +25,9 @@ impl Playlists for Adapter {
         request: Request<v1::CreatePlaylistRequest>,
     ) -> Reply<v1::Playlist> {
         let (call, request) = split(request)?;
+        if !request.videos_to_share.is_empty() {
+            return reply(self.library.gather_to_share(&call.caller, request).await);
+        }
         reply(self.library.create_playlist(&call, request).await)
     }
 

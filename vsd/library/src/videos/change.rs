@@ -308,7 +308,14 @@ impl Library {
         let is_shared = view.videos_of(record.asset, 2)?.len() > 1;
         let bytes = if is_shared { 0 } else { video.physical_bytes };
         let delay_ms = view.setting(SettingName::DropDelay)?;
-        Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
+        Ok(v1::Video {
+            reclaim: Some(v1::Reclaim {
+                bytes,
+                delay_ms,
+                may_purge: Some(caller.controls(&record.access)),
+            }),
+            ..video
+        })
     }
 }
 

@@ -35,6 +35,7 @@ pub mod replicas;
 pub mod segments;
 pub mod selection;
 pub(crate) mod service;
+pub mod shared_together;
 pub mod shortfall;
 mod sources;
 #[cfg(test)]

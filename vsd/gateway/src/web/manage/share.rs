@@ -27,6 +27,7 @@ use vsd_base::{
     http::problem::{Reply, invalid},
     system::wall_ms,
 };
+use vsd_library::videos::shared_together::usual_name;
 
 use super::edit::own_video;
 use crate::{
@@ -93,7 +94,7 @@ struct Target {
 }
 
 impl ShareForm {
-    /// What the form shares: a folder, a playlist, a channel or one video.
+    /// What the form shares: a folder, a playlist, a channel or videos.
     async fn target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
         let download = self.download;
         if !self.folder.is_empty() {
@@ -125,6 +126,23 @@ impl ShareForm {
 
         let name = self.video.first().ok_or_else(wrong_count)?;
         let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
+        if self.video.len() > 1 {
+            let name = match self.name.trim() {
+                "" => usual_name(&title, self.video.len()),
+                name => name.to_owned(),
+            };
+            return Ok(Target {
+                title: name.clone(),
+                page: urls::watch_page(call, &id),
+                player: None,
+                grant: Grant::VideosLink(v1::VideosLinkGrant {
+                    videos: self.video.clone(),
+                    name,
+                    download,
+                }),
+                notes: Vec::new(),
+            });
+        }
         Ok(Target {
             title,
             page: urls::watch_page(call, &id),
@@ -155,45 +173,15 @@ impl ShareForm {
         })
     }
 
-    /// Puts its videos into a private playlist, and returns the id of that. The same nonce gives the same one.
-    async fn make_playlist(&self, gateway: &Gateway, call: &Call) -> Result<String, Failure> {
-        if self.video.len() > PAGE_ITEMS_MAX as usize {
-            return Err(wrong_count());
-        }
-        for name in &self.video {
-            own_video(gateway, call, name).await?;
-        }
-
-        let nonce =
-            Some(self.nonce.clone()).filter(|nonce| !nonce.is_empty()).unwrap_or_else(new_nonce);
+    /// Makes the playlist of its videos in a library without accounts, and returns its id.
+    async fn make_playlist(self, gateway: &Gateway, call: &Call) -> Result<String, Failure> {
         let request = v1::CreatePlaylistRequest {
-            name: Some(self.name.trim().to_owned())
-                .filter(|name| !name.is_empty())
-                .unwrap_or_else(|| self.usual_name()),
-            viewers: call.caller.account().map(|_| v1::Viewers::default()),
-            source: format!("selection {nonce}"),
-            dry_run: false,
+            name: self.name,
+            source: if self.nonce.is_empty() { new_nonce() } else { self.nonce },
+            videos_to_share: self.video,
+            ..Default::default()
         };
-        // The audit log has room for one subject, which is to be the link.
-        let mut unaudited = Call::default();
-        unaudited.caller = call.caller.clone();
-        let id = gateway.library().create_playlist(&unaudited, request).await?.id;
-        gateway
-            .library()
-            .change_playlist(
-                &unaudited,
-                v1::ChangePlaylistRequest::setting(&id, self.video.clone(), true),
-            )
-            .await?;
-        Ok(id)
-    }
-
-    fn usual_name(&self) -> String {
-        format!(
-            "{}, {}",
-            counted(self.video.len(), "video"),
-            date(wall_ms(), DAY).unwrap_or_default()
-        )
+        Ok(gateway.library().gather_to_share(&call.caller, request).await?.id)
     }
 }
 
@@ -232,9 +220,12 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
     let content = html! {
         @if call.caller.account().is_some() {
             @for note in &target.notes { p.note.sentence { (note) "." } }
-            (options(form, &target.page))
+            (options(form, &target))
         } @else if has_several {
-            form.fields method="post" action="/share" { (what_is_shared(form)) (buttons("Make the playlist", &target.page)) }
+            form.fields method="post" action="/share" {
+                (what_is_shared(form, &target.title))
+                (buttons("Make the playlist", &target.page))
+            }
         } @else {
             p {
                 "This library has no accounts, so whoever can open this address can see and "
@@ -250,7 +241,7 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
     Ok(Frame::titled(&title).narrow(call, content))
 }
 
-fn what_is_shared(form: &ShareForm) -> Markup {
+fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
     html! {
         @for video in &form.video { input type="hidden" name="video" value=(video); }
         input type="hidden" name="folder" value=(form.folder);
@@ -260,13 +251,13 @@ fn what_is_shared(form: &ShareForm) -> Markup {
         @if form.video.len() > 1 {
             label {
                 "They become a playlist, which is called"
-                input name="name" value=(form.usual_name()) maxlength=(PLAYLIST_NAME_CHARS_MAX);
+                input name="name" value=(title) maxlength=(PLAYLIST_NAME_CHARS_MAX);
             }
         }
     }
 }
 
-fn options(form: &ShareForm, back: &str) -> Markup {
+fn options(form: &ShareForm, target: &Target) -> Markup {
     // The address of a channel is meant to last.
     let usual_days = if form.channel.is_empty() { DEFAULT_DAYS } else { 0 };
 
@@ -283,7 +274,7 @@ fn options(form: &ShareForm, back: &str) -> Markup {
             @if !form.playlist.is_empty() { " It also shows videos that are added later." }
         }
         form.fields method="post" action="/share" {
-            (what_is_shared(form))
+            (what_is_shared(form, &target.title))
             label {
                 "The link works"
                 select name="days" {
@@ -309,7 +300,7 @@ fn options(form: &ShareForm, back: &str) -> Markup {
                     input name="sites" placeholder="All, or for example school.example" autocapitalize="none";
                 }
             }
-            (buttons("Create link", back))
+            (buttons("Create link", &target.page))
         }
     }
 }
@@ -319,16 +310,12 @@ pub(crate) async fn create(
     call: Call,
     Fields(mut form): Fields<ShareForm>,
 ) -> Reply {
-    if form.video.len() > 1 {
-        // A mistyped site must not leave a playlist behind.
-        FrameSite::parse_all(std::slice::from_ref(&form.sites))?;
-        form.playlist = form.make_playlist(&gateway, &call).await?;
-        if call.caller.account().is_none() {
-            return Ok(Redirect::to(&format!("/share?playlist={}", form.playlist)).into_response());
-        }
+    if form.video.len() > 1 && call.caller.account().is_none() {
+        let playlist = form.make_playlist(&gateway, &call).await?;
+        return Ok(Redirect::to(&format!("/share?playlist={playlist}")).into_response());
     }
 
-    let target = form.target(&gateway, &call).await?;
+    let mut target = form.target(&gateway, &call).await?;
     let days = form.days.unwrap_or(DEFAULT_DAYS);
     let lifetime = (days > 0).then(|| Duration::from_secs(86_400) * days);
     let label = match form.whom.trim() {
@@ -349,6 +336,11 @@ pub(crate) async fn create(
     if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
         let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
         return Err(ended.hint("choose Share again for a new one").into());
+    }
+
+    if matches!(target.grant, Grant::VideosLink(_)) {
+        form.playlist.clone_from(&link.playlist);
+        target = form.target(&gateway, &call).await?;
     }
 
     let base = gateway.access.link_base(&call);
