@@ -5,6 +5,7 @@ pub mod about;
 pub mod artwork;
 pub mod field;
 pub mod file_names;
+pub mod files;
 pub mod folder;
 pub mod marks;
 pub mod naming;

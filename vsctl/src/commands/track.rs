@@ -5,10 +5,7 @@ use std::path::Path;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{
-    rpc,
-    sidecar::{encoding::parse_encoding, is_text_subtitles},
-};
+use vs_client::{rpc, sidecar::encoding::parse_encoding};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
@@ -16,6 +13,7 @@ use vs_core::{
     text::sanitize,
 };
 use vs_json::{values::non_empty, video::TrackRow};
+use vs_library::files::kinds::is_text_subtitles;
 use vs_wire::v1;
 use vsctl_terminal::{
     app::App,

@@ -39,6 +39,7 @@ pub mod state;
 pub mod streams;
 pub mod thumbnails;
 pub mod tus;
+mod upload_plan;
 mod uploads;
 mod videos;
 mod watching;

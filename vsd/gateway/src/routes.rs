@@ -41,7 +41,7 @@ use crate::{
     lists, live, marks, oembed, original, playlists, search, sharing, sidecars,
     state::Gateway,
     streams::{self, DASH},
-    thumbnails, tus, uploads, videos, watching,
+    thumbnails, tus, upload_plan, uploads, videos, watching,
     web::{self, banner::add_banner, parts::errors::problems_as_pages},
 };
 
@@ -300,6 +300,10 @@ fn upload_routes() -> Routes {
             .summary("Upload one file, with the fields in any order; Location names the upload")
             .takes::<form::UploadForm>("multipart/form-data")
             .answers_json::<SessionRow>(StatusCode::ACCEPTED),
+        Route::new("POST /upload/plan", UPLOAD, upload_plan::plan)
+            .summary("Which of these files are videos, with their subtitles and posters")
+            .takes::<upload_plan::ChosenFiles>(JSON)
+            .gives_json::<upload_plan::FilePlan>(),
         Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
             .summary("What has become of an upload")
             .gives_json::<SessionRow>(),

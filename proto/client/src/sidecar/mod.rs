@@ -11,12 +11,10 @@ use vs_core::{
     subtitles::{file_name::SubtitleName, to_webvtt},
     text::fold,
 };
+use vs_library::files::kinds::{SUBTITLE_FOLDERS, is_text_subtitles};
 use vs_wire::v1;
 
 use encoding::{Decoded, decode};
-
-const SUBTITLE_EXTENSIONS: [&str; 4] = ["srt", "vtt", "ass", "ssa"];
-pub const SUBTITLE_FOLDERS: [&str; 2] = ["subs", "subtitles"];
 
 /// A file that is ready to be sent.
 #[derive(Clone, Debug)]
@@ -24,13 +22,6 @@ pub struct ReadSidecar {
     pub message: v1::Sidecar,
     /// Which encoding was taken, unless that is certain.
     pub notice: Option<String>,
-}
-
-/// Whether a file has the extension of text subtitles.
-#[must_use]
-pub fn is_text_subtitles(path: &Path) -> bool {
-    let own = path.extension().unwrap_or_default();
-    SUBTITLE_EXTENSIONS.iter().any(|extension| own.eq_ignore_ascii_case(extension))
 }
 
 /// The language and the flags at the end of a file's name.

@@ -3,25 +3,11 @@
 use std::{fs::File, io::Read, path::Path};
 
 use infer::MatcherType;
+use vs_library::files::kinds::{is_media_extension, lowercase_extension};
 
 const HEAD_BYTES: u64 = 4096;
-/// Unknown content with one of these extensions is a damaged video, or one that only the server
-/// recognises.
-const MEDIA_EXTENSIONS: &str = "3g2 3gp aac ac3 asf avi divx dv eac3 f4v flac flv m2t m2ts m2v \
-                                m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg ogm \
-                                ogv opus qt rm rmvb tod ts vob vro wav webm wma wmv wtv";
 /// Packets of MPEG-TS: as broadcast, on Blu-rays, and with parity.
 const PACKET_BYTES: [usize; 3] = [188, 192, 204];
-
-/// Empty if the path has no extension.
-pub(crate) fn lowercase_extension(path: &Path) -> String {
-    path.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
-}
-
-/// Whether a lower-case extension is one of video or audio files.
-pub(crate) fn is_media_extension(extension: &str) -> bool {
-    MEDIA_EXTENSIONS.split(' ').any(|known| known == extension)
-}
 
 /// Whether to upload the file. One that cannot be read is tried, so that its error is reported.
 pub(crate) fn is_media(path: &Path) -> bool {

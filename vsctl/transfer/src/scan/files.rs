@@ -12,42 +12,28 @@ use std::{
 };
 
 use globset::{GlobBuilder, GlobMatcher};
-use vs_client::sidecar::is_text_subtitles;
 use vs_core::{
     error::{ErrorCode, Failure},
     text::{sanitize, shell_quote_path},
 };
+use vs_library::files::{
+    companions::SidecarFile,
+    kinds::{SkippedKind, is_hidden, is_media_extension, is_text_subtitles, lowercase_extension},
+};
 
 use super::{
-    content::{is_media, is_media_extension, lowercase_extension},
+    content::is_media,
     discs::{
         bluray,
         dvd::{self, Dvd},
         piece::command_to_print,
     },
-    sidecars::{
-        detail_files::DetailFiles,
-        find::{SidecarFile, SidecarFinder},
-    },
-    skipped::{SkippedFiles, SkippedKind},
+    sidecars::{detail_files::DetailFiles, find::SidecarFinder},
+    skipped::SkippedFiles,
 };
 
 /// Longest list of `--files-from`, in bytes.
 const LIST_BYTES_MAX: u64 = 64 << 20;
-/// Thumbnails, snapshots and deleted files of NAS systems, Windows and macOS, in lower case.
-const SYSTEM_FOLDERS: [&str; 11] = [
-    "@eadir",
-    "#recycle",
-    "#snapshot",
-    "@recycle",
-    "@recently-snapshot",
-    "@__thumb",
-    "$recycle.bin",
-    "recycler",
-    "system volume information",
-    "lost+found",
-    "__macosx",
-];
 
 /// The index of VobSub, and PGS.
 const BITMAP_SUBTITLE_EXTENSIONS: [&str; 2] = ["idx", "sup"];
@@ -379,8 +365,8 @@ impl FoundFiles {
 
     /// Adds a file of a folder if it is a video, and counts it otherwise.
     fn add_found(&mut self, file: PathBuf, visited: &mut HashSet<PathBuf>) {
-        let kind = if is_hidden(&file) { SkippedKind::Hidden } else { SkippedKind::of(&file) };
-        if matches!(kind, SkippedKind::Hidden | SkippedKind::Unfinished | SkippedKind::Preview) {
+        let kind = SkippedKind::of(&file);
+        if kind.rules_out_video() {
             return self.skipped.add(file, kind);
         }
 
@@ -433,12 +419,6 @@ fn reason_to_skip(
     } else {
         None
     }
-}
-
-fn is_hidden(path: &Path) -> bool {
-    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
-    // A title may begin with an ellipsis.
-    (name.starts_with('.') && !name.starts_with("...")) || SYSTEM_FOLDERS.contains(&name.as_str())
 }
 
 /// What a folder has, each sorted by name.

@@ -6,7 +6,7 @@ use std::{
     path::Path,
 };
 
-use super::content::lowercase_extension;
+use vs_library::files::kinds::lowercase_extension;
 
 /// The key in the movie's header that ties it to its photo.
 const PHOTO_KEY: &[u8] = b"com.apple.quicktime.content.identifier";

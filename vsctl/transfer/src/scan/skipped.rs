@@ -6,75 +6,7 @@ use std::{
 };
 
 use vs_core::text::counted;
-
-use super::content::{is_media_extension, lowercase_extension};
-
-/// What browsers and programs that copy or download call a file until it is whole.
-const UNFINISHED_EXTENSIONS: &str =
-    "!qb !sync !ut crdownload download filepart opdownload part partial partial~ tmp";
-/// The small copies that cameras make for their own screens.
-const PREVIEW_EXTENSIONS: &str = "lrf lrv thm";
-const PICTURE_EXTENSIONS: &str =
-    "arw avif bmp cr2 cr3 dng gif heic heif jpeg jpg nef png tbn tif tiff webp";
-const SUBTITLE_EXTENSIONS: &str = "ass idx srt ssa sub sup vtt";
-/// YouTube's formats have numbers of three digits, whereas `Jet.f16` and `Gala.f2024` are names.
-const FORMAT_DIGITS: usize = 3;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum SkippedKind {
-    Unfinished,
-    Picture,
-    Subtitles,
-    Preview,
-    Hidden,
-    Other,
-}
-
-impl SkippedKind {
-    /// The kind that the name of a file suggests.
-    pub(crate) fn of(path: &Path) -> Self {
-        let extension = lowercase_extension(path);
-        let is_among = |list: &str| list.split(' ').any(|known| known == extension);
-        if is_among(UNFINISHED_EXTENSIONS) || extension.starts_with("part-frag") || is_half(path) {
-            Self::Unfinished
-        } else if is_among(PREVIEW_EXTENSIONS) {
-            Self::Preview
-        } else if is_among(PICTURE_EXTENSIONS) {
-            Self::Picture
-        } else if is_among(SUBTITLE_EXTENSIONS) {
-            Self::Subtitles
-        } else {
-            Self::Other
-        }
-    }
-
-    fn counted(self, count: usize) -> String {
-        match self {
-            Self::Unfinished => format!("{count} unfinished"),
-            Self::Picture => counted(count, "picture"),
-            Self::Subtitles => format!("{count} with subtitles"),
-            Self::Preview => counted(count, "camera preview"),
-            Self::Hidden => format!("{count} hidden"),
-            Self::Other => format!("{count} of another kind"),
-        }
-    }
-}
-
-/// Whether it is the video or the audio that yt-dlp has yet to join, as `NAME.f136.mp4`, or what it
-/// joins them into, `NAME [ID].temp.mp4`.
-fn is_half(path: &Path) -> bool {
-    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let Some((name, word)) = stem.rsplit_once('.') else { return false };
-
-    let format = word.strip_prefix('f');
-    let number = format.and_then(|it| it.split('-').next()).unwrap_or_default();
-    let is_numbered = number.len() == FORMAT_DIGITS && number.bytes().all(|it| it.is_ascii_digit());
-    let has_id = name.ends_with(']');
-    let is_named_format =
-        format.is_some_and(|it| it.contains(|c: char| c == '-' || c.is_ascii_digit()));
-    let is_half = is_numbered || (has_id && (is_named_format || word == "temp"));
-    is_half && is_media_extension(&lowercase_extension(path))
-}
+use vs_library::files::kinds::{SkippedKind, is_media_extension, lowercase_extension};
 
 #[derive(Debug, Default)]
 pub struct SkippedFiles(Vec<(PathBuf, SkippedKind)>);

@@ -11,6 +11,7 @@ use vs_core::{
     text::{sanitize, shell_quote_path},
 };
 use vs_json::{values::non_empty, video::is_stored};
+use vs_library::files::companions::SidecarFile;
 use vs_wire::v1::{self, SessionState};
 use vsctl_base::{
     context::Context,
@@ -30,7 +31,7 @@ use super::{
 };
 use crate::scan::{
     files::Input,
-    sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
+    sidecars::{detail_files::DetailFiles, read::read_sidecars},
 };
 
 /// File name for standard input.

@@ -8,6 +8,7 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use vs_library::files::kinds::SYSTEM_FOLDERS;
 use vs_wire::{
     failure_from_wire,
     v1::{self, SessionState},
@@ -85,7 +86,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
     html! {
         form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
             data-account=[call.caller.holder().map(|holder| &holder.account.name)] {
-            #drop {
+            #drop data-system-folders=(SYSTEM_FOLDERS.join("/")) {
                 p #chosen role="status" {}
                 label { span { "Choose videos" } input #files type="file" name="file" required; }
                 label hidden {

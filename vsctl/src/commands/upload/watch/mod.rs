@@ -28,12 +28,13 @@ use vs_core::{
     feature::Feature,
     text::sanitize,
 };
+use vs_library::files::companions::SidecarFile;
 use vs_wire::v1;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::{
         files::{FolderOptions, Input, find_inputs},
-        sidecars::{detail_files::DetailFiles, find::SidecarFile, read::read_sidecars},
+        sidecars::{detail_files::DetailFiles, read::read_sidecars},
     },
     upload::{
         fill_in::{fill_in, mark_as_watched},

@@ -2,34 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
-use vs_client::sidecar::{SUBTITLE_FOLDERS, is_text_subtitles};
 use vs_core::{subtitles::file_name::SubtitleName, text::fold};
-use vs_library::artwork::Artwork;
-
-use super::{
-    listing::{Listing, Listings, THEME_PREFIX, videos},
-    pictures::pictures,
+use vs_library::{
+    artwork::Artwork,
+    files::{
+        companions::{EXTRA_WORDS, Listing, SidecarFile, THEME_PREFIX, subtitles, videos, words},
+        kinds::{SUBTITLE_FOLDERS, is_text_subtitles},
+    },
 };
+
+use super::{listing::Listings, pictures::pictures};
 use crate::scan::discs::bluray::place_of;
-
-/// Short videos beside the main one have one of these words in their names.
-const EXTRA_WORDS: [&str; 2] = ["sample", "trailer"];
-
-/// A subtitle file or a picture of a video.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SidecarFile {
-    pub path: PathBuf,
-    /// Empty for a picture.
-    pub name: SubtitleName,
-    /// What a picture is, unless it is the poster.
-    pub artwork: Option<Artwork>,
-}
-
-impl SidecarFile {
-    pub fn new(path: &Path, name: SubtitleName) -> Self {
-        Self { path: path.to_owned(), name, artwork: None }
-    }
-}
 
 /// Finds the files of videos, and lists each folder only once.
 #[derive(Debug, Default)]
@@ -42,19 +25,12 @@ impl SidecarFinder {
     pub fn find(&mut self, video: &Path) -> Vec<SidecarFile> {
         let video = place_of(video);
         let folder = video.parent().unwrap_or(Path::new(""));
-        let beside = self.listings.of(folder);
+
         let is_disc = video.ends_with("VIDEO_TS") || video.ends_with("BDMV");
         let stem = if is_disc { folder.file_name() } else { video.file_stem() };
         let stem = fold(&stem.unwrap_or_default().to_string_lossy());
 
-        let mut found = named_after(&stem, &beside);
-        for subtitle_folder in SUBTITLE_FOLDERS.iter().filter_map(|name| beside.get(*name)) {
-            found.extend(self.in_subtitle_folder(
-                subtitle_folder,
-                &stem,
-                is_only_video(video, &beside),
-            ));
-        }
+        let mut found = subtitles(video, &stem, |folder| self.listings.of(folder));
         for (artwork, path) in pictures(video, &stem, &mut self.listings) {
             found.push(SidecarFile { path, name: SubtitleName::default(), artwork });
         }
@@ -67,77 +43,6 @@ impl SidecarFinder {
     pub(crate) fn into_warnings(self) -> Vec<String> {
         self.listings.warnings
     }
-
-    /// The subtitles in `Subs` that are named after the video or lie in a folder that is. All
-    /// others belong to it too if it is the only video.
-    fn in_subtitle_folder(
-        &mut self,
-        folder: &Path,
-        stem: &str,
-        is_only_video: bool,
-    ) -> Vec<SidecarFile> {
-        let listing = self.listings.of(folder);
-        let mut found = named_after(stem, &listing);
-
-        let own_folder = listing.get(stem).map(|own| self.listings.of(own)).unwrap_or_default();
-        let fits = |name: &str| episode_in(name).is_none_or(|its| episode_in(stem) == Some(its));
-        let shared = listing.iter().filter(|(name, _)| is_only_video && fits(name));
-        for (name, path) in own_folder.iter().chain(shared) {
-            let is_new = is_text_subtitles(path) && found.iter().all(|file| file.path != *path);
-            if let Some((words, _)) =
-                name.rsplit_once('.').filter(|_| is_new && !name.starts_with('.'))
-            {
-                // The title of the video may have a word that is the code of a language.
-                let name = SubtitleName::parse_any(words.strip_prefix(stem).unwrap_or(words));
-                found.push(SidecarFile::new(path, name));
-            }
-        }
-        found
-    }
-}
-
-/// The subtitles whose names are that of the video with a language and flags.
-fn named_after(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
-    let prefix = format!("{stem}.");
-    let alike = listing.range(prefix.clone()..);
-    let mut alike: Vec<_> = alike
-        .map_while(|(name, path)| Some((name.strip_prefix(&prefix)?, path)))
-        .filter(|(_, path)| is_text_subtitles(path))
-        .collect();
-
-    // The shorter name comes first, `en` before `en.forced`, because other players take the first
-    // track of a language.
-    alike.sort_by_key(|(ending, _)| (ending.len(), *ending));
-    let read = |(ending, path): (&str, &PathBuf)| {
-        let words = ending.rsplit_once('.').map_or("", |(words, _)| words);
-        Some(SidecarFile::new(path, SubtitleName::parse_ending(words)?))
-    };
-    alike.into_iter().filter_map(read).collect()
-}
-
-/// Whether the folder has no other video than this one, apart from samples and trailers.
-fn is_only_video(video: &Path, listing: &Listing) -> bool {
-    // A word that the video's own name has is part of a title, as in `Trailer Park`.
-    let own_name = fold(&video.file_name().unwrap_or_default().to_string_lossy());
-    let marks_extra =
-        |word: &str| EXTRA_WORDS.contains(&word) && words(&own_name).all(|own| own != word);
-    let is_extra = |name: &str| {
-        name.starts_with('.') || name.starts_with(THEME_PREFIX) || words(name).any(marks_extra)
-    };
-
-    videos(listing).all(|(name, _)| *name == own_name || is_extra(name))
-}
-
-/// The season and the episode in a folded name with a word such as `s01e02`.
-fn episode_in(name: &str) -> Option<(u32, u32)> {
-    words(name).find_map(|word| {
-        let (season, episode) = word.strip_prefix('s')?.split_once('e')?;
-        Some((season.parse().ok()?, episode.parse().ok()?))
-    })
-}
-
-fn words(name: &str) -> impl Iterator<Item = &str> {
-    name.split(|c: char| !c.is_alphanumeric())
 }
 
 #[cfg(test)]

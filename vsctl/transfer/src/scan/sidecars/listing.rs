@@ -8,14 +8,10 @@ use std::{
 };
 
 use vs_core::text::{fold, sanitize};
-
-use crate::scan::content::{is_media_extension, lowercase_extension};
-
-/// The music that media centres play in their menus has this name.
-pub(crate) const THEME_PREFIX: &str = "theme.";
-
-/// The entries of a folder by their folded names.
-pub(crate) type Listing = BTreeMap<String, PathBuf>;
+use vs_library::files::{
+    companions::{Listing, videos},
+    kinds::{is_media_extension, lowercase_extension},
+};
 
 #[derive(Debug, Default)]
 pub(crate) struct Listings {
@@ -57,8 +53,4 @@ fn read_listing(folder: &Path) -> io::Result<Listing> {
         listing.insert(fold(&name.to_string_lossy()), folder.join(&name));
     }
     Ok(listing)
-}
-
-pub(super) fn videos(listing: &Listing) -> impl Iterator<Item = (&String, &PathBuf)> {
-    listing.iter().filter(|(_, path)| is_media_extension(&lowercase_extension(path)))
 }

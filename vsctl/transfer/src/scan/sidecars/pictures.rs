@@ -5,22 +5,23 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_library::{artwork::Artwork, naming::VideoKind};
+use vs_library::{
+    artwork::Artwork,
+    files::{
+        companions::{
+            FOLDER_POSTER_VIDEOS_MAX, Listing, POSTER_NAMES, THEME_PREFIX, first_picture, poster,
+        },
+        kinds::{is_media_extension, lowercase_extension},
+    },
+    naming::VideoKind,
+};
 
 use super::{
-    listing::{Listing, Listings, THEME_PREFIX},
+    listing::Listings,
     series::{is_season, series_folder},
 };
-use crate::scan::{
-    content::{is_media_extension, lowercase_extension},
-    naming::naming_on_disk,
-};
+use crate::scan::naming::naming_on_disk;
 
-const EXTENSIONS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
-/// `poster.jpg` belongs to a video with its trailer or its parts, but not to a whole collection.
-const FOLDER_POSTER_VIDEOS_MAX: usize = 3;
-/// The names of a folder's own pictures.
-const POSTER_NAMES: &[&str] = &["poster", "folder", "cover"];
 const BACKDROP_NAMES: &[&str] = &["fanart", "backdrop", "background"];
 const THUMB_NAMES: &[&str] = &["landscape", "thumb"];
 
@@ -35,15 +36,13 @@ pub(crate) fn pictures(
     let naming = naming_on_disk(video);
     let series = series_folder(video, &naming).map(|folder| listings.of(&folder));
 
-    let own = |word: &str| first(&beside, &[&format!("{stem}-{word}")]);
+    let own = |word: &str| first_picture(&beside, &[&format!("{stem}-{word}")]);
     let has_few = listings.count_videos(folder) <= FOLDER_POSTER_VIDEOS_MAX;
     let is_films_folder = naming.kind == VideoKind::Film && (has_few || has_one_film(folder));
-    let of_film = |names| first(&beside, names).filter(|_| is_films_folder);
-    let of_series = |names: &[&str]| first(series.as_ref()?, names);
+    let of_film = |names| first_picture(&beside, names).filter(|_| is_films_folder);
+    let of_series = |names: &[&str]| first_picture(series.as_ref()?, names);
 
-    let poster = own("poster")
-        .or_else(|| first(&beside, &[stem]))
-        .or_else(|| first(&beside, POSTER_NAMES).filter(|_| has_few || is_films_folder));
+    let poster = poster(stem, &beside, has_few || is_films_folder);
     let artwork = Artwork::ALL.into_iter().filter_map(|artwork| {
         let path = own(artwork.word_beside()).or_else(|| match artwork {
             Artwork::Thumb => of_film(THUMB_NAMES),
@@ -51,7 +50,7 @@ pub(crate) fn pictures(
             Artwork::SeriesPoster => of_series(POSTER_NAMES),
             Artwork::SeriesBackdrop => of_series(BACKDROP_NAMES),
             Artwork::SeasonPoster => of_series(&[&artwork.name_in_series_folder(naming.season)?])
-                .or_else(|| first(&beside, POSTER_NAMES).filter(|_| is_season(folder))),
+                .or_else(|| first_picture(&beside, POSTER_NAMES).filter(|_| is_season(folder))),
         });
         Some((Some(artwork), path?))
     });
@@ -72,10 +71,4 @@ pub(crate) fn has_one_film(folder: &Path) -> bool {
     let mut films = videos.map(|it| naming_on_disk(&it)).filter(|it| it.kind != VideoKind::Extra);
     let Some(first) = films.next() else { return true };
     films.all(|other| first.film.is_some() && other.film == first.film)
-}
-
-fn first(listing: &Listing, names: &[&str]) -> Option<PathBuf> {
-    let mut names =
-        names.iter().flat_map(|name| EXTENSIONS.map(|extension| format!("{name}.{extension}")));
-    names.find_map(|name| listing.get(&name)).cloned()
 }

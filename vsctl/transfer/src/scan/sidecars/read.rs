@@ -9,9 +9,7 @@ use vs_core::{
     subtitles::file_name::SubtitleName,
     text::fold,
 };
-use vs_library::artwork::Artwork;
-
-use super::find::SidecarFile;
+use vs_library::{artwork::Artwork, files::companions::SidecarFile};
 
 /// Reads one file that the user has named. The end of its name tells its flags, and its language
 /// unless that is given.

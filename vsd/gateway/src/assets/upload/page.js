@@ -1,7 +1,8 @@
 // The script of the upload page: it collects files and folders, and sends them one after another.
 
-import { counted, need } from '../dom.js';
+import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
+import { Refusal } from './requests.js';
 import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
@@ -17,6 +18,8 @@ const submit = need('button.primary', HTMLButtonElement, form);
 const transfers = new Map();
 /** @type {ChosenVideo[]} What the button will upload. */
 let batch = [];
+/** @type {Chosen[]} The response for an earlier choice may come later. */
+let latestChoice = [];
 let queue = Promise.resolve();
 let unsent = 0;
 
@@ -27,16 +30,43 @@ function namesOf(files) {
 }
 
 /** @param {Chosen[]} chosen */
-function choose(chosen) {
-  const isTooMany = chosen.length > FILES_MAX;
-  const { videos, leftOut } = sortOut(isTooMany ? [] : chosen);
+async function choose(chosen) {
+  latestChoice = chosen;
+  offer([], []);
+  if (chosen.length > FILES_MAX) {
+    summary.textContent = `Choose at most ${FILES_MAX} files at a time.`;
+  }
+  if (chosen.length > FILES_MAX || chosen.length === 0) return;
+
+  summary.textContent = 'Looking for videos…';
+  while (latestChoice === chosen) {
+    try {
+      const { videos, leftOut } = await sortOut(chosen);
+      if (latestChoice === chosen) offer(videos, leftOut);
+      return;
+    } catch (error) {
+      if (latestChoice !== chosen) return;
+      if (error instanceof Refusal && !error.mayPass) {
+        summary.textContent = `${error.message}.`;
+        return;
+      }
+      summary.textContent = 'The library does not answer. Trying again…';
+      await sleep(RETRY_MS);
+    }
+  }
+}
+
+/**
+ * @param {ChosenVideo[]} videos
+ * @param {Chosen[]} leftOut
+ */
+function offer(videos, leftOut) {
   batch = videos;
   submit.disabled = videos.length === 0;
   need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
 
   const companions = videos.flatMap((video) => video.companions);
   const lines = [
-    isTooMany && `Choose at most ${FILES_MAX} files at a time.`,
     videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
     companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
     leftOut.length > 0 &&

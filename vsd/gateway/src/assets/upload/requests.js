@@ -6,10 +6,6 @@ const NO_SPACE = 507;
 
 /** @type {[RegExp, string][]} Frequent messages of the library, in words for everybody. */
 const PLAINER = [
-  [
-    /most browsers play .* has made a rendition/,
-    'some browsers play it only after it is converted',
-  ],
   [/^no room for the upload.*/, '$&. Empty the trash or free some space, and choose it again'],
 ];
 

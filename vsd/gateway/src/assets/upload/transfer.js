@@ -4,7 +4,6 @@
 // after a reload it asks for the file again.
 
 import { need, RETRY_MS, sleep } from '../dom.js';
-import { isSubtitles } from './files.js';
 import { asSentence, LOGGED_OUT, Refusal, request, TOO_LARGE } from './requests.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
@@ -290,7 +289,7 @@ export class Transfer {
    */
   async #addToKnownVideo(session, video) {
     this.#remarks = ['it was in the library already'];
-    const subtitles = video.companions.filter(isSubtitles);
+    const { subtitles } = video;
     if (subtitles.length === 0 || session.is_of_another) return;
 
     const options = { method: 'POST', body: formWith(subtitles) };

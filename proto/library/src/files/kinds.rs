@@ -1,0 +1,134 @@
+//! What the name of a file says that it is.
+
+use std::path::Path;
+
+use vs_core::text::counted;
+
+/// Unknown content with one of these extensions is a damaged video, or one that only the server
+/// recognises.
+const MEDIA_EXTENSIONS: &str = "3g2 3gp aac ac3 asf avi divx dv eac3 f4v flac flv m2t m2ts m2v \
+                                m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg ogm \
+                                ogv opus qt rm rmvb tod ts vob vro wav webm wma wmv wtv";
+
+/// Empty if the path has no extension.
+pub fn lowercase_extension(path: &Path) -> String {
+    path.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
+}
+
+/// Whether a lower-case extension is one of video or audio files.
+pub fn is_media_extension(extension: &str) -> bool {
+    MEDIA_EXTENSIONS.split(' ').any(|known| known == extension)
+}
+
+/// Thumbnails, snapshots and deleted files of NAS systems, Windows and macOS, in lower case.
+pub const SYSTEM_FOLDERS: [&str; 11] = [
+    "@eadir",
+    "#recycle",
+    "#snapshot",
+    "@recycle",
+    "@recently-snapshot",
+    "@__thumb",
+    "$recycle.bin",
+    "recycler",
+    "system volume information",
+    "lost+found",
+    "__macosx",
+];
+
+pub fn is_hidden(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    // A title may begin with an ellipsis.
+    (name.starts_with('.') && !name.starts_with("...")) || SYSTEM_FOLDERS.contains(&name.as_str())
+}
+
+/// What browsers and programs that copy or download call a file until it is whole.
+const UNFINISHED_EXTENSIONS: &str =
+    "!qb !sync !ut crdownload download filepart opdownload part partial partial~ tmp";
+
+/// The small copies that cameras make for their own screens.
+const PREVIEW_EXTENSIONS: &str = "lrf lrv thm";
+
+const PICTURE_EXTENSIONS: &str =
+    "arw avif bmp cr2 cr3 dng gif heic heif jpeg jpg nef png tbn tif tiff webp";
+
+const SUBTITLE_EXTENSIONS: &str = "ass idx srt ssa sub sup vtt";
+
+/// YouTube's formats have numbers of three digits, whereas `Jet.f16` and `Gala.f2024` are names.
+const FORMAT_DIGITS: usize = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SkippedKind {
+    Unfinished,
+    Picture,
+    Subtitles,
+    Preview,
+    Hidden,
+    Other,
+}
+
+impl SkippedKind {
+    /// The kind that the name of a file suggests.
+    pub fn of(path: &Path) -> Self {
+        let extension = lowercase_extension(path);
+        let is_among = |list: &str| list.split(' ').any(|known| known == extension);
+        if is_hidden(path) {
+            Self::Hidden
+        } else if is_among(UNFINISHED_EXTENSIONS)
+            || extension.starts_with("part-frag")
+            || is_half(path)
+        {
+            Self::Unfinished
+        } else if is_among(PREVIEW_EXTENSIONS) {
+            Self::Preview
+        } else if is_among(PICTURE_EXTENSIONS) {
+            Self::Picture
+        } else if is_among(SUBTITLE_EXTENSIONS) {
+            Self::Subtitles
+        } else {
+            Self::Other
+        }
+    }
+
+    /// Whether such a file is left out of a folder's upload even if it has video in it.
+    pub fn rules_out_video(self) -> bool {
+        matches!(self, Self::Hidden | Self::Unfinished | Self::Preview)
+    }
+
+    pub fn counted(self, count: usize) -> String {
+        match self {
+            Self::Unfinished => format!("{count} unfinished"),
+            Self::Picture => counted(count, "picture"),
+            Self::Subtitles => format!("{count} with subtitles"),
+            Self::Preview => counted(count, "camera preview"),
+            Self::Hidden => format!("{count} hidden"),
+            Self::Other => format!("{count} of another kind"),
+        }
+    }
+}
+
+/// Whether it is the video or the audio that yt-dlp has yet to join, as `NAME.f136.mp4`, or what it
+/// joins them into, `NAME [ID].temp.mp4`.
+fn is_half(path: &Path) -> bool {
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let Some((name, word)) = stem.rsplit_once('.') else { return false };
+
+    let format = word.strip_prefix('f');
+    let number = format.and_then(|it| it.split('-').next()).unwrap_or_default();
+    let is_numbered = number.len() == FORMAT_DIGITS && number.bytes().all(|it| it.is_ascii_digit());
+    let has_id = name.ends_with(']');
+    let is_named_format =
+        format.is_some_and(|it| it.contains(|c: char| c == '-' || c.is_ascii_digit()));
+    let is_half = is_numbered || (has_id && (is_named_format || word == "temp"));
+    is_half && is_media_extension(&lowercase_extension(path))
+}
+
+const TEXT_SUBTITLE_EXTENSIONS: [&str; 4] = ["srt", "vtt", "ass", "ssa"];
+
+pub const SUBTITLE_FOLDERS: [&str; 2] = ["subs", "subtitles"];
+
+/// Whether a file has the extension of text subtitles.
+#[must_use]
+pub fn is_text_subtitles(path: &Path) -> bool {
+    let own = path.extension().unwrap_or_default();
+    TEXT_SUBTITLE_EXTENSIONS.iter().any(|extension| own.eq_ignore_ascii_case(extension))
+}

@@ -1,0 +1,76 @@
+//! `POST /upload/plan`: which of the chosen files are videos, and which belong to them.
+
+use axum::body::{Body, to_bytes};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_library::files::plan::{ListedFile, PlannedVideo, UploadPlan};
+use vsd_base::http::{
+    problem::{Reply, invalid},
+    response::json,
+};
+
+const FILES_MAX: usize = 10_000;
+const DEPTH_MAX: usize = 32;
+const BODY_BYTES_MAX: usize = 4 << 20;
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ChosenFiles {
+    /// At most 10,000, in a body of at most 4 MiB.
+    files: Vec<ChosenFile>,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ChosenFile {
+    /// Relative and at most 32 names deep, such as `Holiday/beach.mp4`.
+    path: String,
+    bytes: u64,
+    /// The media type, if the client knows one.
+    #[serde(default)]
+    media_type: String,
+}
+
+/// All numbers are positions in the list of files.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct FilePlan {
+    videos: Vec<VideoFiles>,
+    /// The files that are not to be uploaded, apart from hidden ones.
+    left_out: Vec<usize>,
+}
+
+#[derive(Debug, Serialize, JsonSchema)]
+struct VideoFiles {
+    file: usize,
+    subtitles: Vec<usize>,
+    poster: Option<usize>,
+}
+
+pub(crate) async fn plan(body: Body) -> Reply {
+    let body = to_bytes(body, BODY_BYTES_MAX)
+        .await
+        .map_err(|_| invalid("the list of files is too long").hint("choose fewer at a time"))?;
+    let ChosenFiles { files } = serde_json::from_slice(&body)
+        .map_err(|error| invalid("the body is not valid").because(error))?;
+    if files.len() > FILES_MAX || files.iter().any(|file| file.path.split('/').count() > DEPTH_MAX)
+    {
+        return Err(invalid(format!(
+            "choose at most {FILES_MAX} files, at most {DEPTH_MAX} folders deep"
+        ))
+        .into());
+    }
+
+    let files = Vec::from_iter(files.into_iter().map(|file| ListedFile {
+        path: file.path.into(),
+        bytes: file.bytes,
+        has_video_type: file.media_type.starts_with("video/"),
+    }));
+    let UploadPlan { videos, left_out } = tokio::task::block_in_place(|| UploadPlan::of(&files));
+
+    let videos = videos.into_iter().map(|PlannedVideo { file, subtitles, poster }| VideoFiles {
+        file,
+        subtitles,
+        poster,
+    });
+    Ok(json(&FilePlan { videos: videos.collect(), left_out }))
+}
