@@ -67,6 +67,8 @@ pub enum Feature {
     Notifiers,
     /// An edit can remove a fact of a video.
     ClearedFacts,
+    /// A restored video without an original gets the UTC offset of its recording back.
+    RestoredOffsets,
 }
 
 impl Feature {
@@ -102,7 +104,8 @@ impl Feature {
             | Self::BackupDiskNote
             | Self::SettledDraftJobs
             | Self::Notifiers
-            | Self::ClearedFacts => 24,
+            | Self::ClearedFacts
+            | Self::RestoredOffsets => 24,
         }
     }
 

@@ -4,6 +4,7 @@ use serde_json::json;
 use vs_tests::{
     Node, Tools,
     line::{must, text, vsctl},
+    media::{Clip, numbered},
     program::vsd,
     secured::{Issued, Library, log_in},
     wait::poll_slowly,
@@ -69,7 +70,15 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     must(admin, "mv tiny-3 Family");
     must(admin, "user add tom");
     must(admin, "group add adults --members tom");
+    must(admin, "user add zed");
+    must(admin, "playlist create Gone");
+    let link = Issued::by(admin, &["share", &edited]);
     must(admin, "cluster snapshot --save snapshot");
+
+    must(admin, &format!("share revoke {}", link.id));
+    must(admin, "user rm zed --yes");
+    must(admin, "playlist delete Gone --yes");
+    must(admin, &format!("rename {edited} Lost"));
     must(admin, "user set tom --only Kids");
     must(admin, "group set adults --remove tom");
     for id in [&edited, &deleted] {
@@ -96,7 +105,12 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
         "Since was edited since",
         "tiny-2 had left the library",
         "viewers of 1 folder",
+        "closed again: the account zed",
+        &format!("closed again: the link {}", link.id),
     ]);
+    assert!(new_admin.items(&["share", "ls"]).is_empty());
+    assert_eq!(new_admin.items(&["user", "ls"]).len(), 2);
+    vsctl(new_admin, "playlist show Gone").exits(5);
     let tom = &new_admin.items(&["user", "ls"])[1];
     assert_eq!([&tom["only"], &tom["groups"]], [&json!(["Kids"]), &json!([])]);
     assert_eq!(new_admin.show(&edited)["title"], "Since");
@@ -155,4 +169,51 @@ fn an_earlier_run_resets_only_the_named_video_and_asks_before_more_people_see_it
 
     vsctl(admin, "backup restore b --at 2001-01-01").fails(5, "VS-E0501").says(&["backup ls b"]);
     assert_eq!(vsctl(admin, "backup restore b --at yesterday").code, 2);
+}
+
+#[test]
+fn an_earlier_run_has_more_than_videos() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let id = store(admin, 1).id;
+    for line in [
+        "user add ben",
+        "mv tiny-1 Family",
+        "folder viewers Family ben",
+        "playlist create Trips",
+        "playlist add Trips tiny-1",
+        "live channel add Club",
+        "backup create b",
+        "playlist delete Trips --yes",
+        "live channel rm Club --yes",
+        "folder viewers Family --nobody",
+    ] {
+        must(admin, line);
+    }
+    let corrected = numbered(Clip::Tiny, 2, admin.home());
+    must(admin, &format!("video replace {id} {} --yes", corrected.display()));
+    must(admin, "backup create b");
+
+    let at = format!("--at {}", runs(admin)[0]);
+    vsctl(admin, "backup restore b --playlist Trips").exits(5).says(&[&at]);
+    vsctl(admin, &format!("backup restore b --folder Family {at}"))
+        .exits(12)
+        .says(&["ben would see"]);
+    for _ in 0..2 {
+        must(
+            admin,
+            &format!("backup restore b --playlist Trips --channel Club --folder Family {at} --yes"),
+        );
+    }
+    vsctl(admin, "playlist show Trips").ok().says(&["tiny-1"]);
+    assert_eq!(admin.items(&["live", "channel", "ls"]).len(), 1);
+    assert_eq!(admin.show(&id)["viewers"], json!(["ben"]));
+
+    let trashed = admin.items(&["trash"]).remove(0);
+    must(admin, &format!("purge {} --yes", text(&trashed["id"])));
+    vsctl(admin, "backup restore b --removed").ok().says(&["1 restored"]);
+    let former = admin.show("tiny-1 (former file)");
+    assert_eq!(former["viewers"], json!([]));
+    let bytes = vsctl(admin, &format!("download {} -", text(&former["id"]))).ok().stdout.clone();
+    assert!(bytes == std::fs::read(numbered(Clip::Tiny, 1, admin.home())).expect("it is there"));
 }

@@ -20,7 +20,7 @@ pub(crate) struct BackupRegistration {
 
 impl BackupRegistration {
     pub(crate) async fn fetch(place: &str, context: &Context) -> Result<Self, Failure> {
-        let list = context.query(v1::ListBackupsRequest {}, rpc!(backup.list_backups));
+        let list = context.query(v1::ListBackupsRequest::default(), rpc!(backup.list_backups));
         let list = match list.await {
             Err(failure)
                 if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>

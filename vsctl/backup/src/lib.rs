@@ -21,4 +21,6 @@ pub mod report;
 pub mod restore;
 pub mod selection;
 pub mod tables;
+#[cfg(test)]
+mod tests;
 pub mod verify;

@@ -1,5 +1,7 @@
 //! Which videos of a backup, and from which run, `restore` and `extract` take.
 
+use std::collections::BTreeMap;
+
 use vs_core::{
     error::{ErrorCode, Failure},
     text::counted,
@@ -10,6 +12,7 @@ use vsctl_base::context::Context;
 use crate::format::{
     contents::{Backup, Record},
     history::History,
+    last_run::AccessOutcome,
     runs::Run,
 };
 
@@ -66,12 +69,13 @@ impl Selected<'_> {
                 context.ui.message(&format!("using the run of {at}"));
                 history.records_of(backup, *run)
             }
-            None => backup.records.values().cloned().collect(),
+            None => backup.records.values().cloned().chain(self.former_files()?).collect(),
         };
 
         // A video may be named by the title that it has now, or by the one that it had then.
         let is_named = |record: &Record, name: &str| {
-            record.is_named(name) || backup.records[&record.id].is_named(name)
+            record.is_named(name)
+                || backup.records.get(&record.id).is_some_and(|current| current.is_named(name))
         };
         for name in &selection.videos {
             let named: Vec<_> = records.iter().filter(|record| is_named(record, name)).collect();
@@ -95,6 +99,21 @@ impl Selected<'_> {
         }
         records.sort_by_key(|record| record.created_at_ms);
         Ok(records)
+    }
+
+    /// Returns what videos were before they were trimmed or replaced, as removed videos.
+    fn former_files(&self) -> Result<Vec<Record>, Failure> {
+        let backup = self.backup;
+        let history = History::read(backup)?;
+        let has_accounts = backup.access_outcome() != Some(AccessOutcome::NotNeeded);
+        let formers = backup.records.values().flat_map(|current| history.former_contents(current));
+        let by_id: BTreeMap<_, _> = formers
+            .map(|record| record.as_former_file(has_accounts))
+            .map(|record| (record.id, record))
+            .collect();
+
+        // One that was restored earlier has a record of its own by now.
+        Ok(by_id.into_values().filter(|record| !backup.records.contains_key(&record.id)).collect())
     }
 
     fn not_found(&self, name: &str, context: &Context) -> Failure {

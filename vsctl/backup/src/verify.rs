@@ -20,7 +20,11 @@ use crate::{
     report::{Outcome, Report, Status},
     tables::{
         access::{SavedAccess, shortfall},
-        channels, playlists, sinks, sources, watching,
+        channels,
+        folders::FolderViewers,
+        playlists, sinks, sources,
+        table::RowHistory,
+        watching,
     },
 };
 
@@ -47,6 +51,9 @@ pub async fn run(
         channels::read(backup).err(),
         playlists::read(backup).err(),
         sources::read(backup).err(),
+        RowHistory::<playlists::SavedPlaylist>::read(backup).err(),
+        RowHistory::<channels::SavedChannel>::read(backup).err(),
+        RowHistory::<FolderViewers>::read(backup).err(),
     ];
     let damaged =
         unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);

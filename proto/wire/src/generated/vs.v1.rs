@@ -12977,6 +12977,9 @@ pub struct SaveAccessResponse {
     /// On the first page only.
     #[prost(message, repeated, tag = "6")]
     pub groups: ::prost::alloc::vec::Vec<SavedGroup>,
+    /// The ids of all tokens, log-ins and links that have not ended. On the first page only; absent in earlier releases.
+    #[prost(message, optional, tag = "7")]
+    pub open_tokens: ::core::option::Option<IdList>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreAccessRequest {
@@ -13072,6 +13075,9 @@ pub struct SavedMedia {
     /// In the order of the audio tracks.
     #[prost(message, repeated, tag = "3")]
     pub audio: ::prost::alloc::vec::Vec<TrackDetails>,
+    /// How far the clocks were ahead of UTC where it was recorded. Ignored before cluster version 24.
+    #[prost(sint32, optional, tag = "4")]
+    pub recorded_offset_minutes: ::core::option::Option<i32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreVideoDetailsResponse {
@@ -13126,7 +13132,10 @@ pub struct CheckBackupPositionRequest {
     pub dry_run: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListBackupsRequest {}
+pub struct ListBackupsRequest {
+    #[prost(bool, tag = "1")]
+    pub with_edited_videos: bool,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BackupList {
     #[prost(message, repeated, tag = "1")]
@@ -13140,6 +13149,9 @@ pub struct BackupList {
     /// When the last backup to any place was completed; 0 if none was.
     #[prost(uint64, tag = "4")]
     pub completed_at_ms: u64,
+    /// The videos that were edited since the last recovery. Absent unless they are asked for, and all are known.
+    #[prost(message, optional, tag = "5")]
+    pub edited_videos: ::core::option::Option<IdList>,
 }
 /// All times are by the clock of the machine that made the backup, and 0 stands for never.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13165,6 +13177,61 @@ pub struct KnownBackup {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NoteBackupResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IdList {
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreFolderViewersRequest {
+    #[prost(message, optional, tag = "1")]
+    pub rule: ::core::option::Option<SavedFolderViewers>,
+    /// Without this, a rule with a viewer whom the present one does not have is refused as not confirmed.
+    #[prost(bool, tag = "2")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreFolderViewersResponse {}
+/// All that a library had when its backup was made. A list that is absent is not known, and so proves nothing.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CloseAgainRequest {
+    #[prost(string, tag = "1")]
+    pub cluster_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub saved_at_ms: u64,
+    #[prost(message, repeated, tag = "3")]
+    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
+    /// The ids of the open links. Those to single videos are complete in the backups of every release.
+    #[prost(string, repeated, tag = "4")]
+    pub links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "5")]
+    pub open_tokens: ::core::option::Option<IdList>,
+    /// By name.
+    #[prost(message, optional, tag = "6")]
+    pub groups: ::core::option::Option<IdList>,
+    #[prost(message, optional, tag = "7")]
+    pub channels: ::core::option::Option<IdList>,
+    #[prost(message, optional, tag = "8")]
+    pub playlists: ::core::option::Option<IdList>,
+    #[prost(message, repeated, tag = "9")]
+    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
+    /// The names of removed accounts that the admin wants to keep.
+    #[prost(string, repeated, tag = "10")]
+    pub kept_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "11")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CloseAgainResponse {
+    /// What was closed, each in words such as `the account ben`.
+    #[prost(string, repeated, tag = "1")]
+    pub closed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// One sentence for each difference that was left, with its remedy.
+    #[prost(string, repeated, tag = "2")]
+    pub conflicts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// Generated client implementations.
 pub mod backup_client {
     #![allow(
@@ -13301,6 +13368,53 @@ pub mod backup_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreAccess"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces the rule of one folder by a saved one. It may be repeated.
+        pub async fn restore_folder_viewers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreFolderViewersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreFolderViewers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreFolderViewers"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Repeats the removals and revocations that a recovery has undone. Once it has succeeded, it does nothing for the same backup.
+        pub async fn close_again(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CloseAgainRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CloseAgainResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/CloseAgain");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "CloseAgain"));
             self.inner.unary(req, path, codec).await
         }
         /// For a video that was uploaded again and not changed since. It may be repeated.
@@ -13587,6 +13701,22 @@ pub mod backup_server {
             tonic::Response<super::RestoreAccessResponse>,
             tonic::Status,
         >;
+        /// Replaces the rule of one folder by a saved one. It may be repeated.
+        async fn restore_folder_viewers(
+            &self,
+            request: tonic::Request<super::RestoreFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreFolderViewersResponse>,
+            tonic::Status,
+        >;
+        /// Repeats the removals and revocations that a recovery has undone. Once it has succeeded, it does nothing for the same backup.
+        async fn close_again(
+            &self,
+            request: tonic::Request<super::CloseAgainRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CloseAgainResponse>,
+            tonic::Status,
+        >;
         /// For a video that was uploaded again and not changed since. It may be repeated.
         async fn restore_video_details(
             &self,
@@ -13811,6 +13941,94 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreAccessSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreFolderViewers" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreFolderViewersSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreFolderViewersRequest>
+                    for RestoreFolderViewersSvc<T> {
+                        type Response = super::RestoreFolderViewersResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreFolderViewersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_folder_viewers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreFolderViewersSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/CloseAgain" => {
+                    #[allow(non_camel_case_types)]
+                    struct CloseAgainSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::CloseAgainRequest>
+                    for CloseAgainSvc<T> {
+                        type Response = super::CloseAgainResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CloseAgainRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::close_again(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CloseAgainSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -548,6 +548,8 @@ fn describe_without_original(record: &mut Record, manifest: &VideoManifest) {
     record.source = Some(SavedSource {
         chapters: manifest.chapters.iter().map(Into::into).collect(),
         recorded_at_ms: manifest.video.recorded_at_ms,
+        recorded_offset_minutes: (manifest.video.recorded_at_ms > 0)
+            .then_some(manifest.video.recorded_offset_minutes),
     });
 
     for file in &mut record.files {

@@ -9,7 +9,7 @@ use vsctl_transfer::upload::healable::fetch_healable;
 
 use crate::{
     format::contents::Backup,
-    restore::restorer::{PresentVideos, Restorer},
+    restore::{action::PresentVideos, restorer::Restorer},
 };
 
 /// Heals what the backup can. Returns the failures of single videos, which leave the backup complete.
@@ -32,6 +32,7 @@ pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Fai
         accounts: None,
         tiers: Vec::new(),
         present: PresentVideos::Keep,
+        edited: None,
         resumes_uploads: false,
         may_assign_accounts: false,
         restored_accounts: &[],

@@ -24,7 +24,7 @@ pub struct PrunePlan {
 impl PrunePlan {
     /// `listed` are all videos of the library.
     pub fn new(backup: &Backup, history: &History, listed: &BTreeSet<VideoId>) -> Self {
-        let files = history.unused_files(backup);
+        let files = history.pruned(backup).unused_files(backup);
         Self {
             videos: backup.ids().filter(|id| !listed.contains(id)).collect(),
             accounts: access::removed_accounts(backup),
@@ -38,6 +38,10 @@ impl PrunePlan {
     }
 
     pub async fn run(&self, backup: &mut Backup, history: &mut History) -> Result<(), Failure> {
+        // Without files in the plan, nobody has agreed to lose a former content.
+        if !self.files.is_empty() {
+            history.prune(backup).await?;
+        }
         history.delete(backup, &self.videos, &self.files).await?;
         if !self.accounts.is_empty() {
             access::prune_removed_accounts(backup).await?;

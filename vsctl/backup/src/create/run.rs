@@ -33,7 +33,7 @@ use crate::{
         place::{BackupPlace, WriteLock},
     },
     report::{Outcome, Report, Status},
-    tables::{access, channels, playlists, sinks, sources, watching},
+    tables::{access, channels, playlists, sinks, sources, table::NewRun, watching},
 };
 
 /// What one run is asked to do.
@@ -321,12 +321,13 @@ impl<'a> Update<'a> {
             self.note_in_library(self.known.clone()).await;
         }
 
+        let new_run = NewRun { at_ms: self.copier.run_ms, earlier: &self.copier.history.runs };
         if self.has_quorum {
-            run.access = access::save(&self.copier.backup, context).await?;
+            run.access = access::save(&self.copier.backup, new_run, context).await?;
         }
         if run.access != AccessOutcome::LeftOut && !context.dry_run {
-            channels::save(&self.copier.backup, context).await?;
-            playlists::save(&self.copier.backup, context).await?;
+            channels::save(&self.copier.backup, new_run, context).await?;
+            playlists::save(&self.copier.backup, new_run, context).await?;
             sources::save(&self.copier.backup, context).await?;
         }
         self.note_run(&run).await?;

@@ -21,7 +21,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
-    limit::ID_PREFIX_MIN,
+    limit::{ID_PREFIX_MIN, TITLE_CHARS_MAX},
     manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind},
     media::{
         details::{Chapter, TrackDetails},
@@ -275,6 +275,26 @@ impl Record {
         self.original().is_none() && self.file_name.is_empty()
     }
 
+    /// Turns a record from before a trim into that of a removed video of its own. The video's links, and its viewers if
+    /// the library has accounts, must not reach what was cut away.
+    pub(crate) fn as_former_file(&self, has_accounts: bool) -> Self {
+        const REMARK: &str = " (former file)";
+        let hash = Hash::of(
+            format!("{} before {}", self.id, self.own.facts.replaced_ms.unwrap_or(0)).as_bytes(),
+        );
+        let title: String = self.title.chars().take(TITLE_CHARS_MAX - REMARK.len()).collect();
+        let facts = VideoFacts { is_title_set: true, ..self.own.facts.clone() };
+        Self {
+            id: VideoId::from_random(std::array::from_fn(|at| hash.0[at])),
+            title: title + REMARK,
+            viewers: has_accounts.then(Vec::new),
+            is_removed: true,
+            views: 0,
+            own: OwnSettings { facts, ..OwnSettings::default() },
+            ..self.clone()
+        }
+    }
+
     /// Whether `name` is the id of its video, a prefix of that which is long enough, or its title.
     pub(crate) fn is_named(&self, name: &str) -> bool {
         let is_id_prefix = name.len() >= ID_PREFIX_MIN && self.id.to_string().starts_with(name);
@@ -345,6 +365,8 @@ pub(crate) struct SavedSource {
     pub(crate) chapters: Vec<Chapter>,
     /// 0 if unknown.
     pub(crate) recorded_at_ms: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) recorded_offset_minutes: Option<i32>,
 }
 
 /// A track with zeros in place of the bytes that were lost.

@@ -4,7 +4,9 @@
 //! first goes to `v-stack/history/ID.json`, with the time of that run. A list of all records for each
 //! run would be simpler, but it would grow with the library even when nothing changes.
 //!
-//! Invariant: a file that a kept run names is deleted only together with its video.
+//! Invariants:
+//! - A file that a kept run names is deleted only together with its video.
+//! - What a video was before it was trimmed or replaced outlasts its runs, until it is pruned.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -38,7 +40,7 @@ struct EarlierRecord {
 }
 
 /// The runs of a backup, and the records that they had.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct History {
     pub runs: Runs,
     /// The oldest first.
@@ -127,6 +129,37 @@ impl History {
         files
     }
 
+    /// Returns the last record of each content that a video had before its current one.
+    pub(crate) fn former_contents(&self, current: &Record) -> Vec<&Record> {
+        let earlier = self.earlier.get(&current.id).map_or(&[][..], Vec::as_slice);
+        let last = (0..earlier.len())
+            .filter(|at| ends_its_content(earlier, *at, Some(current)))
+            .map(|at| &earlier[at].record);
+        last.filter(|record| record.own.facts.replaced_ms != current.own.facts.replaced_ms)
+            .collect()
+    }
+
+    /// Returns the history without the former contents that no kept run has.
+    pub(crate) fn pruned(&self, backup: &Backup) -> Self {
+        let mut pruned = self.clone();
+        for (id, records) in
+            pruned.earlier.iter_mut().filter(|(id, _)| backup.records.contains_key(id))
+        {
+            *records = kept_records(records, None, &self.runs, FormerContent::Prune);
+        }
+        pruned
+    }
+
+    /// Replaces the history by [`Self::pruned`]. The files stay.
+    pub(crate) async fn prune(&mut self, backup: &Backup) -> Result<(), Failure> {
+        let before = std::mem::replace(self, self.pruned(backup));
+        for (id, _) in self.earlier.iter().filter(|(id, records)| before.earlier[*id] != **records)
+        {
+            self.save_earlier(backup, *id).await?;
+        }
+        Ok(())
+    }
+
     /// Makes `record` the current one of its video from this run on. Its files must be durable.
     pub(crate) async fn replace(
         &mut self,
@@ -197,11 +230,9 @@ impl History {
         let mut changed = Vec::new();
         for (id, records) in &mut self.earlier {
             let count = records.len();
-            let mut since_ms = 0;
-            records.retain(|EarlierRecord { until_ms, record }| {
-                let held = std::mem::replace(&mut since_ms, *until_ms).max(record.first_run_ms);
-                self.runs.items.iter().any(|run| (held..*until_ms).contains(&run.at_ms))
-            });
+            *records =
+                kept_records(records, backup.records.get(id), &self.runs, FormerContent::Keep);
+
             // An earlier release may have pruned the video.
             if !backup.records.contains_key(id) && !backup.unreadable.contains_key(id) {
                 records.clear();
@@ -293,4 +324,37 @@ fn read_earlier(backup: &Backup, path: &Path) -> Result<Vec<EarlierRecord>, Fail
     let records: Vec<EarlierRecord> = read_checked(backup, path, RECORDS_KEY)?;
     records.iter().try_for_each(|earlier| earlier.record.check_paths(path))?;
     Ok(records)
+}
+
+/// What becomes of the last record before a trim when no kept run has it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FormerContent {
+    Keep,
+    Prune,
+}
+
+fn kept_records(
+    earlier: &[EarlierRecord],
+    current: Option<&Record>,
+    runs: &Runs,
+    former: FormerContent,
+) -> Vec<EarlierRecord> {
+    let mut kept = Vec::new();
+    let mut since_ms = 0;
+    for (at, entry) in earlier.iter().enumerate() {
+        let held = since_ms.max(entry.record.first_run_ms)..entry.until_ms;
+        if runs.has_one_in(held)
+            || (former == FormerContent::Keep && ends_its_content(earlier, at, current))
+        {
+            kept.push(entry.clone());
+        }
+        since_ms = entry.until_ms;
+    }
+    kept
+}
+
+/// Whether the record after this one has other content. One that cannot be read may have.
+fn ends_its_content(earlier: &[EarlierRecord], at: usize, current: Option<&Record>) -> bool {
+    let next = earlier.get(at + 1).map(|next| &next.record).or(current);
+    next.is_none_or(|next| next.own.facts.replaced_ms != earlier[at].record.own.facts.replaced_ms)
 }

@@ -3,7 +3,7 @@
 //! Retention counts the days and months that have a run, and not those of the calendar. So a clock
 //! that jumps ahead by years does not make all earlier runs expire.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, ops::Range};
 
 use jiff::{Timestamp, tz::TimeZone};
 use serde::{Deserialize, Serialize};
@@ -119,6 +119,10 @@ impl Runs {
     /// The last run that began no later than this.
     pub(crate) fn last_until(&self, until_ms: u64) -> Option<Run> {
         self.items.iter().filter(|run| run.date_ms() <= until_ms).copied().max_by_key(Run::date_ms)
+    }
+
+    pub(crate) fn has_one_in(&self, times_ms: Range<u64>) -> bool {
+        self.items.iter().any(|run| times_ms.contains(&run.at_ms))
     }
 }
 

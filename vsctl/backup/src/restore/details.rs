@@ -137,6 +137,7 @@ fn saved_media(record: &Record) -> Option<v1::SavedMedia> {
     Some(v1::SavedMedia {
         chapters: source.chapters.iter().map(Into::into).collect(),
         recorded_at_ms: source.recorded_at_ms,
+        recorded_offset_minutes: source.recorded_offset_minutes,
         audio: audio.map(|file| (&file.details).into()).collect(),
     })
 }

@@ -11,9 +11,7 @@ use vs_json::values::timestamp;
 use vs_wire::v1;
 
 use super::{
-    reset::Reset,
-    restorer::{PresentVideos, Restorer},
-    sidecars,
+    action::PresentVideos, reset::Reset, reset_plan::ResetPlan, restorer::Restorer, sidecars,
 };
 use crate::{
     added_tracks::lost_tracks,
@@ -36,13 +34,13 @@ impl Restorer<'_> {
         let reset = self.reset(record, video);
         self.warn_of_other_owner(record, video);
 
-        // The revision of a video that was edited since the recovery has caught up with its record.
-        let is_record_newer = record.revision > video.revision || record.revision == 0;
-        if self.present == PresentVideos::Reset || is_record_newer {
+        let is_edited = self.edited.as_ref().map(|ids| ids.contains(&video.id));
+        if self.present.resets(record, video, is_edited) {
             return reset.reset_all().await;
         }
 
-        if reset.has_other_details() {
+        // Other viewers may also come from a folder, which is no edit of the video.
+        if reset.plan.has_edit() || (is_edited != Some(false) && !reset.plan.steps.is_empty()) {
             let last_run = self.last_run()?;
             self.context.ui.message(&sanitize(&format!(
                 "! {} was edited since the recovery, and keeps its details; for those of the backup: \
@@ -111,8 +109,7 @@ impl Restorer<'_> {
             backup: self.backup,
             record,
             video,
-            viewers,
-            version: self.version,
+            plan: ResetPlan::new(record, video, viewers, self.version),
             context: self.context,
         }
     }

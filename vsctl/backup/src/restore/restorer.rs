@@ -1,9 +1,6 @@
 //! Does for one video of a backup whatever its state in the library calls for.
-//!
-//! This file decides what that is. The steps are in [`restore_upload`](crate::restore::upload),
-//! [`restore_details`](crate::restore::details) and [`restore_present`](crate::restore::present).
 
-use std::sync::OnceLock;
+use std::{collections::BTreeSet, sync::OnceLock};
 
 use vs_client::rpc;
 use vs_core::{
@@ -15,7 +12,11 @@ use vs_core::{
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::reset::{confirm_viewers, is_wider};
+use super::{
+    action::{PresentVideos, RestoreAction, replaced_ms_of},
+    reset::confirm_viewers,
+    reset_plan::is_wider,
+};
 use crate::{
     format::{
         contents::{Backup, Record},
@@ -24,16 +25,6 @@ use crate::{
     report::{Outcome, Status},
     verify::{check_files, check_whole},
 };
-
-/// What becomes of the details of videos that the library has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PresentVideos {
-    Keep,
-    /// The library was recovered from a state that is older than the backup.
-    CatchUp,
-    /// The user has named them, and a run.
-    Reset,
-}
 
 /// Brings the videos of a backup back into a library.
 pub(crate) struct Restorer<'a> {
@@ -46,6 +37,8 @@ pub(crate) struct Restorer<'a> {
     /// The names of the library's tiers.
     pub tiers: Vec<String>,
     pub(crate) present: PresentVideos,
+    /// The videos that were edited since the library was recovered, if it knows them all.
+    pub(crate) edited: Option<BTreeSet<String>>,
     /// Whether an upload goes on that an earlier restore has begun. One that was begun before the old
     /// nodes of a recovered library were removed would wait for them for ever.
     pub(crate) resumes_uploads: bool,
@@ -60,24 +53,21 @@ pub(crate) struct Restorer<'a> {
 
 impl Restorer<'_> {
     pub(crate) async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
-        let Some(detail) = self.find(record).await? else {
-            return self.restore_missing(record).await;
-        };
+        let detail = self.find(record).await?.unwrap_or_default();
         let video = detail.video.clone().unwrap_or_default();
-        if video.status() == v1::VideoStatus::Trashed {
-            return Ok(Outcome::without_bytes(Status::Trashed));
-        }
-
-        let replaced_ms = replaced_ms_of(&video);
-        if replaced_ms != record.own.facts.replaced_ms && Feature::Channels.is_in(self.version) {
-            self.keep_other_content(record, &video, replaced_ms).await?;
-            return Ok(Outcome::without_bytes(Status::Present));
-        }
-
-        if video.damaged {
-            let bytes = self.repair(record, &detail).await?;
-            self.update_details(record, &video).await?;
-            return Ok(Outcome { status: Status::Repaired, bytes });
+        match RestoreAction::of(record, detail.video.as_ref(), self.version) {
+            RestoreAction::Upload => return self.restore_missing(record).await,
+            RestoreAction::LeaveInTrash => return Ok(Outcome::without_bytes(Status::Trashed)),
+            RestoreAction::KeepOtherContent => {
+                self.keep_other_content(record, &video, replaced_ms_of(&video)).await?;
+                return Ok(Outcome::without_bytes(Status::Present));
+            }
+            RestoreAction::Repair => {
+                let bytes = self.repair(record, &detail).await?;
+                self.update_details(record, &video).await?;
+                return Ok(Outcome { status: Status::Repaired, bytes });
+            }
+            RestoreAction::Complete => {}
         }
 
         let status = if self.update_details(record, &video).await? {
@@ -111,7 +101,7 @@ impl Restorer<'_> {
 
     async fn restore_missing(&self, record: &Record) -> Result<Outcome, Failure> {
         // An earlier run may be from before the video was made private, or was trimmed.
-        let newest = &self.backup.records[&record.id];
+        let newest = self.backup.records.get(&record.id).unwrap_or(record);
         if is_wider(record.viewers.as_deref(), newest.viewers.as_deref()) {
             confirm_viewers(&record.title, record.viewers.as_deref(), self.context).await?;
         }
@@ -223,9 +213,4 @@ impl Restorer<'_> {
         }
         has
     }
-}
-
-/// Returns when the video was last trimmed or given another file.
-fn replaced_ms_of(video: &v1::Video) -> Option<u64> {
-    video.settings.as_ref().and_then(|settings| settings.video_facts().replaced_ms)
 }

@@ -16,7 +16,7 @@ use vsctl_base::{
     context::Context,
 };
 
-use super::restorer::{PresentVideos, Restorer};
+use super::{action::PresentVideos, catch_up, restorer::Restorer};
 use crate::{
     format::contents::Backup,
     known::BackupRegistration,
@@ -47,8 +47,13 @@ pub async fn restore(
         warn_of_old_nodes(context).await?;
     }
 
+    let is_behind = library.is_behind(&backup.header, &cluster);
     let mut other_failures = Vec::new();
     if selection.is_whole_backup() {
+        if is_behind {
+            other_failures.extend(catch_up::close_again(backup, accounts, context).await.err());
+        }
+
         // The accounts come first, so that the videos find their owners. If that fails, the videos
         // are restored all the same.
         if Feature::RestoredDetails.is_in(version) {
@@ -65,7 +70,7 @@ pub async fn restore(
 
     let present = match selection.at {
         Some(_) if !selection.videos.is_empty() => PresentVideos::Reset,
-        None if library.is_behind(&backup.header, &cluster) => PresentVideos::CatchUp,
+        None if is_behind => PresentVideos::CatchUp,
         _ => PresentVideos::Keep,
     };
     let restorer = Restorer {
@@ -75,6 +80,7 @@ pub async fn restore(
         accounts: viewer_names(version, context).await?,
         tiers: tier_names(backup, context).await?,
         present,
+        edited: if is_behind { catch_up::edited_videos(context).await? } else { None },
         resumes_uploads: !is_unclaimed,
         may_assign_accounts: Feature::RestoredDetails.is_in(version)
             && selection.at.is_none()
@@ -99,15 +105,7 @@ pub async fn restore(
         }
     }
 
-    // `check_release` has warned of a library that remembers nothing yet.
-    let watching = watching::restore(backup, context).await;
-    other_failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
-    if selection.is_whole_backup() {
-        other_failures.extend(sinks::restore(backup, context).await.err());
-        other_failures.extend(channels::restore(backup, context).await.err());
-        other_failures.extend(playlists::restore(backup, context).await.err());
-        other_failures.extend(sources::restore(backup, context).await.err());
-    }
+    other_failures.extend(restore_tables(backup, selection, is_behind, context).await);
 
     if !backup.has_header {
         context
@@ -120,6 +118,31 @@ pub async fn restore(
     }
     other_failures.extend(selected.incompleteness(context));
     Ok(other_failures)
+}
+
+/// Restores what refers to videos, and so comes after them. Returns the failures.
+async fn restore_tables(
+    backup: &Backup,
+    selection: &Selection,
+    is_behind: bool,
+    context: &Context,
+) -> Vec<Failure> {
+    let mut failures = Vec::new();
+
+    // `check_release` has warned of a library that remembers nothing yet.
+    let watching = watching::restore(backup, context).await;
+    failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
+    if selection.is_whole_backup() {
+        failures.extend(sinks::restore(backup, context).await.err());
+        failures.extend(channels::restore(backup, context).await.err());
+        failures.extend(playlists::restore(backup, context).await.err());
+        if is_behind {
+            failures.extend(playlists::warn_of_conflicts(backup, context).await.err());
+        }
+        failures.extend(sources::restore(backup, context).await.err());
+    }
+
+    failures
 }
 
 /// Refuses a library that is too old for a restore. Returns its cluster version, and warns of what

@@ -20,6 +20,10 @@ use vs_core::{
 use vs_wire::v1;
 use vsctl_base::{audit::AuditRow, calls::identity, context::Context};
 
+use super::{
+    folders::FolderViewers,
+    table::{NewRun, RowHistory},
+};
 use crate::{
     format::{
         contents::{Backup, read_checked, write_checked},
@@ -48,9 +52,12 @@ pub(crate) struct SavedAccess {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     playlist_links: Vec<Link>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    folders: Vec<FolderViewers>,
+    pub(crate) folders: Vec<FolderViewers>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     groups: Vec<Group>,
+    /// The ids of all tokens, log-ins and links that had not ended. `None` if an earlier release took part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    open_tokens: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -58,15 +65,6 @@ struct Group {
     name: String,
     members: Vec<String>,
     created_at_ms: u64,
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-struct FolderViewers {
-    folder: String,
-    /// The uploader whose videos alone they are for; empty for all videos.
-    owner: String,
-    viewers: Vec<String>,
-    set_at_ms: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -140,6 +138,35 @@ impl SavedAccess {
         self.links.iter().chain(&self.channel_links).chain(&self.playlist_links)
     }
 
+    /// Returns what the file proves that its library had, apart from channels and playlists.
+    pub(crate) fn into_proof(self) -> v1::CloseAgainRequest {
+        let links = self
+            .all_links()
+            .flat_map(|link| link.secret_sha256.parse())
+            .map(|hash: Hash| hash.short())
+            .collect();
+
+        // An earlier release may not have known groups.
+        let has_groups = self.open_tokens.is_some() || !self.groups.is_empty();
+        v1::CloseAgainRequest {
+            cluster_id: self.cluster,
+            saved_at_ms: self.saved_at_ms,
+            accounts: self
+                .accounts
+                .into_iter()
+                .filter(|account| !account.is_removed)
+                .map(Into::into)
+                .collect(),
+            links,
+            open_tokens: self.open_tokens.map(|ids| v1::IdList { ids }),
+            groups: has_groups.then(|| v1::IdList {
+                ids: self.groups.into_iter().map(|group| group.name).collect(),
+            }),
+            folders: self.folders.into_iter().map(Into::into).collect(),
+            ..Default::default()
+        }
+    }
+
     /// A text such as `3 accounts and 1 link`.
     pub(crate) fn summary(&self) -> String {
         let accounts = self.accounts.iter().filter(|account| !account.is_removed).count();
@@ -172,7 +199,11 @@ pub(crate) fn shortfall(
 }
 
 /// Saves accounts and links, if the caller may. Removed accounts stay in the file.
-pub async fn save(backup: &Backup, context: &Context) -> Result<AccessOutcome, Failure> {
+pub async fn save(
+    backup: &Backup,
+    run: NewRun<'_>,
+    context: &Context,
+) -> Result<AccessOutcome, Failure> {
     if identity(context).await?.authority.is_empty() {
         return Ok(AccessOutcome::NotNeeded);
     }
@@ -185,6 +216,15 @@ pub async fn save(backup: &Backup, context: &Context) -> Result<AccessOutcome, F
         context.ui.message(&format!("! {}; it is written again", failure.what));
         None
     });
+    if !context.dry_run {
+        RowHistory::save(
+            backup,
+            earlier.as_ref().map(|earlier| &earlier.folders[..]),
+            &saved.folders,
+            run,
+        )
+        .await?;
+    }
     for account in earlier.into_iter().flat_map(|earlier| earlier.accounts) {
         if saved.accounts.iter().all(|current| current.name != account.name) {
             saved.accounts.push(Account { is_removed: true, ..account });
@@ -241,11 +281,10 @@ async fn fetch(cluster: &str, context: &Context) -> Result<Option<SavedAccess>, 
 
         if is_first_page {
             saved.saved_at_ms = page.saved_at_ms;
+            saved.open_tokens = page.open_tokens.map(|list| list.ids);
         }
         saved.accounts.extend(page.accounts.into_iter().map(Account::from));
-        for v1::SavedFolderViewers { folder, owner, viewers, set_at_ms } in page.folders {
-            saved.folders.push(FolderViewers { folder, owner, viewers, set_at_ms });
-        }
+        saved.folders.extend(page.folders.into_iter().map(FolderViewers::from));
         for v1::SavedGroup { name, members, created_at_ms } in page.groups {
             saved.groups.push(Group { name, members, created_at_ms });
         }
@@ -453,10 +492,7 @@ async fn send(
 ) -> Result<v1::RestoreAccessResponse, Failure> {
     let mut links = saved.all_links().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
     let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
-    let mut folders = Vec::new();
-    for FolderViewers { folder, owner, viewers, set_at_ms } in saved.folders {
-        folders.push(v1::SavedFolderViewers { folder, owner, viewers, set_at_ms });
-    }
+    let mut folders = Vec::from_iter(saved.folders.into_iter().map(Into::into));
     let mut groups = Vec::new();
     for Group { name, members, created_at_ms } in saved.groups {
         groups.push(v1::SavedGroup { name, members, created_at_ms });

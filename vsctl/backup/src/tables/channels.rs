@@ -1,6 +1,6 @@
 //! Channels in a backup. Their keys are there only as hashes. Only an admin saves or restores them.
 //!
-//! Invariant: a channel is restored only if the last run has saved it. One in an older file may have got
+//! Invariant: the key of a channel is restored only if the last run has saved it. One in an older file may have got
 //! another key since.
 
 use serde::{Deserialize, Serialize};
@@ -9,15 +9,19 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     hash::Hash,
+    id::ChannelId,
     text::{counted, sanitize},
 };
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::access::is_admin;
+use super::{
+    access::is_admin,
+    table::{NewRun, Row, RowHistory, read_table},
+};
 use crate::{
     format::{
-        contents::{Backup, read_checked, write_checked},
+        contents::{Backup, write_checked},
         last_run::AccessOutcome,
     },
     medium::folder::FileMode,
@@ -27,14 +31,14 @@ const FILE: &str = "channels.json";
 /// The JSON key of the content in its file.
 const KEY: &str = "channels";
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedChannel {
-    id: String,
-    name: String,
+    pub(crate) id: String,
+    pub(crate) name: String,
     description: String,
     folder: String,
     /// Empty if it was added while the library had no accounts.
-    owner: String,
+    pub(crate) owner: String,
     private: bool,
     chat: String,
     key_sha256: String,
@@ -43,12 +47,25 @@ pub struct SavedChannel {
     last_recording: String,
 }
 
-pub fn read(backup: &Backup) -> Result<Vec<SavedChannel>, Failure> {
-    let path = backup.own_path(FILE);
-    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+impl Row for SavedChannel {
+    const TABLE: &str = KEY;
+
+    fn key(&self) -> String {
+        self.id.clone()
+    }
 }
 
-pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
+pub fn read(backup: &Backup) -> Result<Vec<SavedChannel>, Failure> {
+    read_table(backup, KEY)
+}
+
+/// Returns `None` if the file is missing or damaged.
+pub(crate) fn saved_ids(backup: &Backup) -> Option<v1::IdList> {
+    let rows = read(backup).ok().filter(|_| backup.has_own(FILE))?;
+    Some(v1::IdList { ids: rows.into_iter().map(|row| row.id).collect() })
+}
+
+pub async fn save(backup: &Backup, run: NewRun<'_>, context: &Context) -> Result<(), Failure> {
     let channels = match context.query(v1::SaveChannelsRequest {}, rpc!(backup.save_channels)).await
     {
         // An earlier release does not know the call, and has no channels.
@@ -57,12 +74,10 @@ pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
         }
         fetched => fetched?.items,
     };
-    if channels.is_empty() && !backup.has_own(FILE) {
-        return Ok(());
-    }
 
     let saved: Vec<_> =
         channels.into_iter().map(SavedChannel::from_wire).collect::<Result<_, _>>()?;
+    RowHistory::save(backup, read(backup).ok().as_deref(), &saved, run).await?;
     write_checked(backup, &backup.own_path(FILE), KEY, &saved, FileMode::OwnerOnly).await
 }
 
@@ -92,6 +107,35 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         let keys = "a key that you replaced after this backup works again: `vsctl live channel rotate-key NAME`";
         context.report_change(&format!("restore {what}"), &format!("restored {what}; {keys}"));
     }
+    Ok(())
+}
+
+/// Brings a removed channel back as a new one. Its old key and its links stay closed.
+pub(crate) async fn restore_named(saved: SavedChannel, context: &Context) -> Result<(), Failure> {
+    context.require(Feature::Channels, "channels").await?;
+    let what = sanitize(&format!("the channel {}", saved.name));
+    let present =
+        context.query(v1::SaveChannelsRequest {}, rpc!(backup.save_channels)).await?.items;
+    if present.iter().any(|channel| {
+        channel.id == saved.id || (channel.name == saved.name && channel.owner == saved.owner)
+    }) {
+        context.ui.message(&format!("the library has {what}, which stays as it is"));
+        return Ok(());
+    }
+
+    let id = ChannelId::from_random(rand::random());
+    let channel =
+        SavedChannel { id: id.to_string(), key_sha256: Hash(rand::random()).to_string(), ..saved };
+    let request =
+        v1::RestoreChannelsRequest { items: vec![channel.into_wire()?], dry_run: context.dry_run };
+    if let Some(why) = context.query(request, rpc!(backup.restore_channels)).await?.warnings.pop() {
+        return Err(Failure::new(ErrorCode::Conflict, why));
+    }
+
+    context.report_change(
+        &format!("restore {what}"),
+        &format!("restored {what}\n  it needs a new key: vsctl live channel rotate-key {id}"),
+    );
     Ok(())
 }
 

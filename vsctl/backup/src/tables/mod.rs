@@ -2,7 +2,9 @@
 
 pub mod access;
 pub mod channels;
+pub mod folders;
 pub mod playlists;
 pub mod sinks;
 pub mod sources;
+pub mod table;
 pub mod watching;

@@ -1,5 +1,7 @@
 //! Playlists in a backup, with everybody's Favourites and Watch later. Only an admin saves or restores them.
 
+use std::collections::HashSet;
+
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{
@@ -10,9 +12,12 @@ use vs_core::{
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::access::is_admin;
+use super::{
+    access::is_admin,
+    table::{NewRun, Row, RowHistory, read_table},
+};
 use crate::{
-    format::contents::{Backup, read_checked, write_checked},
+    format::contents::{Backup, write_checked},
     medium::folder::FileMode,
 };
 
@@ -20,12 +25,12 @@ const FILE: &str = "playlists.json";
 /// The JSON key of the content in its file.
 const KEY: &str = "playlists";
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedPlaylist {
-    id: String,
+    pub(crate) id: String,
     kind: Kind,
-    name: String,
-    owner: String,
+    pub(crate) name: String,
+    pub(crate) owner: String,
     /// `None` stands for every account.
     viewers: Option<Vec<String>>,
     source: Option<String>,
@@ -34,7 +39,15 @@ pub struct SavedPlaylist {
     videos: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+impl Row for SavedPlaylist {
+    const TABLE: &str = KEY;
+
+    fn key(&self) -> String {
+        self.id.clone()
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Kind {
     Named,
@@ -43,15 +56,26 @@ enum Kind {
 }
 
 pub fn read(backup: &Backup) -> Result<Vec<SavedPlaylist>, Failure> {
-    let path = backup.own_path(FILE);
-    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+    read_table(backup, KEY)
 }
 
-pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
+/// Returns `None` if the file is missing or damaged.
+pub(crate) fn saved_ids(backup: &Backup) -> Option<v1::IdList> {
+    let rows = read(backup).ok().filter(|_| backup.has_own(FILE))?;
+    Some(v1::IdList { ids: rows.into_iter().map(|row| row.id).collect() })
+}
+
+pub async fn save(backup: &Backup, run: NewRun<'_>, context: &Context) -> Result<(), Failure> {
     if !context.supports(Feature::Playlists).await? {
         return Ok(());
     }
 
+    let saved = fetch(context).await?;
+    RowHistory::save(backup, read(backup).ok().as_deref(), &saved, run).await?;
+    write_checked(backup, &backup.own_path(FILE), KEY, &saved, FileMode::OwnerOnly).await
+}
+
+async fn fetch(context: &Context) -> Result<Vec<SavedPlaylist>, Failure> {
     let mut saved = Vec::new();
     let mut page_token = String::new();
     loop {
@@ -61,14 +85,9 @@ pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
         saved.extend(page.items.into_iter().map(SavedPlaylist::from));
         page_token = page.next_page_token;
         if page_token.is_empty() {
-            break;
+            return Ok(saved);
         }
     }
-
-    if saved.is_empty() && !backup.has_own(FILE) {
-        return Ok(());
-    }
-    write_checked(backup, &backup.own_path(FILE), KEY, &saved, FileMode::OwnerOnly).await
 }
 
 /// Adds the playlists that are missing, and renews those that are older than in the backup. To be called
@@ -80,8 +99,11 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 
     let mut restored = 0_usize;
     let mut without_owner = Vec::new();
-    context.require(Feature::Playlists, "playlists").await?;
-    for playlist in read(backup)? {
+    let saved = read(backup)?;
+    if !saved.is_empty() {
+        context.require(Feature::Playlists, "playlists").await?;
+    }
+    for playlist in saved {
         let owner = playlist.owner.clone();
         let request = v1::RestorePlaylistRequest {
             playlist: Some(playlist.into()),
@@ -106,6 +128,73 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         ));
     }
     Ok(())
+}
+
+/// Brings one playlist back. If the library still has it, that gets the videos that it has lost.
+pub(crate) async fn restore_named(saved: SavedPlaylist, context: &Context) -> Result<(), Failure> {
+    context.require(Feature::Playlists, "playlists").await?;
+    let what = sanitize(&format!("the playlist {}", saved.name));
+    let playlist =
+        match fetch(context).await?.into_iter().find(|present| present.is_same_list(&saved)) {
+            Some(present) => present.with_videos_of(&saved),
+            None => Some(saved),
+        };
+    let Some(playlist) = playlist else {
+        context.ui.message(&format!("{what} has all its videos of that run"));
+        return Ok(());
+    };
+
+    let request =
+        v1::RestorePlaylistRequest { playlist: Some(playlist.into()), dry_run: context.dry_run };
+    if !context.query(request, rpc!(backup.restore_playlist)).await?.is_changed {
+        return Err(Failure::new(ErrorCode::Conflict, format!("{what} was changed meanwhile"))
+            .hint("run the same command again"));
+    }
+    context.report_change(&format!("restore {what}"), &format!("restored {what}"));
+    Ok(())
+}
+
+/// Names the playlists that a restore has left without videos of the backup, since they were changed after a recovery.
+pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Result<(), Failure> {
+    if !backup.has_own(FILE) || !is_admin(context).await? {
+        return Ok(());
+    }
+
+    let saved = read(backup)?;
+    if saved.is_empty() {
+        return Ok(());
+    }
+    for present in fetch(context).await? {
+        let older = saved.iter().find(|saved| {
+            saved.is_same_list(&present) && saved.changed_at_ms < present.changed_at_ms
+        });
+        if let Some(older) = older.filter(|older| present.with_videos_of(older).is_some()) {
+            context.ui.message(&sanitize(&format!("! the playlist {} was changed since the recovery; to add the videos that only the backup has: \
+                 `vsctl backup restore {} --playlist {}`", present.name, backup.medium.arguments, older.id)));
+        }
+    }
+    Ok(())
+}
+
+impl SavedPlaylist {
+    /// A personal playlist has another id in a new library.
+    fn is_same_list(&self, other: &Self) -> bool {
+        self.id == other.id
+            || (self.kind != Kind::Named && self.kind == other.kind && self.owner == other.owner)
+    }
+
+    /// Returns the playlist with the videos of an earlier state first, and then those that were added since. `None` if it
+    /// has them all.
+    pub(crate) fn with_videos_of(&self, earlier: &Self) -> Option<Self> {
+        let known: HashSet<_> = earlier.videos.iter().collect();
+        let added = self.videos.iter().filter(|video| !known.contains(video));
+        let videos: Vec<_> = earlier.videos.iter().chain(added).cloned().collect();
+        (videos.len() > self.videos.len()).then(|| Self {
+            videos,
+            changed_at_ms: self.changed_at_ms + 1,
+            ..self.clone()
+        })
+    }
 }
 
 impl From<v1::SavedPlaylist> for SavedPlaylist {

@@ -6,9 +6,9 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsctl_base::{calls::fetch_sinks, context::Context, text::how_to_start};
 
-use super::access::is_admin;
+use super::{access::is_admin, table::read_table};
 use crate::{
-    format::contents::{Backup, read_checked, write_checked},
+    format::contents::{Backup, write_checked},
     medium::folder::FileMode,
 };
 
@@ -25,8 +25,7 @@ pub struct SavedSink {
 }
 
 pub fn read(backup: &Backup) -> Result<Vec<SavedSink>, Failure> {
-    let path = backup.own_path(FILE);
-    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+    read_table(backup, KEY)
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {

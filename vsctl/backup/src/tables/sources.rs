@@ -7,9 +7,9 @@ use vs_core::{error::Failure, feature::Feature, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsctl_base::{calls::sources, context::Context};
 
-use super::access::is_admin;
+use super::{access::is_admin, table::read_table};
 use crate::{
-    format::contents::{Backup, read_checked, write_checked},
+    format::contents::{Backup, write_checked},
     medium::folder::FileMode,
 };
 
@@ -27,8 +27,7 @@ pub struct RemovedSource {
 }
 
 pub fn read(backup: &Backup) -> Result<Vec<RemovedSource>, Failure> {
-    let path = backup.own_path(FILE);
-    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
+    read_table(backup, KEY)
 }
 
 pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {

@@ -12,9 +12,9 @@ use vs_library::{marks::Skips, watching::Languages};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::access::is_admin;
+use super::{access::is_admin, table::read_table};
 use crate::{
-    format::contents::{Backup, read_checked, write_checked},
+    format::contents::{Backup, write_checked},
     medium::folder::FileMode,
 };
 
@@ -43,8 +43,7 @@ struct Position {
 
 /// By the name of the account. It is empty if nothing was watched.
 pub fn read(backup: &Backup) -> Result<BTreeMap<String, Watching>, Failure> {
-    let path = backup.own_path(FILE);
-    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(BTreeMap::new()) }
+    read_table(backup, KEY)
 }
 
 /// Positions in videos that have left the library stay for as long as the backup has those videos.

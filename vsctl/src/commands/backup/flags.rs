@@ -39,7 +39,7 @@ pub(super) struct SelectionArgs {
     /// Only these, by id, prefix or title; also removed ones
     #[arg(value_name = "ID")]
     videos: Vec<String>,
-    /// Also all videos that had left the library
+    /// Also removed videos, and the former files of trimmed ones
     #[arg(long, conflicts_with = "videos")]
     removed: bool,
     /// As they were in the last run until this day or time

@@ -2,7 +2,11 @@
 
 use clap::Args;
 use vs_core::error::Exit;
-use vsctl_backup::restore::run::restore;
+use vs_library::folder::FolderPath;
+use vsctl_backup::{
+    restore::{named::NamedRows, run::restore},
+    selection::Selection,
+};
 use vsctl_terminal::app::App;
 
 use super::{
@@ -30,13 +34,31 @@ pub(crate) struct RestoreArgs {
     /// Also this account, although it was removed; may be repeated
     #[arg(long = "account", value_name = "NAME", conflicts_with_all = ["videos", "at"])]
     accounts: Vec<String>,
+    /// Only this playlist; may be repeated
+    #[arg(long = "playlist", value_name = "NAME", conflicts_with_all = ["videos", "removed", "accounts"])]
+    playlists: Vec<String>,
+    /// Only this live channel; may be repeated
+    #[arg(long = "channel", value_name = "NAME", conflicts_with_all = ["videos", "removed", "accounts"])]
+    channels: Vec<String>,
+    /// Only the viewers of this folder; may be repeated
+    #[arg(long = "folder", value_name = "PATH", conflicts_with_all = ["videos", "removed", "accounts"])]
+    #[arg(value_parser = FolderPath::parse)]
+    folders: Vec<FolderPath>,
 }
 
 /// Runs `vsctl backup restore`.
 pub(super) async fn run(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let backup = args.place.open().await?;
+    let selection = Selection::from(args.selection);
+    let named =
+        NamedRows { playlists: args.playlists, channels: args.channels, folders: args.folders };
+    if !named.is_empty() {
+        named.restore(&backup, selection.at, app).await?;
+        return Ok(Exit::Ok);
+    }
+
     let mut report = report::begin(app)?;
 
-    let others = restore(&backup, &args.selection.into(), &args.accounts, &mut report, app).await?;
+    let others = restore(&backup, &selection, &args.accounts, &mut report, app).await?;
     report::finish(report, "uploaded", others, app)
 }

@@ -3,14 +3,19 @@
 //! Invariant: no account sees a restored video that did not see it before, even if the viewers of
 //! its folder are not restored.
 
-use vs_core::{error::Failure, id::AccountId};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::AccountId,
+};
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::find_account};
 use vsd_core_state::meta::{
     LibraryCommand, View,
-    table::{Directory, FolderRules, Principals, VideoAccess},
+    table::{Directory, FolderRules, Principals, Reason, Rejection, VideoAccess},
 };
 use vsd_library::videos::describe::viewer_names;
+use vsd_meta::Meta;
 
 use super::people::IdsByName;
 
@@ -50,6 +55,44 @@ pub(super) fn restore_command(
 
     let viewers = Some(ids.viewers(&saved.viewers));
     is_new.then_some(LibraryCommand::FolderViewersSet { folder, owner, viewers })
+}
+
+/// Puts a saved rule in the place of the present one.
+#[boxed]
+pub(crate) async fn replace(
+    meta: &Meta,
+    call: &Call,
+    request: v1::RestoreFolderViewersRequest,
+) -> Result<v1::RestoreFolderViewersResponse, Failure> {
+    let state = meta.read().await?;
+    let view = state.view();
+    view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+
+    let saved = request.rule.unwrap_or_default();
+    let folder = FolderPath::parse(&saved.folder)?;
+    let owner = match saved.owner.as_str() {
+        "" => None,
+        name => Some(find_account(&view, name)?.id),
+    };
+    let viewers = IdsByName::of(&view)?.viewers(&saved.viewers);
+
+    let present = view
+        .folder_rules()?
+        .rules
+        .into_iter()
+        .find(|rule| rule.folder == folder && rule.owner == owner);
+    let added = present.map(|rule| &viewers - &rule.viewers).unwrap_or_default();
+    if !added.is_empty() && !request.may_widen {
+        let names = viewer_names(&view, &added)?.names.join(", ");
+        return Err(Failure::new(
+            ErrorCode::NotConfirmed,
+            format!("{names} would see {folder} again"),
+        ));
+    }
+
+    let command = LibraryCommand::FolderViewersSet { folder, owner, viewers: Some(viewers) };
+    meta.change(&call.repeatable(), command, request.dry_run).await?;
+    Ok(v1::RestoreFolderViewersResponse {})
 }
 
 /// The viewers to give a restored video: those that it had itself, if its folders keep out the

@@ -6,8 +6,9 @@
 //! before the last backup that it has restored.
 
 pub(crate) mod channels;
+pub(crate) mod close_again;
 mod damage_watch;
-mod folders;
+pub(crate) mod folders;
 pub(crate) mod known;
 pub mod nightly;
 mod nightly_child;
@@ -58,12 +59,16 @@ fn save_access(
 
     // The table is in the order of the hashes.
     let mut tokens = view.tokens()?;
+    let open = tokens.iter().filter(|token| token.ended_ms(saved_at_ms).is_none());
+    let open_tokens =
+        after.is_none().then(|| v1::IdList { ids: open.map(|token| token.hash.short()).collect() });
     tokens.retain(|token| token.is_open_link(saved_at_ms) && Some(token.hash) > after);
     let is_last_page = tokens.len() <= PAGE_ITEMS_MAX as usize;
     tokens.truncate(PAGE_ITEMS_MAX as usize);
 
     let last = tokens.last().filter(|_| !is_last_page);
     Ok(v1::SaveAccessResponse {
+        open_tokens,
         accounts: if after.is_none() {
             accounts.iter().map(people::saved_account).collect()
         } else {
@@ -248,6 +253,7 @@ impl BackupService {
             (Day(day), DailyViews { views, watched_ms })
         });
 
+        let has_offsets = state.view().upgrade()?.supports(Feature::RestoredOffsets);
         let restored = RestoredVideo {
             video: video.id,
             created_ms: request.created_at_ms,
@@ -257,7 +263,7 @@ impl BackupService {
             owner,
             viewers,
             days: days.collect(),
-            media: request.media.map(restored_media),
+            media: request.media.map(|saved| restored_media(saved, has_offsets)),
         };
         call.audit(format!("{} {}", video.id, request.owner));
         self.meta.change(&call.repeatable(), RestoreCommand::Video(restored), false).await?;
@@ -267,10 +273,14 @@ impl BackupService {
     }
 }
 
-fn restored_media(saved: v1::SavedMedia) -> Box<RestoredMedia> {
+fn restored_media(saved: v1::SavedMedia, has_offsets: bool) -> Box<RestoredMedia> {
     Box::new(RestoredMedia {
         chapters: saved.chapters.iter().map(Into::into).collect(),
         recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
+        recorded_offset_minutes: saved
+            .recorded_offset_minutes
+            .filter(|_| has_offsets)
+            .and_then(|minutes| minutes.try_into().ok()),
         audio: saved.audio.into_iter().map(Into::into).collect(),
     })
 }

@@ -268,7 +268,7 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
 
     let external_id = external_id_of(&saved);
     let changes = AccountChanges {
-        role: Some(saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role).parse()?),
+        role: Some(role_of(&saved)?),
         limit: limit_of(&saved).map(NewLimit::Only),
         display_name: Some(saved.display_name).filter(|name| !name.is_empty()),
         password_hash: saved.password_hash,
@@ -281,4 +281,8 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
         changes,
         created_ms: saved.created_at_ms,
     })
+}
+
+pub(super) fn role_of(saved: &v1::SavedAccount) -> Result<AccountRole, Failure> {
+    saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role).parse()
 }

@@ -7,7 +7,7 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::backup::{BackupService, channels, known, playlists, watching};
+use crate::backup::{BackupService, channels, close_again, folders, known, playlists, watching};
 
 /// Adds the service to the routes of the node.
 pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
@@ -30,6 +30,22 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreAccessResponse> {
         let (call, request) = split(request)?;
         reply(self.restore_accounts_and_links(&call, request).await)
+    }
+
+    async fn restore_folder_viewers(
+        &self,
+        request: Request<v1::RestoreFolderViewersRequest>,
+    ) -> Reply<v1::RestoreFolderViewersResponse> {
+        let (call, request) = split(request)?;
+        reply(folders::replace(&self.meta, &call, request).await)
+    }
+
+    async fn close_again(
+        &self,
+        request: Request<v1::CloseAgainRequest>,
+    ) -> Reply<v1::CloseAgainResponse> {
+        let (call, request) = split(request)?;
+        reply(close_again::run(&self.meta, &call, request).await)
     }
 
     async fn save_watching(
@@ -84,8 +100,11 @@ impl Backup for BackupService {
         reply(playlists::restore_sources(&self.meta, &call, request).await)
     }
 
-    async fn list_backups(&self, _: Request<v1::ListBackupsRequest>) -> Reply<v1::BackupList> {
-        reply(known::list(&self.meta).await)
+    async fn list_backups(
+        &self,
+        request: Request<v1::ListBackupsRequest>,
+    ) -> Reply<v1::BackupList> {
+        reply(known::list(&self.meta, request.get_ref().with_edited_videos).await)
     }
 
     async fn check_backup_position(

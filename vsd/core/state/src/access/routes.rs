@@ -191,6 +191,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Operations/SaveSnapshot",
             "/vs.v1.Backup/SaveAccess",
             "/vs.v1.Backup/RestoreAccess",
+            "/vs.v1.Backup/RestoreFolderViewers",
+            "/vs.v1.Backup/CloseAgain",
             "/vs.v1.Backup/SaveWatching",
             "/vs.v1.Backup/RestoreWatching",
             "/vs.v1.Backup/SaveChannels",

@@ -42,6 +42,11 @@ impl RestoreCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::Video(RestoredVideo { media: Some(media), .. })
+                if media.recorded_offset_minutes.is_some() =>
+            {
+                24
+            }
             Self::Video(video) if !video.days.is_empty() => 18,
             Self::Link(link) => link.version().max(9),
             Self::Account { changes, .. } if changes.version() == 16 => 16,
@@ -77,4 +82,6 @@ pub struct RestoredMedia {
     pub recorded_ms: Option<u64>,
     /// In the order of the audio tracks.
     pub audio: Vec<TrackDetails>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_offset_minutes: Option<i16>,
 }

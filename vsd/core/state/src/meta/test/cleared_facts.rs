@@ -1,9 +1,12 @@
-//! Command version 24: an edit that removes facts.
+//! Command version 24: an edit that removes facts, and the restored offset of a recording.
 
 use vs_library::field::Field;
 
 use crate::{
-    meta::{CommandEntry, LibraryCommand},
+    meta::{
+        CommandEntry, LibraryCommand,
+        command::restore::{RestoreCommand, RestoredMedia, RestoredVideo},
+    },
     testing::video_id,
 };
 
@@ -20,10 +23,29 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         basis: None,
         cleared: Field::ALL.into_iter().filter(|field| *field <= Field::Set).collect(),
     };
-    vec![CommandEntry { wall_ms: 1, client: None, command: edit.into() }]
+    let media = RestoredMedia {
+        chapters: Vec::new(),
+        recorded_ms: Some(2),
+        audio: Vec::new(),
+        recorded_offset_minutes: Some(540),
+    };
+    let restore = RestoreCommand::Video(RestoredVideo {
+        video: video_id(1),
+        created_ms: 3,
+        file_modified_ms: None,
+        views: 0,
+        viewed_ms: None,
+        owner: None,
+        viewers: None,
+        media: Some(Box::new(media)),
+        days: Vec::new(),
+    });
+    [edit.into(), restore.into()]
+        .map(|command| CommandEntry { wall_ms: 1, client: None, command })
+        .into()
 }
 
 #[test]
-fn clearing_waits_for_version_24() {
-    assert_eq!(entries()[0].command.version(), 24);
+fn the_new_fields_wait_for_version_24() {
+    assert!(entries().iter().all(|entry| entry.command.version() == 24));
 }

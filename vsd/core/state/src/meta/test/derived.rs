@@ -240,6 +240,7 @@ pub(super) fn reprocess_entries() -> Vec<CommandEntry> {
     let flags = flags.into_iter().filter_map(TrackFlag::from_name).collect();
     let details = TrackDetails::new("Cast", language.as_ref(), flags);
     let media = RestoredMedia {
+        recorded_offset_minutes: None,
         chapters: vec![Chapter { title: "Sea".to_owned(), start_us: 1 }],
         recorded_ms: Some(2),
         audio: vec![details.clone()],

@@ -1,0 +1,64 @@
+//! The rules for who sees a folder. The current ones are in the file of the accounts.
+
+use serde::{Deserialize, Serialize};
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::sanitize,
+};
+use vs_wire::v1;
+use vsctl_base::context::Context;
+
+use super::table::Row;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct FolderViewers {
+    pub(crate) folder: String,
+    /// The uploader whose videos alone they are for; empty for all videos.
+    owner: String,
+    viewers: Vec<String>,
+    set_at_ms: u64,
+}
+
+impl Row for FolderViewers {
+    const TABLE: &str = "folders";
+
+    fn key(&self) -> String {
+        format!("{}:{}", self.owner, self.folder)
+    }
+}
+
+impl From<v1::SavedFolderViewers> for FolderViewers {
+    fn from(
+        v1::SavedFolderViewers { folder, owner, viewers, set_at_ms }: v1::SavedFolderViewers,
+    ) -> Self {
+        Self { folder, owner, viewers, set_at_ms }
+    }
+}
+
+impl From<FolderViewers> for v1::SavedFolderViewers {
+    fn from(FolderViewers { folder, owner, viewers, set_at_ms }: FolderViewers) -> Self {
+        Self { folder, owner, viewers, set_at_ms }
+    }
+}
+
+/// Puts a rule in the place of the present one, and asks before somebody new is among its viewers.
+pub(crate) async fn restore_named(saved: FolderViewers, context: &Context) -> Result<(), Failure> {
+    let what = sanitize(&format!("the viewers of {}", saved.folder));
+    let mut request = v1::RestoreFolderViewersRequest {
+        rule: Some(saved.into()),
+        may_widen: context.dry_run,
+        dry_run: context.dry_run,
+    };
+
+    match context.query(request.clone(), rpc!(backup.restore_folder_viewers)).await {
+        Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+            context.ui.confirm(&sanitize(&format!("{}; go on?", refusal.what))).await?;
+            request.may_widen = true;
+            context.query(request, rpc!(backup.restore_folder_viewers)).await?
+        }
+        restored => restored?,
+    };
+    context.report_change(&format!("restore {what}"), &format!("restored {what}"));
+    Ok(())
+}

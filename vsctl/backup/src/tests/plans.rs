@@ -1,0 +1,156 @@
+//! What a restore decides for one video.
+
+use vs_core::feature::Feature;
+use vs_library::naming::{VideoFacts, VideoKind};
+use vs_wire::v1;
+
+use super::support::{names, record};
+use crate::{
+    format::contents::Record,
+    restore::{
+        action::{PresentVideos, RestoreAction},
+        reset_plan::{ResetPlan, ResetStep},
+    },
+};
+
+const VERSION: u32 = Feature::ClearedFacts.version();
+
+/// Returns the video of an unchanged record.
+fn video() -> v1::Video {
+    with_facts(VideoFacts::default())
+}
+
+fn with_facts(facts: VideoFacts) -> v1::Video {
+    let settings = v1::VideoSettings { facts: Some(Box::new(facts.into())), ..Default::default() };
+    v1::Video {
+        title: "Party".to_owned(),
+        revision: 2,
+        settings: Some(settings),
+        ..Default::default()
+    }
+}
+
+fn seen_by(viewers: &[&str]) -> v1::Video {
+    v1::Video { private: true, viewers: names(viewers).unwrap(), ..video() }
+}
+
+fn only_edit(video: &v1::Video, version: u32) -> v1::EditVideoRequest {
+    match &ResetPlan::new(&record(1), video, None, version).steps[..] {
+        [ResetStep::Edit(edit)] => (**edit).clone(),
+        steps => panic!("{steps:?}"),
+    }
+}
+
+fn action(video: &v1::Video) -> RestoreAction {
+    RestoreAction::of(&record(1), Some(video), VERSION)
+}
+
+fn catches_up(revision: u64, is_edited: Option<bool>) -> bool {
+    PresentVideos::CatchUp.resets(&Record { revision, ..record(1) }, &video(), is_edited)
+}
+
+#[test]
+fn an_unchanged_video_needs_no_step() {
+    assert_eq!(ResetPlan::new(&record(1), &video(), None, VERSION).steps, []);
+}
+
+#[test]
+fn a_better_shown_title_is_no_edit() {
+    let shown =
+        v1::Video { title: "Party (2024)".to_owned(), stored_title: "Party".to_owned(), ..video() };
+    assert!(!ResetPlan::new(&record(1), &shown, None, VERSION).has_edit());
+}
+
+#[test]
+fn a_later_tag_is_removed() {
+    let tagged = v1::Video { tags: vec![vs_wire::parse_tag("draft")], ..video() };
+    assert_eq!(only_edit(&tagged, VERSION).unset_tags, ["draft"]);
+}
+
+#[test]
+fn a_later_fact_is_cleared() {
+    let edit =
+        only_edit(&with_facts(VideoFacts { year: Some(1995), ..Default::default() }), VERSION);
+    assert_eq!((edit.clear, edit.is_restore), (vec!["year".to_owned()], true));
+}
+
+#[test]
+fn an_older_library_gets_the_kind_of_the_path() {
+    let edit = only_edit(
+        &with_facts(VideoFacts { kind: Some(VideoKind::Film), ..Default::default() }),
+        VERSION - 1,
+    );
+    assert_eq!(
+        (edit.clear.len(), VideoFacts::from(edit.facts.unwrap()).kind),
+        (0, Some(VideoKind::Clip))
+    );
+}
+
+#[test]
+fn a_private_video_gets_its_viewers_before_it_moves() {
+    let moved = v1::Video { tags: vec![vs_wire::parse_tag("folder=Closed")], ..seen_by(&["ana"]) };
+    let plan = ResetPlan::new(&record(1), &moved, names(&["ana"]), VERSION);
+    assert!(
+        matches!(plan.steps[..], [ResetStep::SetViewers(Some(_)), ResetStep::Edit(_)])
+            && !plan.widens,
+        "{plan:?}"
+    );
+}
+
+#[test]
+fn a_video_is_opened_last() {
+    let plan = ResetPlan::new(
+        &record(1),
+        &v1::Video { title: "Secret".to_owned(), ..seen_by(&[]) },
+        None,
+        VERSION,
+    );
+    assert!(
+        matches!(plan.steps[..], [ResetStep::Edit(_), ResetStep::SetViewers(None)]) && plan.widens,
+        "{plan:?}"
+    );
+}
+
+#[test]
+fn narrowing_keeps_those_who_saw_both() {
+    let plan =
+        ResetPlan::new(&record(1), &seen_by(&["ana", "ben"]), names(&["ben", "cem"]), VERSION);
+    assert_eq!(plan.narrowed_viewers, names(&["ben"]));
+}
+
+#[test]
+fn narrowing_never_opens_a_video() {
+    assert_eq!(
+        ResetPlan::new(&record(1), &seen_by(&[]), names(&["ana"]), VERSION).narrowed_viewers,
+        None
+    );
+}
+
+#[test]
+fn a_damaged_video_is_repaired() {
+    assert_eq!(action(&v1::Video { damaged: true, ..video() }), RestoreAction::Repair);
+}
+
+#[test]
+fn a_trashed_video_is_not_repaired() {
+    assert_eq!(
+        action(&v1::Video { damaged: true, status: v1::VideoStatus::Trashed.into(), ..video() }),
+        RestoreAction::LeaveInTrash
+    );
+}
+
+#[test]
+fn a_trimmed_video_is_not_repaired_from_its_uncut_file() {
+    let trimmed = with_facts(VideoFacts { replaced_ms: Some(5), ..Default::default() });
+    assert_eq!(action(&v1::Video { damaged: true, ..trimmed }), RestoreAction::KeepOtherContent);
+}
+
+#[test]
+fn an_edit_after_a_recovery_stays_whatever_its_revision() {
+    assert_eq!([catches_up(9, Some(true)), catches_up(9, Some(false))], [false, true]);
+}
+
+#[test]
+fn the_revision_decides_if_the_library_does_not_know_its_edits() {
+    assert_eq!([0, 2, 3].map(|revision| catches_up(revision, None)), [true, false, true]);
+}

@@ -1,0 +1,339 @@
+//! Repeats the removals and revocations that a recovery has undone.
+//!
+//! A backup keeps no list of what was removed, since the library forgets that too. The proof is absence: what was made
+//! before the backup, and is not in it, had been removed by then. Whatever was made after the recovery is younger than the
+//! backup, and so stays.
+//!
+//! Invariants:
+//! - Nobody gains access, and no password changes.
+//! - The caller keeps its account, its role and its token, and the library keeps an admin.
+
+use std::collections::BTreeSet;
+
+use vs_core::{error::Failure, text::counted};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, system::wall_ms};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        AccessCommand, AccountChanges, ChannelCommand, Command, LibraryCommand, PlaylistCommand,
+        RestoreCommand, View,
+        table::{AccountRecord, AccountRole, Grant},
+    },
+};
+use vsd_meta::Meta;
+
+use super::people::{IdsByName, role_of};
+
+#[boxed]
+pub(crate) async fn run(
+    meta: &Meta,
+    call: &Call,
+    request: v1::CloseAgainRequest,
+) -> Result<v1::CloseAgainResponse, Failure> {
+    let state = meta.read().await?;
+    let view = state.view();
+    let source = meta.cluster_id();
+    let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms).unwrap_or(0);
+    let done_until_ms = view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0);
+    if request.cluster_id != source.to_string()
+        || request.saved_at_ms <= done_until_ms
+        || request.saved_at_ms >= recovered_ms
+        || view.security()?.is_none()
+    {
+        return Ok(v1::CloseAgainResponse::default());
+    }
+
+    let comparison = Comparison {
+        view: &view,
+        saved: &request,
+        caller: &call.caller,
+        recovered_ms,
+        now_ms: wall_ms(),
+    };
+    let ClosePlan { commands, report } = comparison.plan()?;
+    if request.dry_run {
+        return Ok(report);
+    }
+
+    // The note comes last, so that an interrupted call can be repeated. After it, what an admin opens stays open.
+    let done = RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms };
+    for command in commands.into_iter().chain([done.into()]) {
+        meta.change(&call.repeatable(), command, false).await?;
+    }
+    call.audit(format!("{} closed", report.closed.len()));
+    Ok(report)
+}
+
+#[derive(Debug, Default)]
+struct ClosePlan {
+    commands: Vec<Command>,
+    report: v1::CloseAgainResponse,
+}
+
+impl ClosePlan {
+    fn close(&mut self, what: String, command: impl Into<Command>) {
+        self.commands.push(command.into());
+        self.report.closed.push(what);
+    }
+
+    fn name_conflict(&mut self, sentence: String) {
+        self.report.conflicts.push(sentence);
+    }
+}
+
+/// A recovered state, and a backup that is later than the state and older than the recovery.
+struct Comparison<'a> {
+    view: &'a View<'a>,
+    saved: &'a v1::CloseAgainRequest,
+    caller: &'a Caller,
+    recovered_ms: u64,
+    now_ms: u64,
+}
+
+impl Comparison<'_> {
+    /// Accounts come last, since their removal takes their tokens and playlists along.
+    fn plan(&self) -> Result<ClosePlan, Failure> {
+        let mut plan = ClosePlan::default();
+        self.compare_tokens(&mut plan)?;
+        self.compare_folders(&mut plan)?;
+        self.compare_playlists(&mut plan)?;
+        self.compare_channels(&mut plan)?;
+        self.compare_groups(&mut plan)?;
+        self.compare_accounts(&mut plan)?;
+        Ok(plan)
+    }
+
+    fn was_removed(&self, id: &String, created_ms: u64, saved: Option<&v1::IdList>) -> bool {
+        created_ms < self.saved.saved_at_ms && saved.is_some_and(|list| !list.ids.contains(id))
+    }
+
+    fn compare_tokens(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        let all_open = self.saved.open_tokens.as_ref().map(|list| BTreeSet::from_iter(&list.ids));
+        let links = BTreeSet::from_iter(&self.saved.links);
+        let mut lost_links = links.clone();
+
+        for token in self.view.tokens()? {
+            let id = token.hash.short();
+            lost_links.remove(&id);
+            let is_saved =
+                links.contains(&id) || all_open.as_ref().is_some_and(|open| open.contains(&id));
+            if is_saved
+                || token.created_ms >= self.saved.saved_at_ms
+                || token.ended_ms(self.now_ms).is_some()
+            {
+                continue;
+            }
+
+            let (noun, command) =
+                if token.grant.is_link() { ("link", "share") } else { ("token", "token") };
+            let what = format!("the {noun} {id} ({})", token.label);
+            let is_proved = all_open.is_some() || matches!(token.grant, Grant::Link { .. });
+            let is_in_use =
+                self.caller.holder().is_some_and(|holder| holder.token.hash == token.hash);
+            if is_proved && !is_in_use {
+                plan.close(what, AccessCommand::TokenRevoke { hash: token.hash });
+            } else if is_proved || token.grant.is_link() {
+                plan.name_conflict(format!(
+                    "{what} is not in the backup, and still works: `vsctl {command} revoke {id}`"
+                ));
+            }
+        }
+
+        if all_open.is_none() {
+            plan.name_conflict(
+                "the backup does not say which tokens were revoked; check `vsctl token ls`"
+                    .to_owned(),
+            );
+        }
+        if !lost_links.is_empty() {
+            plan.name_conflict(format!("the recovery has lost {}, which no restore opens; make new ones with `vsctl share`", counted(lost_links.len(), "link")));
+        }
+        Ok(())
+    }
+
+    fn compare_folders(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        let ids = IdsByName::of(self.view)?;
+        for rule in self.view.folder_rules()?.rules {
+            let saved = self.saved.folders.iter().find(|saved| {
+                saved.folder == rule.folder.as_str()
+                    && saved.owner.is_empty() == rule.owner.is_none()
+                    && ids.account(&saved.owner) == rule.owner
+            });
+            let Some(saved) = saved else { continue };
+            let saved_viewers = ids.viewers(&saved.viewers);
+
+            let mut viewers = rule.viewers.clone();
+            if rule.set_ms < saved.set_at_ms && !viewers.is_subset(&saved_viewers) {
+                viewers.retain(|viewer| saved_viewers.contains(viewer));
+                let command = LibraryCommand::FolderViewersSet {
+                    folder: rule.folder.clone(),
+                    owner: rule.owner,
+                    viewers: Some(viewers.clone()),
+                };
+                plan.close(
+                    format!("the folder {} to all but its later viewers", rule.folder),
+                    command,
+                );
+            }
+
+            viewers.retain(|viewer| ids.has(*viewer));
+            if viewers != saved_viewers {
+                plan.name_conflict(format!("the folder {} has other viewers in the backup; for those, restore with `--folder`", rule.folder));
+            }
+        }
+        Ok(())
+    }
+
+    fn compare_playlists(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        for playlist in
+            self.view.playlists()?.into_iter().filter(|playlist| !playlist.is_personal())
+        {
+            if !self.was_removed(
+                &playlist.id.to_string(),
+                playlist.created_ms,
+                self.saved.playlists.as_ref(),
+            ) {
+                continue;
+            }
+
+            let what = format!("the playlist {}", playlist.name);
+            if playlist.changed_ms < self.recovered_ms {
+                plan.close(what, Command::playlist(playlist.id, PlaylistCommand::Delete));
+            } else {
+                plan.name_conflict(format!(
+                    "{what} had been deleted, but was changed since: `vsctl playlist delete {}`",
+                    playlist.id
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn compare_channels(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        for channel in self.view.channels()? {
+            // A backup also leaves out the channel of a removed account, whose key works for nobody.
+            let owner = self.view.owner(&channel.access)?;
+            let is_orphan = channel.access.owner.is_some()
+                && owner.is_none_or(|owner| self.saved_account(&owner).is_none());
+            if is_orphan
+                || !self.was_removed(
+                    &channel.id.to_string(),
+                    channel.created_ms,
+                    self.saved.channels.as_ref(),
+                )
+            {
+                continue;
+            }
+
+            let what = format!("the channel {}", channel.name);
+            if channel.open_streams.is_empty() {
+                plan.close(what, Command::channel(channel.id, ChannelCommand::Remove));
+            } else {
+                plan.name_conflict(format!(
+                    "{what} had been removed, but has a stream: `vsctl live channel rm {}`",
+                    channel.id
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn compare_groups(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        for group in self.view.groups()? {
+            if self.was_removed(&group.name, group.created_ms, self.saved.groups.as_ref()) {
+                plan.close(
+                    format!("the group {}", group.name),
+                    AccessCommand::GroupRemove { group: group.id },
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// A namesake that was added later is somebody else.
+    fn saved_account(&self, account: &AccountRecord) -> Option<&v1::SavedAccount> {
+        self.saved
+            .accounts
+            .iter()
+            .find(|saved| saved.name == account.name && saved.created_at_ms == account.created_ms)
+    }
+
+    fn compare_accounts(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        let accounts = self.view.accounts()?;
+        let edited = self.given_a_role_since_recovery()?;
+        let mut admins =
+            accounts.iter().filter(|account| account.role == AccountRole::Admin).count();
+
+        for account in accounts.iter().filter(|account| account.created_ms < self.saved.saved_at_ms)
+        {
+            let name = &account.name;
+            let saved = self.saved_account(account);
+            if saved.is_some_and(|saved| saved.password_hash != account.password_hash) {
+                plan.name_conflict(format!(
+                    "{name} keeps another password than the backup has; if that is an old one: \
+                     `vsctl user set {name} --password`"
+                ));
+            }
+
+            let (what, command, remedy) = match saved.map(role_of).transpose()? {
+                None if !self.saved.kept_accounts.contains(name) => (
+                    format!("the account {name}"),
+                    AccessCommand::AccountRemove { account: account.id },
+                    format!("rm {name}"),
+                ),
+                Some(role) if role < account.role => {
+                    let changes = AccountChanges { role: Some(role), ..AccountChanges::default() };
+                    (
+                        format!("the role {} of {name}", account.role),
+                        AccessCommand::AccountSet { account: account.id, changes, by_token: None },
+                        format!("set {name} --role {role}"),
+                    )
+                }
+                _ => continue,
+            };
+
+            let is_admin = account.role == AccountRole::Admin;
+            let why = if self.caller.account() == Some(account.id) {
+                "it runs this restore"
+            } else if is_admin && admins == 1 {
+                "it is the last admin"
+            } else if edited.contains(name) {
+                "it was given its role after the recovery"
+            } else {
+                admins -= usize::from(is_admin);
+                plan.close(what, command);
+                continue;
+            };
+            plan.name_conflict(format!(
+                "{what} is not in the backup, and stays because {why}: `vsctl user {remedy}`"
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the names of the accounts whose role another account has set. An account has no time of its last change, so
+    /// this reads the audit log, whose subjects are `NAME, ROLE`.
+    fn given_a_role_since_recovery(&self) -> Result<BTreeSet<String>, Failure> {
+        let mut names = BTreeSet::new();
+        let mut after = None;
+        loop {
+            let mut page = self.view.audit(after)?;
+            page.retain(|entry| entry.wall_ms >= self.recovered_ms);
+            let Some(last) = page.last() else { return Ok(names) };
+            after = Some((last.wall_ms, last.id));
+
+            for facts in page.iter().map(|entry| &entry.facts).filter(|facts| facts.outcome == "ok")
+            {
+                let mut words = facts.subject.split(", ");
+                let name = words.next().filter(|name| *name != facts.who);
+                if words.next().is_some_and(|role| role.parse::<AccountRole>().is_ok()) {
+                    names.extend(name.map(str::to_owned));
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
