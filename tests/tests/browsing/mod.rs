@@ -6,6 +6,7 @@ mod folder_access;
 mod folders;
 pub(crate) mod household;
 mod playlists;
+mod surfaces;
 mod terminal;
 mod watch_folder;
 mod watching;
