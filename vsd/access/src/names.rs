@@ -6,7 +6,7 @@ use vsd_core_state::meta::{
     AccountChanges, View,
     table::{
         AccountRecord, Reason, Rejection,
-        accounts::{NAME_CHARS_MAX, is_display_name, is_name_char},
+        accounts::{NAME_CHARS_MAX, first_free_name, is_display_name, is_name_char},
     },
 };
 
@@ -35,10 +35,9 @@ pub(crate) fn name_of_new(
     changes.display_name.get_or_insert_with(|| display_name(typed));
 
     let accounts = view.accounts()?;
-    let wished = account_name_for(typed);
-    let numbered = (2..).map(|number| format!("{wished}-{number}"));
-    let is_free = |name: &String| !accounts.iter().any(|other| other.answers_to(name));
-    Ok(std::iter::once(wished.clone()).chain(numbered).find(is_free).unwrap_or(name))
+    Ok(first_free_name(&account_name_for(typed), |name| {
+        !accounts.iter().any(|other| other.answers_to(name))
+    }))
 }
 
 /// `jorg.lee` for `Jörg Lee`, and `user` for a name without Latin letters or digits.

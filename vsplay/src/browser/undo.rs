@@ -3,7 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use vs_client::rpc;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::fold,
+};
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 
@@ -85,12 +88,12 @@ pub(super) struct FolderChange {
 impl FolderChange {
     async fn take_back(self, library: &Library) -> Result<(), Failure> {
         // The library keeps the case of a folder that exists, however it was typed.
-        let known = [&self.from, &self.to].map(|folder| folder.as_str().to_lowercase());
+        let known = [&self.from, &self.to].map(|folder| fold(folder.as_str()));
         let mut videos = Vec::new();
         let mut moved_on = Vec::new();
         for id in self.videos {
             let video = library.video(&id).await?;
-            if known.contains(&video.folder().as_str().to_lowercase()) {
+            if known.contains(&fold(video.folder().as_str())) {
                 videos.push(id);
             } else {
                 moved_on.push(video);

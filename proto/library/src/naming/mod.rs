@@ -100,7 +100,9 @@ impl StoredNames<'_> {
             naming.extra_of = self.facts.extra_of.clone().or(naming.extra_of);
             naming.extra_of.take_if(|name| name.is_empty());
         }
-        naming.label = naming.label.take().or_else(|| naming.label_by_numbers());
+        if let (None, Some(first)) = (&naming.label, naming.episode) {
+            naming.label = Some(naming.numbering_with(Episodes { first, last: first }).label());
+        }
         naming.edition.take_if(|name| name.is_empty());
         naming.year = self.facts.year.or_else(|| year_in(&naming.title));
         naming
@@ -226,12 +228,6 @@ impl Naming {
             Some(season) => Numbering::BySeason { season, episodes },
             None => Numbering::Absolute(episodes),
         }
-    }
-
-    /// The label for numbers that somebody has set, where the path has none.
-    fn label_by_numbers(&self) -> Option<String> {
-        let episode = self.episode?;
-        Some(self.season.map_or(format!("E{episode:02}"), |season| episode_label(season, episode)))
     }
 
     /// The title of a film without its edition and its part.

@@ -7,7 +7,7 @@ use vs_core::{
     limit::{PLAYLIST_NAME_CHARS_MAX, TAG_CHARS_MAX},
 };
 use vs_library::folder::FolderPath;
-use vsctl_transfer::scan::sidecars::info_json::is_plain_site;
+use vsctl_transfer::scan::sidecars::{detail_files::one_line, info_json::is_plain_site};
 
 /// The fields that [`Entry`] needs, as a template of yt-dlp.
 pub(super) const FIELDS: &str = "%(.{id,extractor_key,ie_key,title,filepath,channel,channel_id,uploader,uploader_id,\
@@ -148,15 +148,6 @@ impl Entry {
             .find_map(folder_of)
             .unwrap_or_default()
     }
-}
-
-fn one_line(text: &str, chars_max: usize) -> Option<String> {
-    let words: Vec<_> = text
-        .split(|c: char| c.is_whitespace() || c.is_control())
-        .filter(|word| !word.is_empty())
-        .collect();
-    let line: String = words.join(" ").chars().take(chars_max).collect();
-    (!line.is_empty()).then(|| line.trim_end().to_owned())
 }
 
 #[cfg(test)]

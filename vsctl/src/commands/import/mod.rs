@@ -1,7 +1,7 @@
 //! `vsctl import`: has the user's yt-dlp fetch videos, and uploads each as soon as it is complete.
 //!
-//! yt-dlp notes a video in its archive before anybody has stored it. So the library is the only record of
-//! what was fetched: each run writes a new archive from the tags of the videos, and throws it away.
+//! yt-dlp notes a video in its archive before anybody has stored it. So the library is the record of what
+//! was fetched: each run writes a new archive from the tags of the videos and its own [`notes`], and throws it away.
 //!
 //! Invariants:
 //! - A video counts as fetched once the library has it, and no sooner.

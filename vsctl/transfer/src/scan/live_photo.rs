@@ -3,10 +3,13 @@
 use std::{
     fs::File,
     io::{self, Read, Seek, SeekFrom},
+    os::unix::fs::FileExt,
     path::Path,
 };
 
 use vs_library::files::kinds::lowercase_extension;
+
+use super::cut_off::{Header, mp4_length};
 
 /// The key in the movie's header that ties it to its photo.
 const PHOTO_KEY: &[u8] = b"com.apple.quicktime.content.identifier";
@@ -28,24 +31,18 @@ pub(crate) fn is_half_of_live_photo(path: &Path) -> bool {
 fn header_of(path: &Path) -> io::Result<Vec<u8>> {
     let mut file = File::open(path)?;
     let mut header = Vec::new();
+    let mut offset = 0_u64;
     for _ in 0..BOXES_MAX {
-        let mut head = [0; 8];
-        file.read_exact(&mut head)?;
-        let [a, b, c, d, kind @ ..] = head;
+        let mut head = Header::default();
+        file.read_exact_at(&mut head, offset)?;
+        let Some(length) = mp4_length(head) else { break };
 
-        // The length 1 says that one of 64 bits follows.
-        let rest = match u32::from_be_bytes([a, b, c, d]) {
-            1 => {
-                file.read_exact(&mut head).map(|()| i64::from_be_bytes(head).saturating_sub(16))?
-            }
-            length => i64::from(length) - 8,
-        };
-
-        if kind == *b"moov" {
-            file.take(rest.unsigned_abs().min(HEADER_BYTES_MAX)).read_to_end(&mut header)?;
+        if head[4..].starts_with(b"moov") {
+            file.seek(SeekFrom::Start(offset))?;
+            file.take(length.min(HEADER_BYTES_MAX)).read_to_end(&mut header)?;
             break;
         }
-        file.seek(SeekFrom::Current(rest))?;
+        offset = offset.saturating_add(length);
     }
     Ok(header)
 }

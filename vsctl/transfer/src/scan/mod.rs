@@ -1,6 +1,7 @@
 //! Finds the videos on a disk, and the files that belong to them.
 
 pub mod content;
+pub mod cut_off;
 pub mod discs;
 pub mod files;
 pub mod live_photo;

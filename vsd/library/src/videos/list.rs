@@ -215,9 +215,7 @@ impl Library {
             if !prefix.is_empty() && !entry.title_starts_with(&prefix) {
                 continue;
             }
-            if !request.id_prefix.is_empty()
-                && !entry.id.to_string().starts_with(&request.id_prefix)
-            {
+            if !request.id_prefix.is_empty() && !entry.id_starts_with(&request.id_prefix) {
                 continue;
             }
 

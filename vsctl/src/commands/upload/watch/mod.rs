@@ -9,7 +9,6 @@
 //! - A video that the library has already is left as it is, even in the trash. Only a title and a folder
 //!   that came from the path [follow](rename) the file.
 
-mod cut_off;
 mod healing;
 mod ledger;
 mod recovery;

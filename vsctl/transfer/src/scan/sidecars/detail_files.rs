@@ -72,9 +72,12 @@ pub(crate) fn read_with<T>(
     parsed.map_err(|why| format!("{} was not read: {why}", path.display()))
 }
 
-/// One line of at most so many characters. `None` if nothing is left.
+/// Returns the words of a text as one line of at most so many characters, or `None` if it has none.
 pub fn one_line(text: &str, chars_max: usize) -> Option<String> {
-    let line: String =
-        Vec::from_iter(text.split_whitespace()).join(" ").chars().take(chars_max).collect();
-    Some(line).filter(|line| !line.is_empty())
+    let words: Vec<_> = text
+        .split(|c: char| c.is_whitespace() || c.is_control())
+        .filter(|word| !word.is_empty())
+        .collect();
+    let line: String = words.join(" ").chars().take(chars_max).collect();
+    (!line.is_empty()).then(|| line.trim_end().to_owned())
 }

@@ -218,6 +218,12 @@ impl VideoSummary {
         title.is_some_and(|title| title.starts_with(prefix))
     }
 
+    /// Whether the id, as it is printed, begins with this text.
+    #[must_use]
+    pub fn id_starts_with(&self, prefix: &str) -> bool {
+        self.id.0.hyphenated().encode_lower(&mut uuid::Uuid::encode_buffer()).starts_with(prefix)
+    }
+
     #[must_use]
     pub fn placed(&self) -> Placed<'_> {
         let is_trashed = self.trashed_at.is_some();

@@ -12,7 +12,7 @@ use crate::meta::{
         accounts::{
             ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, EXTERNAL_ID_CHARS_MAX, ExternalId,
             FIRST_ACCOUNT, LIMIT_FOLDERS_MAX, NAME_CHARS_MAX, OPEN_UPLOADS_MAX, VideoAccess,
-            is_display_name, is_name_char,
+            first_free_name, is_display_name, is_name_char,
         },
         rejection::{Reason, Subject},
         tokens::{Grant, TokenRecord},
@@ -166,9 +166,7 @@ impl ApplyContext<'_, '_> {
         let is_free = |name: &String| {
             name != FIRST_ACCOUNT && !others.iter().any(|other| other.answers_to(name))
         };
-        let numbered = (2..).map(|number| format!("{name}-{number}"));
-        let free =
-            std::iter::once(name.to_owned()).chain(numbered).find(is_free).unwrap_or_default();
+        let free = first_free_name(name, is_free);
 
         self.account_add(new, &free, &AccountChanges::default())?;
         self.set_external_id(new, external_id)?;

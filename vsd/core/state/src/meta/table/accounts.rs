@@ -132,6 +132,12 @@ pub fn is_name_char(c: char) -> bool {
     c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c)
 }
 
+/// Returns the first of `NAME`, `NAME-2`, `NAME-3` and so on that is free.
+pub fn first_free_name(wished: &str, is_free: impl Fn(&String) -> bool) -> String {
+    let numbered = (2..).map(|number| format!("{wished}-{number}"));
+    std::iter::once(wished.to_owned()).chain(numbered).find(is_free).unwrap_or_default()
+}
+
 /// Whether an account may be shown under this name. The characters that are refused are listed
 /// here, since all nodes have to agree on them whichever version of Unicode they know.
 #[must_use]

@@ -6,10 +6,10 @@ const MATROSKA: [u8; 4] = [0x1a, 0x45, 0xdf, 0xa3];
 const ELEMENTS_MAX: usize = 10_000;
 
 /// The first bytes of an element at the top level of a file.
-type Header = [u8; 16];
+pub(super) type Header = [u8; 16];
 
 /// Whether an element says that it is longer than the file. It is `false` for other formats.
-pub(super) fn is_cut_off(mut file: impl Read + Seek) -> io::Result<bool> {
+pub fn is_cut_off(mut file: impl Read + Seek) -> io::Result<bool> {
     let mut left = file.seek(SeekFrom::End(0))?;
     let size = left;
     let mut header_at = |offset| {
@@ -34,7 +34,7 @@ pub(super) fn is_cut_off(mut file: impl Read + Seek) -> io::Result<bool> {
 }
 
 /// `None` for bytes that are no box, which some cameras append.
-fn mp4_length(header: Header) -> Option<u64> {
+pub(super) fn mp4_length(header: Header) -> Option<u64> {
     let length = match number(&header[..4]) {
         1 => number(&header[8..]),
         length => length,
