@@ -22,7 +22,7 @@ use vs_library::{
     about::{Actor, parse_rating},
     field::Field,
     folder::{FOLDER_TAG, FolderPath},
-    naming::{VideoFacts, VideoKind},
+    naming::VideoKind,
     patch::VideoPatch,
 };
 use vs_wire::track_info;

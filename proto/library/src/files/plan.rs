@@ -14,7 +14,6 @@ use vs_core::{limit::SIDECARS_MAX, natural::NaturalKey, text::fold};
 use super::{
     companions::{self, FOLDER_POSTER_VIDEOS_MAX, Listing},
     kinds::{SkippedKind, is_hidden, is_media_extension, lowercase_extension},
-    *,
 };
 
 #[derive(Clone, Debug)]
@@ -127,6 +126,7 @@ fn listings_of<'a>(paths: impl Iterator<Item = &'a Path>) -> BTreeMap<&'a Path, 
 
 #[cfg(test)]
 mod tests {
+    use super::*;
 
     fn plan(paths: &[&str]) -> UploadPlan {
         UploadPlan::of(&Vec::from_iter(paths.iter().map(|path| ListedFile {

@@ -182,5 +182,5 @@ fn make_private(folder: &Path) -> Result<PathBuf, Failure> {
 fn cannot_write(path: &Path, error: io::Error) -> Failure {
     Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display()))
         .because(error)
-        .hint("name a folder with room for one video: `--work-dir DIR`")
+        .hint("free some space there, or correct its permissions")
 }

@@ -145,7 +145,7 @@ fn the_caller_is_only_named() {
     let view = library.meta.view();
     let account = view.account(id(1)).expect("readable").expect("it exists");
     let token = view.token(Hash([1; 32])).expect("readable").expect("it exists");
-    library.caller = Caller::Holder(Box::new(TokenHolder { account, token }));
+    library.caller = Caller::Token(TokenHolder { account, token }.into());
 
     library.saved.accounts.remove(0);
     library.saved.open_tokens = Some(v1::IdList::default());

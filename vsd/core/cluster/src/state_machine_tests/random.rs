@@ -334,6 +334,7 @@ fn edit_on_basis(view: View<'_>, n: u8, seen: u8) -> Command {
         tags_unset: BTreeSet::new(),
         facts: Box::default(),
         basis: Some(view.edit_basis(video_id(seen), None).expect("readable")),
+        cleared: [].into(),
     }
     .into()
 }

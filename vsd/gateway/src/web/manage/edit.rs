@@ -1,25 +1,18 @@
 //! The page that edits one video.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use axum::{
     extract::State,
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{POSTER_TRACK, TrackKind},
     media::menu::labels,
 };
-use vs_json::{filter::parse_time_ms, video::tag_text};
-use vs_library::{
-    artwork::Artwork,
-    folder::{FOLDER_TAG, FolderPath},
-    naming::{NUMBER_MAX, VideoFacts, VideoKind},
-};
+use vs_library::artwork::Artwork;
 use vs_wire::v1::{self, Consistency};
 use vsd_access::video_edit::NewViewers;
 use vsd_base::{
@@ -27,7 +20,7 @@ use vsd_base::{
     http::{problem::Reply, request::InPath},
 };
 use vsd_core_state::meta::table::groups::GROUP_PREFIX;
-use vsd_library::videos::change::{Change, Edit};
+use vsd_library::videos::change::Change;
 
 use super::{
     audience::{Audience, audience_fields},
@@ -42,7 +35,6 @@ use crate::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         seen_by, urls,
-        words::{ISO_DAY, date},
     },
 };
 

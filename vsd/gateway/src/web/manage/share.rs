@@ -10,7 +10,6 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
-    embed::FrameSite,
     error::{ErrorCode, Failure},
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX},
     text::counted,
