@@ -321,6 +321,7 @@ impl v1::EditVideoRequest {
     pub fn of_patch(patch: &VideoPatch) -> Self {
         let mut facts = patch.to_facts(&VideoFacts::default());
         Self {
+            is_new_edit: true,
             about: facts.about.take().map(|about| (*about).into()),
             facts: (!facts.is_empty()).then(|| facts.into()),
             clear: patch.clear.iter().map(|field| field.name().to_owned()).collect(),
@@ -328,14 +329,14 @@ impl v1::EditVideoRequest {
         }
     }
 
-    /// Returns the editable facts of the request.
+    /// Returns the part of the request that is judged as a new edit.
     ///
     /// # Errors
     /// If it clears an unknown field.
     pub fn patch(&self) -> Result<VideoPatch, Failure> {
         let VideoFacts {
             kind, edition, extra_of, series, season, episode, year, recorded_ms, ..
-        } = self.facts.clone().unwrap_or_default().into();
+        } = self.facts.clone().filter(|_| self.is_new_edit).unwrap_or_default().into();
         let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
             self.about.clone().unwrap_or_default().into();
         let clear = self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;

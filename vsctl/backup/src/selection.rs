@@ -4,16 +4,18 @@ use std::collections::BTreeMap;
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    text::counted,
+    text::{counted, sanitize},
 };
 use vs_json::values::timestamp;
 use vsctl_base::context::Context;
 
-use crate::format::{
-    contents::{Backup, Record},
-    history::History,
-    last_run::AccessOutcome,
-    runs::Run,
+use crate::{
+    format::{
+        contents::{Backup, Record},
+        history::History,
+        runs::Run,
+    },
+    tables::access::SavedAccess,
 };
 
 #[derive(Debug, Default)]
@@ -69,7 +71,7 @@ impl Selected<'_> {
                 context.ui.message(&format!("using the run of {at}"));
                 history.records_of(backup, *run)
             }
-            None => backup.records.values().cloned().chain(self.former_files()?).collect(),
+            None => backup.records.values().cloned().chain(self.former_files(context)).collect(),
         };
 
         // A video may be named by the title that it has now, or by the one that it had then.
@@ -89,6 +91,15 @@ impl Selected<'_> {
         if !selection.videos.is_empty() {
             records.retain(|record| selection.videos.iter().any(|name| is_named(record, name)));
         } else if !selection.removed {
+            for former in records.extract_if(.., |record| !backup.records.contains_key(&record.id))
+            {
+                context.ui.message(&sanitize(&format!(
+                    "! left out: {}; name it as {}, or add `--removed`",
+                    former.title,
+                    former.id.short()
+                )));
+            }
+
             let removed = records.extract_if(.., |record| record.is_removed).count();
             if removed > 0 {
                 let videos = counted(removed, "video");
@@ -102,10 +113,20 @@ impl Selected<'_> {
     }
 
     /// Returns what videos were before they were trimmed or replaced, as removed videos.
-    fn former_files(&self) -> Result<Vec<Record>, Failure> {
+    fn former_files(&self, context: &Context) -> Vec<Record> {
         let backup = self.backup;
-        let history = History::read(backup)?;
-        let has_accounts = backup.access_outcome() != Some(AccessOutcome::NotNeeded);
+        let Some(history) =
+            History::read(backup).inspect_err(|failure| warn_of_history(failure, context)).ok()
+        else {
+            return Vec::new();
+        };
+        history.unreadable.values().for_each(|failure| warn_of_history(failure, context));
+
+        let has_accounts = backup.medium.exists(&SavedAccess::path(backup))
+            || backup
+                .records
+                .values()
+                .any(|record| !record.owner.is_empty() || record.viewers.is_some());
         let formers = backup.records.values().flat_map(|current| history.former_contents(current));
         let by_id: BTreeMap<_, _> = formers
             .map(|record| record.as_former_file(has_accounts))
@@ -113,7 +134,7 @@ impl Selected<'_> {
             .collect();
 
         // One that was restored earlier has a record of its own by now.
-        Ok(by_id.into_values().filter(|record| !backup.records.contains_key(&record.id)).collect())
+        by_id.into_values().filter(|record| !backup.records.contains_key(&record.id)).collect()
     }
 
     fn not_found(&self, name: &str, context: &Context) -> Failure {
@@ -161,4 +182,11 @@ fn ambiguous(name: &str, named: &[&Record]) -> Failure {
         failure.because(format!("{}  {}", record.id.short(), record.title))
     };
     named.iter().fold(failure, list).hint("name it by its id")
+}
+
+fn warn_of_history(failure: &Failure, context: &Context) {
+    context.ui.message(&sanitize(&format!(
+        "! {}, so the former files of trimmed videos may be missing",
+        failure.what
+    )));
 }

@@ -51,12 +51,12 @@ pub async fn run(
         channels::read(backup).err(),
         playlists::read(backup).err(),
         sources::read(backup).err(),
-        RowHistory::<playlists::SavedPlaylist>::read(backup).err(),
-        RowHistory::<channels::SavedChannel>::read(backup).err(),
-        RowHistory::<FolderViewers>::read(backup).err(),
     ];
-    let damaged =
-        unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
+    let damaged = unreadable
+        .into_iter()
+        .flatten()
+        .chain(unreadable_row_histories(backup))
+        .find(|failure| failure.code != ErrorCode::LocalFile);
     let access = check_access(backup, context).err().or(damaged);
     let access = access.or(history.unreadable.into_values().next());
     let mut failures = report.failures.clone();
@@ -174,4 +174,15 @@ pub(crate) fn check_whole(record: &Record) -> Result<(), Failure> {
     }
     let what = format!("the backup does not have its {}", missing.join(" and its "));
     Err(Failure::new(ErrorCode::Integrity, what))
+}
+
+pub(crate) fn unreadable_row_histories(backup: &Backup) -> Vec<Failure> {
+    [
+        RowHistory::<playlists::SavedPlaylist>::read(backup).err(),
+        RowHistory::<channels::SavedChannel>::read(backup).err(),
+        RowHistory::<FolderViewers>::read(backup).err(),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }

@@ -1974,9 +1974,12 @@ pub struct EditVideoRequest {
     /// Single details to change, whereas `facts.about` replaces all. Earlier releases ignore this.
     #[prost(message, optional, tag = "11")]
     pub about: ::core::option::Option<About>,
-    /// The facts were stored together before, as in a backup, so they are not judged as a new edit.
+    /// The facts are those of a backup, so no kind follows from them.
     #[prost(bool, tag = "12")]
     pub is_restore: bool,
+    /// A person has just chosen all the facts, so a contradiction among them is refused. Others may send stored ones back.
+    #[prost(bool, tag = "13")]
+    pub is_new_edit: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetManifestRequest {
@@ -13231,6 +13234,9 @@ pub struct CloseAgainResponse {
     /// One sentence for each difference that was left, with its remedy.
     #[prost(string, repeated, tag = "2")]
     pub conflicts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Nothing was compared, because the backup is not known to be later than the recovered state.
+    #[prost(bool, tag = "3")]
+    pub is_unproved: bool,
 }
 /// Generated client implementations.
 pub mod backup_client {

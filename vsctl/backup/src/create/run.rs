@@ -34,6 +34,7 @@ use crate::{
     },
     report::{Outcome, Report, Status},
     tables::{access, channels, playlists, sinks, sources, table::NewRun, watching},
+    verify::unreadable_row_histories,
 };
 
 /// What one run is asked to do.
@@ -253,7 +254,9 @@ impl<'a> Update<'a> {
         context: &'a Context,
     ) -> Result<Self, Failure> {
         let mut history = History::read(&backup)?;
-        for failure in history.unreadable.values() {
+        let mut damaged_rows = unreadable_row_histories(&backup);
+        damaged_rows.retain(|failure| failure.code == ErrorCode::Integrity);
+        for failure in history.unreadable.values().chain(&damaged_rows) {
             context.ui.message(&format!("! {}; the earlier records in it are lost", failure.what));
         }
         let retention = &mut history.runs.retention;

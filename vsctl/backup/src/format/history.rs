@@ -142,7 +142,7 @@ impl History {
     /// Returns the history without the former contents that no kept run has.
     pub(crate) fn pruned(&self, backup: &Backup) -> Self {
         let mut pruned = self.clone();
-        for (id, records) in
+        for (_, records) in
             pruned.earlier.iter_mut().filter(|(id, _)| backup.records.contains_key(id))
         {
             *records = kept_records(records, None, &self.runs, FormerContent::Prune);

@@ -9,48 +9,61 @@ use vsctl_base::{calls::is_of_earlier_release, context::Context};
 
 use crate::{
     format::{contents::Backup, last_run::AccessOutcome},
+    known::BackupRegistration,
     tables::{
         access::{SavedAccess, is_admin},
         channels, playlists,
     },
 };
 
-const CHECK_BY_HAND: &str =
-    "what was revoked or removed may be back; check `vsctl share ls`, `token ls` and `user ls`";
+const CHECK_BY_HAND: &str = "! links, tokens, accounts, playlists and live channels that were removed may be back, \
+                             since this restore cannot prove which; check their lists";
 
 /// Has the library repeat the removals and revocations that it has lost.
 pub(crate) async fn close_again(
     backup: &Backup,
+    library: &BackupRegistration,
     kept_accounts: &[String],
     context: &Context,
 ) -> Result<(), Failure> {
-    if backup.access_outcome() == Some(AccessOutcome::NotNeeded) {
-        return Ok(());
-    }
-    let saved = if is_admin(context).await? { SavedAccess::read(backup)? } else { None };
+    // An account that an earlier recovery has lost is missing from later backups too, although nobody has removed it.
+    let is_of_last_incarnation = backup
+        .header
+        .owner
+        .zip(library.incarnation)
+        .is_some_and(|(owner, own)| owner.number + 1 == own.number);
+    let is_proof = is_of_last_incarnation && backup.access_outcome() == Some(AccessOutcome::Saved);
+    let saved =
+        if is_proof && is_admin(context).await? { SavedAccess::read(backup)? } else { None };
     let Some(saved) = saved else {
-        context.ui.message(&format!("! {CHECK_BY_HAND}"));
+        context.ui.message(CHECK_BY_HAND);
         return Ok(());
     };
 
+    // A mistyped name must not cost the account that it was to keep.
+    saved.check_has_accounts(kept_accounts)?;
     let mut request = v1::CloseAgainRequest {
         kept_accounts: kept_accounts.to_vec(),
         dry_run: context.dry_run,
         ..saved.into_proof()
     };
 
-    // A file that is missing, damaged or older than that of the accounts proves nothing.
-    if backup.access_outcome() == Some(AccessOutcome::Saved) && request.open_tokens.is_some() {
+    // An earlier release may have left these files as an older run wrote them.
+    if request.open_tokens.is_some() {
         request.channels = channels::saved_ids(backup);
         request.playlists = playlists::saved_ids(backup);
     }
 
     let response = match context.query_long_running(request, rpc!(backup.close_again)).await {
         Err(failure) if is_of_earlier_release(&failure) => {
-            v1::CloseAgainResponse { closed: Vec::new(), conflicts: vec![CHECK_BY_HAND.to_owned()] }
+            v1::CloseAgainResponse { is_unproved: true, ..Default::default() }
         }
         response => response?,
     };
+
+    if response.is_unproved {
+        context.ui.message(CHECK_BY_HAND);
+    }
     for what in response.closed.iter().map(|what| sanitize(what)) {
         context.report_change(&format!("close again: {what}"), &format!("closed again: {what}"));
     }

@@ -42,8 +42,13 @@ impl Restorer<'_> {
         // Other viewers may also come from a folder, which is no edit of the video.
         if reset.plan.has_edit() || (is_edited != Some(false) && !reset.plan.steps.is_empty()) {
             let last_run = self.last_run()?;
+            let why = if is_edited == Some(false) {
+                "differs from the backup"
+            } else {
+                "was edited since the recovery"
+            };
             self.context.ui.message(&sanitize(&format!(
-                "! {} was edited since the recovery, and keeps its details; for those of the backup: \
+                "! {} {why}, and keeps its details; for those of the backup: \
                  `vsctl backup restore {} {} --at {}`",
                 video.title,
                 self.backup.medium.arguments,

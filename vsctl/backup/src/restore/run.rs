@@ -51,7 +51,8 @@ pub async fn restore(
     let mut other_failures = Vec::new();
     if selection.is_whole_backup() {
         if is_behind {
-            other_failures.extend(catch_up::close_again(backup, accounts, context).await.err());
+            other_failures
+                .extend(catch_up::close_again(backup, &library, accounts, context).await.err());
         }
 
         // The accounts come first, so that the videos find their owners. If that fails, the videos

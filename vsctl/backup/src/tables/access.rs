@@ -138,6 +138,16 @@ impl SavedAccess {
         self.links.iter().chain(&self.channel_links).chain(&self.playlist_links)
     }
 
+    pub(crate) fn check_has_accounts(&self, wanted: &[String]) -> Result<(), Failure> {
+        for name in wanted {
+            if self.accounts.iter().all(|account| account.name != *name) {
+                let what = format!("the backup has no account `{name}`");
+                return Err(Failure::new(ErrorCode::NotFound, what));
+            }
+        }
+        Ok(())
+    }
+
     /// Returns what the file proves that its library had, apart from channels and playlists.
     pub(crate) fn into_proof(self) -> v1::CloseAgainRequest {
         let links = self
@@ -363,13 +373,7 @@ pub async fn restore(backup: &Backup, wanted: &[String], context: &Context) -> R
     }
 
     let mut saved = saved.unwrap_or_default();
-    for name in wanted {
-        if saved.accounts.iter().all(|account| account.name != *name) {
-            let what = format!("the backup has no account `{name}`");
-            return Err(Failure::new(ErrorCode::NotFound, what));
-        }
-    }
-
+    saved.check_has_accounts(wanted)?;
     if saved.accounts.is_empty() {
         return Ok(());
     }

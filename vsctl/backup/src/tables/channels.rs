@@ -124,8 +124,12 @@ pub(crate) async fn restore_named(saved: SavedChannel, context: &Context) -> Res
     }
 
     let id = ChannelId::from_random(rand::random());
-    let channel =
-        SavedChannel { id: id.to_string(), key_sha256: Hash(rand::random()).to_string(), ..saved };
+    let channel = SavedChannel {
+        id: id.to_string(),
+        key_sha256: Hash(rand::random()).to_string(),
+        created_at_ms: context.began_at_ms,
+        ..saved
+    };
     let request =
         v1::RestoreChannelsRequest { items: vec![channel.into_wire()?], dry_run: context.dry_run };
     if let Some(why) = context.query(request, rpc!(backup.restore_channels)).await?.warnings.pop() {

@@ -47,18 +47,25 @@ pub(crate) async fn restore_named(saved: FolderViewers, context: &Context) -> Re
     let what = sanitize(&format!("the viewers of {}", saved.folder));
     let mut request = v1::RestoreFolderViewersRequest {
         rule: Some(saved.into()),
-        may_widen: context.dry_run,
+        may_widen: false,
         dry_run: context.dry_run,
     };
 
     match context.query(request.clone(), rpc!(backup.restore_folder_viewers)).await {
-        Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+        Ok(_) => {}
+        Err(refusal) if refusal.code == ErrorCode::NotSupported => {
+            return Err(refusal.hint("upgrade the nodes, or use `vsctl folder viewers`"));
+        }
+        Err(failure) if failure.code != ErrorCode::NotConfirmed => return Err(failure),
+        Err(refusal) if context.dry_run => {
+            context.ui.plan(&sanitize(&format!("plan: {}", refusal.what)))
+        }
+        Err(refusal) => {
             context.ui.confirm(&sanitize(&format!("{}; go on?", refusal.what))).await?;
             request.may_widen = true;
-            context.query(request, rpc!(backup.restore_folder_viewers)).await?
+            context.query(request, rpc!(backup.restore_folder_viewers)).await?;
         }
-        restored => restored?,
-    };
+    }
     context.report_change(&format!("restore {what}"), &format!("restored {what}"));
     Ok(())
 }

@@ -136,8 +136,14 @@ pub(crate) async fn restore_named(saved: SavedPlaylist, context: &Context) -> Re
     let what = sanitize(&format!("the playlist {}", saved.name));
     let playlist =
         match fetch(context).await?.into_iter().find(|present| present.is_same_list(&saved)) {
-            Some(present) => present.with_videos_of(&saved),
-            None => Some(saved),
+            Some(present) => {
+                let merged = present.with_videos_of(&saved);
+                if merged.is_some() && present.kind == Kind::Named {
+                    confirm_if_linked(&present.id, &what, context).await?;
+                }
+                merged
+            }
+            None => Some(SavedPlaylist { changed_at_ms: context.began_at_ms, ..saved }),
         };
     let Some(playlist) = playlist else {
         context.ui.message(&format!("{what} has all its videos of that run"));
@@ -152,6 +158,24 @@ pub(crate) async fn restore_named(saved: SavedPlaylist, context: &Context) -> Re
     }
     context.report_change(&format!("restore {what}"), &format!("restored {what}"));
     Ok(())
+}
+
+/// The link of a playlist plays even private videos.
+async fn confirm_if_linked(id: &str, what: &str, context: &Context) -> Result<(), Failure> {
+    let no_change = v1::ChangePlaylistRequest {
+        dry_run: true,
+        ..v1::ChangePlaylistRequest::setting(id, Vec::new(), false)
+    };
+    if context.query(no_change, rpc!(playlists.change_playlist)).await?.links == 0 {
+        return Ok(());
+    }
+
+    let consequence = format!("whoever has a link to {what} would see the videos that come back");
+    if context.dry_run {
+        context.ui.plan(&format!("plan: {consequence}"));
+        return Ok(());
+    }
+    context.ui.confirm(&format!("{consequence}; go on?")).await
 }
 
 /// Names the playlists that a restore has left without videos of the backup, since they were changed after a recovery.
@@ -169,8 +193,11 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
             saved.is_same_list(&present) && saved.changed_at_ms < present.changed_at_ms
         });
         if let Some(older) = older.filter(|older| present.with_videos_of(older).is_some()) {
-            context.ui.message(&sanitize(&format!("! the playlist {} was changed since the recovery; to add the videos that only the backup has: \
-                 `vsctl backup restore {} --playlist {}`", present.name, backup.medium.arguments, older.id)));
+            context.ui.message(&sanitize(&format!(
+                "! the playlist {} was changed since the recovery; to add the videos that \
+                 only the backup has: `vsctl backup restore {} --playlist {}`",
+                present.name, backup.medium.arguments, older.id
+            )));
         }
     }
     Ok(())

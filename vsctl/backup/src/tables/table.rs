@@ -62,7 +62,7 @@ pub(crate) struct RowHistory<T>(Vec<EarlierRow<T>>);
 
 /// The run that is being made, and those that are kept so far.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct NewRun<'a> {
+pub struct NewRun<'a> {
     pub(crate) at_ms: u64,
     pub(crate) earlier: &'a Runs,
 }
@@ -77,7 +77,7 @@ impl<T: Row> RowHistory<T> {
     }
 
     /// Saves what a run is about to replace, so call it before the document is written. `old` is `None` if that cannot be
-    /// read. A damaged history begins again, and `verify` has reported it until then.
+    /// read. A damaged history begins again, of which the run has warned.
     pub(crate) async fn save(
         backup: &Backup,
         old: Option<&[T]>,

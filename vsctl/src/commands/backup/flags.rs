@@ -39,10 +39,10 @@ pub(super) struct SelectionArgs {
     /// Only these, by id, prefix or title; also removed ones
     #[arg(value_name = "ID")]
     videos: Vec<String>,
-    /// Also removed videos, and the former files of trimmed ones
+    /// Also removed videos, and former files
     #[arg(long, conflicts_with = "videos")]
     removed: bool,
-    /// As they were in the last run until this day or time
+    /// As in the last run until this day or time
     #[arg(long, value_name = "TIME", value_parser = parse_until_ms)]
     at: Option<u64>,
 }

@@ -31,7 +31,7 @@ pub(crate) struct RestoreArgs {
     place: PlaceArgs,
     #[command(flatten)]
     selection: SelectionArgs,
-    /// Also this account, although it was removed; may be repeated
+    /// Also this removed account; may be repeated
     #[arg(long = "account", value_name = "NAME", conflicts_with_all = ["videos", "at"])]
     accounts: Vec<String>,
     /// Only this playlist; may be repeated
@@ -40,7 +40,7 @@ pub(crate) struct RestoreArgs {
     /// Only this live channel; may be repeated
     #[arg(long = "channel", value_name = "NAME", conflicts_with_all = ["videos", "removed", "accounts"])]
     channels: Vec<String>,
-    /// Only the viewers of this folder; may be repeated
+    /// Only this folder's viewers; may be repeated
     #[arg(long = "folder", value_name = "PATH", conflicts_with_all = ["videos", "removed", "accounts"])]
     #[arg(value_parser = FolderPath::parse)]
     folders: Vec<FolderPath>,

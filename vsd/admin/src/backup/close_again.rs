@@ -10,7 +10,10 @@
 
 use std::collections::BTreeSet;
 
-use vs_core::{error::Failure, text::counted};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::counted,
+};
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::{
@@ -37,11 +40,9 @@ pub(crate) async fn run(
     let recovered_ms = view.cluster()?.and_then(|cluster| cluster.recovered_ms).unwrap_or(0);
     let done_until_ms = view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0);
     if request.cluster_id != source.to_string()
-        || request.saved_at_ms <= done_until_ms
-        || request.saved_at_ms >= recovered_ms
-        || view.security()?.is_none()
+        || !is_from_lost_time(&view, request.saved_at_ms, recovered_ms)?
     {
-        return Ok(v1::CloseAgainResponse::default());
+        return Ok(v1::CloseAgainResponse { is_unproved: true, ..Default::default() });
     }
 
     let comparison = Comparison {
@@ -52,17 +53,33 @@ pub(crate) async fn run(
         now_ms: wall_ms(),
     };
     let ClosePlan { commands, report } = comparison.plan()?;
+    if request.saved_at_ms <= done_until_ms {
+        return Ok(v1::CloseAgainResponse { closed: Vec::new(), ..report });
+    }
     if request.dry_run {
         return Ok(report);
     }
 
     // The note comes last, so that an interrupted call can be repeated. After it, what an admin opens stays open.
+    call.audit(format!("{} closed", report.closed.len()));
     let done = RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms };
     for command in commands.into_iter().chain([done.into()]) {
-        meta.change(&call.repeatable(), command, false).await?;
+        // Somebody else may have removed the thing meanwhile.
+        if let Err(failure) = meta.change(&call.repeatable(), command, false).await
+            && failure.code != ErrorCode::NotFound
+        {
+            return Err(failure);
+        }
     }
-    call.audit(format!("{} closed", report.closed.len()));
     Ok(report)
+}
+
+/// Whether a time lies after the last audited change that was recovered, and before the recovery.
+fn is_from_lost_time(view: &View<'_>, at_ms: u64, recovered_ms: u64) -> Result<bool, Failure> {
+    let recovered = view.audit(Some((recovered_ms, Default::default())))?;
+    Ok(view.security()?.is_some()
+        && at_ms < recovered_ms
+        && recovered.first().is_none_or(|last| last.wall_ms < at_ms))
 }
 
 #[derive(Debug, Default)]
@@ -142,12 +159,15 @@ impl Comparison<'_> {
 
         if all_open.is_none() {
             plan.name_conflict(
-                "the backup does not say which tokens were revoked; check `vsctl token ls`"
+                "this backup proves no removal of a playlist, channel or token: `vsctl token ls`"
                     .to_owned(),
             );
         }
         if !lost_links.is_empty() {
-            plan.name_conflict(format!("the recovery has lost {}, which no restore opens; make new ones with `vsctl share`", counted(lost_links.len(), "link")));
+            let lost = counted(lost_links.len(), "link");
+            plan.name_conflict(format!(
+                "the recovery has lost {lost}; make new ones with `vsctl share`"
+            ));
         }
         Ok(())
     }
@@ -179,7 +199,10 @@ impl Comparison<'_> {
 
             viewers.retain(|viewer| ids.has(*viewer));
             if viewers != saved_viewers {
-                plan.name_conflict(format!("the folder {} has other viewers in the backup; for those, restore with `--folder`", rule.folder));
+                plan.name_conflict(format!(
+                    "the folder {} has other viewers in the backup; `--folder` restores those",
+                    rule.folder
+                ));
             }
         }
         Ok(())
@@ -211,27 +234,25 @@ impl Comparison<'_> {
     }
 
     fn compare_channels(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        let edited = self.edited_since_recovery()?;
         for channel in self.view.channels()? {
-            // A backup also leaves out the channel of a removed account, whose key works for nobody.
-            let owner = self.view.owner(&channel.access)?;
-            let is_orphan = channel.access.owner.is_some()
-                && owner.is_none_or(|owner| self.saved_account(&owner).is_none());
-            if is_orphan
-                || !self.was_removed(
-                    &channel.id.to_string(),
-                    channel.created_ms,
-                    self.saved.channels.as_ref(),
-                )
-            {
+            let id = channel.id.to_string();
+            if !self.was_removed(&id, channel.created_ms, self.saved.channels.as_ref()) {
                 continue;
             }
 
+            // A backup also leaves out the channel of a removed account.
+            let has_saved_owner = channel.access.owner.is_none()
+                || self
+                    .view
+                    .owner(&channel.access)?
+                    .is_some_and(|owner| self.saved_account(&owner).is_some());
             let what = format!("the channel {}", channel.name);
-            if channel.open_streams.is_empty() {
+            if has_saved_owner && channel.open_streams.is_empty() && !edited.contains(&id) {
                 plan.close(what, Command::channel(channel.id, ChannelCommand::Remove));
             } else {
                 plan.name_conflict(format!(
-                    "{what} had been removed, but has a stream: `vsctl live channel rm {}`",
+                    "{what} is not in the backup; unless it is in use: `vsctl live channel rm {}`",
                     channel.id
                 ));
             }
@@ -240,10 +261,20 @@ impl Comparison<'_> {
     }
 
     fn compare_groups(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+        let edited = self.edited_since_recovery()?;
         for group in self.view.groups()? {
-            if self.was_removed(&group.name, group.created_ms, self.saved.groups.as_ref()) {
+            let name = &group.name;
+            if !self.was_removed(name, group.created_ms, self.saved.groups.as_ref()) {
+                continue;
+            }
+
+            if edited.contains(name) {
+                plan.name_conflict(format!(
+                    "the removed group {name} was changed since: `vsctl group rm {name}`"
+                ));
+            } else {
                 plan.close(
-                    format!("the group {}", group.name),
+                    format!("the group {name}"),
                     AccessCommand::GroupRemove { group: group.id },
                 );
             }
@@ -261,7 +292,7 @@ impl Comparison<'_> {
 
     fn compare_accounts(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
         let accounts = self.view.accounts()?;
-        let edited = self.given_a_role_since_recovery()?;
+        let edited = self.edited_since_recovery()?;
         let mut admins =
             accounts.iter().filter(|account| account.role == AccountRole::Admin).count();
 
@@ -276,8 +307,10 @@ impl Comparison<'_> {
                 ));
             }
 
+            let has_namesake = self.saved.accounts.iter().any(|saved| saved.name == *name);
+            let is_kept = self.saved.kept_accounts.contains(name) && !has_namesake;
             let (what, command, remedy) = match saved.map(role_of).transpose()? {
-                None if !self.saved.kept_accounts.contains(name) => (
+                None if !is_kept => (
                     format!("the account {name}"),
                     AccessCommand::AccountRemove { account: account.id },
                     format!("rm {name}"),
@@ -298,8 +331,10 @@ impl Comparison<'_> {
                 "it runs this restore"
             } else if is_admin && admins == 1 {
                 "it is the last admin"
-            } else if edited.contains(name) {
-                "it was given its role after the recovery"
+            } else if edited.contains(name)
+                || account.role_issued_s >= Some(self.recovered_ms / 1_000)
+            {
+                "it was changed after the recovery"
             } else {
                 admins -= usize::from(is_admin);
                 plan.close(what, command);
@@ -312,9 +347,9 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    /// Returns the names of the accounts whose role another account has set. An account has no time of its last change, so
-    /// this reads the audit log, whose subjects are `NAME, ROLE`.
-    fn given_a_role_since_recovery(&self) -> Result<BTreeSet<String>, Failure> {
+    /// Returns the names of the accounts and groups, and the ids of the channels, that were edited since the recovery. They
+    /// have no time of their last change, but their entries in the audit log begin with that word.
+    fn edited_since_recovery(&self) -> Result<BTreeSet<String>, Failure> {
         let mut names = BTreeSet::new();
         let mut after = None;
         loop {
@@ -323,12 +358,12 @@ impl Comparison<'_> {
             let Some(last) = page.last() else { return Ok(names) };
             after = Some((last.wall_ms, last.id));
 
-            for facts in page.iter().map(|entry| &entry.facts).filter(|facts| facts.outcome == "ok")
-            {
-                let mut words = facts.subject.split(", ");
-                let name = words.next().filter(|name| *name != facts.who);
-                if words.next().is_some_and(|role| role.parse::<AccountRole>().is_ok()) {
-                    names.extend(name.map(str::to_owned));
+            // Somebody who was removed cannot keep their account by using it.
+            for facts in page.iter().map(|entry| &entry.facts) {
+                let name = facts.subject.split([' ', ',']).next().unwrap_or_default();
+                let is_by_another = !facts.who.is_empty() && facts.who != name;
+                if facts.outcome == "ok" && is_by_another && !facts.action.starts_with("Backup/") {
+                    names.insert(name.to_owned());
                 }
             }
         }

@@ -1,8 +1,11 @@
-use vs_core::{hash::Hash, id::AccountId};
+use vs_core::{
+    hash::Hash,
+    id::{AccountId, NodeId},
+};
 use vs_library::folder::FolderPath;
 use vsd_core_state::{
     access::caller::TokenHolder,
-    meta::table::{TlsStage, TokenRecord},
+    meta::table::{AuditEntry, AuditFacts, TlsStage, TokenRecord},
     testing::{TestMeta, code, upgrade::upgraded, video_id},
 };
 
@@ -54,6 +57,24 @@ impl Recovered {
             Some(id(1)),
             "x",
         )));
+    }
+
+    fn audit(&mut self, wall_ms: u64, who: &str, subject: &str) {
+        let facts = AuditFacts {
+            who: who.to_owned(),
+            subject: subject.to_owned(),
+            outcome: "ok".to_owned(),
+            ..AuditFacts::default()
+        };
+        self.run(AccessCommand::Audit {
+            entries: vec![AuditEntry {
+                id: Default::default(),
+                wall_ms,
+                node: NodeId(1),
+                facts,
+                count: 1,
+            }],
+        });
     }
 
     /// Gives `Family` these viewers in the library, and only `ben` in the backup.
@@ -202,4 +223,28 @@ fn a_rule_from_after_the_recovery_stays() {
     let mut library = Recovered::new();
     library.set_folder(&[1, 2], 1);
     library.assert_plan(&[], &["other viewers"]);
+}
+
+#[test]
+fn a_backup_from_before_the_recovered_state_proves_nothing() {
+    let mut library = Recovered::new();
+    library.audit(500, "admin", "ben, operator");
+    let is_proof = |at_ms| is_from_lost_time(&library.meta.view(), at_ms, 900).expect("readable");
+    assert_eq!([400, 600, 1_000].map(is_proof), [false, true, false]);
+}
+
+#[test]
+fn an_account_that_an_admin_has_changed_since_stays() {
+    let mut library = Recovered::new();
+    library.saved.accounts.pop();
+    library.audit(LATE_MS + 1, "admin", "ben, password");
+    library.assert_plan(&[], &["changed after the recovery"]);
+}
+
+#[test]
+fn a_removed_account_cannot_keep_itself() {
+    let mut library = Recovered::new();
+    library.saved.accounts.pop();
+    library.audit(LATE_MS + 1, "ben", "ben, password");
+    library.assert_plan(&["account ben"], &[]);
 }
