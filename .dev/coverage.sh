@@ -22,7 +22,12 @@ python3 - "$PWD" "$dir/summary.json" <<'PY'
 import json, sys
 root, path = sys.argv[1:]
 files = json.load(open(path))["data"][0]["files"]
-cores = {"vs-core": "proto/core/src/", "vsd-core": "vsd/core/", "vsplay-core": "vsplay/core/src/"}
+cores = {
+    "vs-core": "proto/core/src/",
+    "vs-library": "proto/library/src/",
+    "vsd-core": "vsd/core/",
+    "vsplay-core": "vsplay/core/src/",
+}
 for_tests = ("engine/src/testing/", "state/src/testing/")
 total = [0, 0]
 for name, below in cores.items():

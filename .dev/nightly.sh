@@ -38,7 +38,7 @@ part() {
 }
 # other seeds every night
 part simulator cargo sim --minutes "$minutes" --from "$(date -u +%Y%m%d)00000"
-part properties env PROPTEST_RNG_SEED="$(date -u +%Y%m%d)" cargo test --quiet --package vs-core --package 'vsd-core-*' --package vsplay-core
+part properties env PROPTEST_RNG_SEED="$(date -u +%Y%m%d)" cargo test --quiet --package vs-core --package vs-library --package 'vsd-core-*' --package vsplay-core
 part mutants .dev/mutants.sh sim --mutant all --seeds 0..3000
 part model cargo model -- --minutes "$minutes"
 part histories env VS_HISTORY_MINUTES="$minutes" "${black_box[@]}" --ignored --nocapture one_history_after

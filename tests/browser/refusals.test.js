@@ -17,9 +17,11 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
     return headers['content-length'] > BODY_BYTES_MAX ? { status: 413 } : undefined;
   });
 
-  const upload = async (name) => {
+  const upload = async (name, beforeClick = async () => {}) => {
     const file = copyVideo(clip, `${name}.mp4`, 1_500_000);
     await chooseFiles(page.getByLabel('Choose videos'), file);
+    await page.getByText('1 video to upload').waitFor();
+    await beforeClick();
     await page.getByRole('button', { name: 'Upload' }).click();
     return file;
   };
@@ -37,8 +39,7 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
   await rowSays('refused', 'refuses the upload (HTTP 400)');
   refusesPatch = false;
 
-  await page.context().clearCookies();
-  await upload('later');
+  await upload('later', () => page.context().clearCookies());
   const [tab] = await Promise.all([page.context().waitForEvent('page'), page.getByText('Log in again').click()]);
   await logIn(tab, 'admin');
   await rowSays('later', 'Ready');

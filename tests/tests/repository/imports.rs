@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use vs_tests::repo;
 
 /// Each crate's top-level modules, the highest first: a module uses those below it.
-/// The crate's README or `man/guide/internals/code-map.md#imports` says what each is for.
+/// The crate's README says what each is for.
 const LAYERS: &[(&str, &[&str])] = &[
     ("vsd/core/engine/src", &["testing", "copies", "maintenance", "storage", "rate"]),
     (

@@ -86,7 +86,7 @@ pub(crate) struct EditArgs {
     /// As in PG-13
     #[arg(long, value_name = "TEXT")]
     pub(super) age_rating: Option<String>,
-    /// The films that it belongs with, such as a trilogy
+    /// The set of films, such as a trilogy
     #[arg(long, value_name = "NAME")]
     pub(super) set: Option<String>,
     /// Forget what was set, as in year,genres

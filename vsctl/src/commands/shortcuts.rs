@@ -39,7 +39,7 @@ pub(crate) enum Shortcut {
     },
     #[command(after_help = "Examples:\n  vsctl edit 8f3 --title Heat\n  vsctl edit @last \
                             --description \"Rome, May\"")]
-    Edit(EditArgs),
+    Edit(Box<EditArgs>),
     /// Tag a video, or list all tags
     #[command(
         alias = "tags",
@@ -84,7 +84,7 @@ pub(crate) struct TagChanges {
 pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
     let command = match shortcut {
         Shortcut::Rename { id, title } => {
-            VideoCommand::Edit(EditArgs { id, title: Some(title), ..EditArgs::default() })
+            VideoCommand::Edit(Box::new(EditArgs { id, title: Some(title), ..EditArgs::default() }))
         }
         Shortcut::Edit(args) => VideoCommand::Edit(args),
         Shortcut::Tag { id: None, .. } => return list_tags(&[], app).await,
@@ -93,7 +93,7 @@ pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
                 Some(Verb::List) if changes.untag.is_empty() => {
                     return list_tags(&changes.tag, app).await;
                 }
-                verb => VideoCommand::Edit(tag_edit(verb, id, changes)?),
+                verb => VideoCommand::Edit(Box::new(tag_edit(verb, id, changes)?)),
             }
         }
         Shortcut::Trash { ids } => trash_command(ids, app).await?,

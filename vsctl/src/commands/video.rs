@@ -4,34 +4,21 @@
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::{
-    error::{ErrorCode, Exit, Failure},
-    feature::Feature,
-    text::sanitize,
-};
-use vs_json::{filter::parse_time_ms, video::VideoRow};
-use vs_library::{
-    folder::FOLDER_TAG,
-    naming::{VideoFacts, VideoKind},
-};
+use vs_core::{error::Exit, text::sanitize};
 use vs_wire::v1;
-use vsctl_base::{calls::identity, text::short_id};
-use vsctl_terminal::{
-    app::{App, exit_for_batch},
-    output::{self, human},
-};
+use vsctl_base::text::short_id;
+use vsctl_terminal::{app::App, output::human};
 
 use super::{
-    access::{owner, seen_by, viewers},
+    access::{owner, viewers},
     edit::{EditArgs, edit},
     ls, marks,
-    names::{confirm_unless_all_found, for_each_video},
+    names::for_each_video,
     replace, reprocess, show,
     space::reclaim_time,
     stats,
-    widening::asking_if_wider,
 };
-use crate::{completion, tables::video::VIDEOS};
+use crate::completion;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -71,7 +58,7 @@ pub(crate) enum VideoCommand {
     #[command(aliases = ["get", "describe"], after_help = SHOW_AFTER_HELP)]
     Show(show::ShowArgs),
     Stats(stats::StatsArgs),
-    Edit(EditArgs),
+    Edit(Box<EditArgs>),
     #[command(aliases = ["delete", "remove"], after_help = VIDEO_RM_AFTER_HELP)]
     Rm(RmArgs),
     Restore(RestoreArgs),
@@ -142,7 +129,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Ls(args) => ls::run(args, app).await,
         VideoCommand::Show(args) => show::run(args, app).await,
         VideoCommand::Stats(args) => stats::run(args, app).await,
-        VideoCommand::Edit(args) => edit(args, app).await,
+        VideoCommand::Edit(args) => edit(*args, app).await,
         VideoCommand::Rm(args) => rm(args, app).await,
         VideoCommand::Restore(args) => restore(args, app).await,
         VideoCommand::Purge(args) => purge(args, app).await,

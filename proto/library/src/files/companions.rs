@@ -1,7 +1,7 @@
 //! Finds the subtitles and the poster of a video in the listings of folders.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
     rc::Rc,
 };
@@ -65,11 +65,12 @@ fn in_subtitle_folder(
     let listing = list(folder);
     let mut found = named_after(stem, &listing);
 
+    let mut known: BTreeSet<_> = found.iter().map(|file| file.path.clone()).collect();
     let own_folder = listing.get(stem).map(|own| list(own)).unwrap_or_default();
     let fits = |name: &str| episode_in(name).is_none_or(|its| episode_in(stem) == Some(its));
-    let shared = listing.iter().filter(|(name, _)| is_only_video && fits(name));
+    let shared = listing.iter().take_while(|_| is_only_video).filter(|(name, _)| fits(name));
     for (name, path) in own_folder.iter().chain(shared) {
-        let is_new = is_text_subtitles(path) && found.iter().all(|file| file.path != *path);
+        let is_new = is_text_subtitles(path) && known.insert(path.clone());
         if let Some((words, _)) = name.rsplit_once('.').filter(|_| is_new && !name.starts_with('.'))
         {
             // The title of the video may have a word that is the code of a language.

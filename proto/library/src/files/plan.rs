@@ -16,6 +16,9 @@ use super::{
     kinds::{SkippedKind, is_hidden, is_media_extension, lowercase_extension},
 };
 
+/// Other programs use this extension too. `vsctl` tells such files by their content.
+const CAMCORDER_EXTENSION: &str = "mod";
+
 #[derive(Clone, Debug)]
 pub struct ListedFile {
     /// Relative, such as `Holiday/Day 1/beach.mp4`. A file that was chosen by itself has no folder.
@@ -47,18 +50,24 @@ impl ListedFile {
     }
 
     fn is_shown(&self) -> bool {
-        !self.path.ancestors().any(is_hidden) && SkippedKind::of(&self.path) != SkippedKind::Preview
+        // The top folder was chosen on purpose, whatever it is called.
+        let mut subfolders =
+            self.folder().ancestors().filter(|folder| folder.components().count() > 1);
+        !subfolders.any(is_hidden)
+            && !matches!(SkippedKind::of(&self.path), SkippedKind::Hidden | SkippedKind::Preview)
     }
 
     /// The library judges a file that was chosen by itself. In a folder, only the name can tell.
     fn is_video(&self) -> bool {
+        let extension = lowercase_extension(&self.path);
         let is_chosen = self.folder() == Path::new("");
         self.bytes > 0
             && match SkippedKind::of(&self.path) {
                 SkippedKind::Other => {
                     is_chosen
                         || self.has_video_type
-                        || is_media_extension(&lowercase_extension(&self.path))
+                        || is_media_extension(&extension)
+                        || extension == CAMCORDER_EXTENSION
                 }
                 SkippedKind::Unfinished => is_chosen,
                 _ => false,
@@ -78,6 +87,9 @@ impl UploadPlan {
 
         let mut videos = Vec::new();
         let mut video_counts = BTreeMap::new();
+
+        // Many videos may have one stem, and as many subtitles.
+        let mut subtitles_by_stem = BTreeMap::new();
         for &at in shown.iter().filter(|at| files[**at].is_video()) {
             let file = &files[at];
             let stem = fold(&file.path.file_stem().unwrap_or_default().to_string_lossy());
@@ -86,16 +98,19 @@ impl UploadPlan {
                 .entry(file.folder())
                 .or_insert_with(|| companions::videos(&beside).count());
 
-            let subtitles = companions::subtitles(&file.path, &stem, |folder| {
-                listings.get(folder).cloned().unwrap_or_default()
-            });
+            let subtitles =
+                subtitles_by_stem.entry((file.folder(), stem.clone())).or_insert_with(|| {
+                    companions::subtitles(&file.path, &stem, |folder| {
+                        listings.get(folder).cloned().unwrap_or_default()
+                    })
+                });
             let poster = companions::poster(&stem, &beside, count <= FOLDER_POSTER_VIDEOS_MAX);
             videos.push(PlannedVideo {
                 file: at,
                 subtitles: subtitles
                     .iter()
                     .filter_map(|found| positions.get(&found.path).copied())
-                    .take(SIDECARS_MAX)
+                    .take(SIDECARS_MAX - usize::from(poster.is_some()))
                     .collect(),
                 poster: poster.and_then(|path| positions.get(&path).copied()),
             });

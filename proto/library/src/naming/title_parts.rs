@@ -30,11 +30,7 @@ impl<'a> TitleParts<'a> {
         let in_series = title.strip_prefix(series).and_then(|rest| rest.strip_prefix(' '));
         let rest = in_series.unwrap_or(title);
         let (label, name) = rest.split_once(' ').unwrap_or((rest, ""));
-
-        let is_label = label.contains(['E', '-'])
-            && label.ends_with(|char: char| char.is_ascii_digit())
-            && label.chars().all(|char| char.is_ascii_digit() || "SE-".contains(char));
-        is_label.then_some(Self { label, name, cut: "" })
+        is_label(label).then_some(Self { label, name, cut: "" })
     }
 
     fn of_extra(title: &'a str, whole: &str) -> Option<Self> {
@@ -54,6 +50,19 @@ impl<'a> TitleParts<'a> {
     }
 }
 
+/// Whether a word has the form of `S01E02`, `E07`, `S01E02-E03` or `2024-03-14`.
+fn is_label(word: &str) -> bool {
+    let mut shape = word.replace(|char: char| char.is_ascii_digit(), "0");
+    if shape == "0000-00-00" {
+        return true;
+    }
+
+    while shape.contains("000") {
+        shape = shape.replace("000", "00");
+    }
+    ["S00E00", "S00E00-E00", "E00", "E00-E00"].contains(&shape.as_str())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -64,7 +73,7 @@ mod tests {
             ("Coast S01E02-E03 Ebb", VideoKind::Episode, ["S01E02-E03", "Ebb", ""]),
             ("Coast 2024-03-14", VideoKind::Episode, ["2024-03-14", "", ""]),
             ("Coast Guard", VideoKind::Episode, ["", "Coast Guard", ""]),
-            ("1984 Again", VideoKind::Episode, ["", "1984 Again", ""]),
+            ("1939-1945 War", VideoKind::Episode, ["", "1939-1945 War", ""]),
             ("Coast - Trailer", VideoKind::Extra, ["", "Trailer", ""]),
             ("Heat (1995) - Extended CD1", VideoKind::Film, ["", "Heat", "Extended CD1"]),
         ] {

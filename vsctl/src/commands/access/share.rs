@@ -6,17 +6,13 @@ use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
     feature::Feature,
-    text::{counted, sanitize},
     unit::DAY_MS,
 };
-use vs_wire::v1::{self, change_playlist_request::Change, create_token_request::Grant};
+use vs_wire::v1::{self, create_token_request::Grant};
 use vsctl_terminal::app::App;
 
 use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
-use crate::{
-    commands::playlist_videos::{add_videos, change, find_videos},
-    completion,
-};
+use crate::{commands::playlist_videos::find_videos, completion};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -102,10 +98,9 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
         Grant::FolderLink(_) => {
             "open it in a browser; it shows subfolders too, but nothing that has its own viewers"
         }
-        Grant::VideosLink(_) => {
-            "open it in a browser; the videos are in a new private playlist: `vsctl playlist ls`"
+        Grant::VideosLink(_) | Grant::PlaylistLink(_) => {
+            "open it in a browser; for mpv, VLC or a TV add /playlist.m3u"
         }
-        Grant::PlaylistLink(_) => "open it in a browser; for mpv, VLC or a TV add /playlist.m3u",
         _ => "open it in a browser; for mpv, VLC or a TV add /source.m3u8",
     };
     let new = NewToken {

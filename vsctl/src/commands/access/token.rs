@@ -183,6 +183,8 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     let embed_html =
         embed_title.map(|title| iframe_html(&format!("{shown}/embed"), &title, PlayerSize::USUAL));
 
+    let makes_playlist = matches!(grant, Grant::VideosLink(_)) && !app.dry_run;
+    let has_label = label.is_some();
     let request = v1::CreateTokenRequest {
         secret_sha256: secret.hash().0.to_vec(),
         label: label.unwrap_or_default(),
@@ -202,6 +204,10 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
 
+    if makes_playlist {
+        let name = if has_label { &info.playlist } else { &info.label };
+        app.ui.message(&format!("  the videos are in your new playlist {}", sanitize(name)));
+    }
     for notice in &info.notices {
         app.ui.message(&format!("! {}", sanitize(notice)));
     }

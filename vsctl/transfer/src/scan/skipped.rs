@@ -2,11 +2,11 @@
 
 use std::{
     collections::{BTreeMap, HashSet},
-    path::{Path, PathBuf},
+    path::PathBuf,
 };
 
 use vs_core::text::counted;
-use vs_library::files::kinds::{SkippedKind, is_media_extension, lowercase_extension};
+use vs_library::files::kinds::SkippedKind;
 
 #[derive(Debug, Default)]
 pub struct SkippedFiles(Vec<(PathBuf, SkippedKind)>);
@@ -49,6 +49,7 @@ impl SkippedFiles {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::path::Path;
 
     #[test]
     fn unfinished_files_are_told_by_their_names() {

@@ -9,10 +9,7 @@ use vs_core::{
     limit::TAGS_MAX,
     unit::DAY_MS,
 };
-use vs_library::{
-    folder::FOLDER_TAG,
-    naming::{VideoFacts, VideoKind},
-};
+use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
@@ -100,9 +97,6 @@ async fn more_facts(
 ) -> Result<Option<VideoFacts>, Failure> {
     // A kind would overrule the series that somebody has set.
     found.kind.take_if(|_| known.series.is_some());
-    found
-        .extra_of
-        .take_if(|_| known.kind.or(found.kind).is_some_and(|kind| kind != VideoKind::Extra));
     let mut all = known.clone().or(found);
     if all == *known {
         return Ok(None);

@@ -95,15 +95,7 @@ impl Edit {
         view: &View<'_>,
         record: &VideoRecord,
     ) -> Result<BTreeSet<Field>, Failure> {
-        if !self.is_restore {
-            // Earlier clients send the stored facts back with the new ones.
-            let extra_of = self
-                .patch
-                .extra_of
-                .clone()
-                .filter(|_| self.patch.extra_of != record.facts.extra_of);
-            VideoPatch { extra_of, ..self.patch.clone() }.validate()?;
-        }
+        self.patch.validate()?;
 
         // The details that are kept come from this revision, and must not replace those of a later one.
         let patched = self.patch.to_facts(&record.facts);
@@ -114,6 +106,17 @@ impl Edit {
 
         let mut cleared = self.patch.clear.clone();
         cleared.retain(|field| field.is_set_in(&record.facts));
+
+        // The kind that a series or an `extra_of` has implied goes with it.
+        let implied_by = match record.facts.kind {
+            Some(VideoKind::Episode) => Some(Field::Series),
+            Some(VideoKind::Extra) => Some(Field::ExtraOf),
+            _ => None,
+        };
+        if !self.is_restore && implied_by.is_some_and(|field| cleared.contains(&field)) {
+            cleared.insert(Field::Kind);
+        }
+
         if !cleared.is_empty() {
             view.upgrade()?.require(Feature::ClearedFacts)?;
         }
@@ -134,7 +137,7 @@ impl Edit {
         }
         // Only other content changes this.
         self.facts.replaced_ms = None;
-        if !self.is_restore {
+        if !self.is_restore && !self.patch.clear.contains(&Field::Kind) {
             self.facts.kind = self.facts.kind.or(self.implied_kind(record));
         }
         if self.new_folder().is_some() {

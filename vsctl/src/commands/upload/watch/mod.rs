@@ -32,6 +32,7 @@ use vs_wire::v1;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
     scan::{
+        cut_off,
         files::{FolderOptions, Input, find_inputs},
         sidecars::{detail_files::DetailFiles, read::read_sidecars},
     },

@@ -1,15 +1,9 @@
 //! Finds the subtitles and the pictures of a video. Subtitles lie beside it, or in a folder `Subs`.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use vs_core::{subtitles::file_name::SubtitleName, text::fold};
-use vs_library::{
-    artwork::Artwork,
-    files::{
-        companions::{EXTRA_WORDS, Listing, SidecarFile, THEME_PREFIX, subtitles, videos, words},
-        kinds::{SUBTITLE_FOLDERS, is_text_subtitles},
-    },
-};
+use vs_library::files::companions::{SidecarFile, subtitles};
 
 use super::{listing::Listings, pictures::pictures};
 use crate::scan::discs::bluray::place_of;

@@ -1,17 +1,14 @@
 //! The entries of folders, each of which is listed only once.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::HashMap,
     fs, io,
     path::{Path, PathBuf},
     rc::Rc,
 };
 
 use vs_core::text::{fold, sanitize};
-use vs_library::files::{
-    companions::{Listing, videos},
-    kinds::{is_media_extension, lowercase_extension},
-};
+use vs_library::files::companions::{Listing, videos};
 
 #[derive(Debug, Default)]
 pub(crate) struct Listings {

@@ -8,9 +8,7 @@ use std::{
 use vs_library::{
     artwork::Artwork,
     files::{
-        companions::{
-            FOLDER_POSTER_VIDEOS_MAX, Listing, POSTER_NAMES, THEME_PREFIX, first_picture, poster,
-        },
+        companions::{FOLDER_POSTER_VIDEOS_MAX, POSTER_NAMES, THEME_PREFIX, first_picture, poster},
         kinds::{is_media_extension, lowercase_extension},
     },
     naming::VideoKind,

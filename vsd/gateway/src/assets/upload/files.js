@@ -48,7 +48,9 @@ export async function fromDrop(dropped) {
  */
 async function collect(entry, found) {
   const path = entry.fullPath.slice(1);
-  if (found.length > FILES_MAX || SYSTEM_FOLDERS.includes(entry.name.toLowerCase())) return;
+  const isHidden =
+    /^\.(?!\.\.)/.test(entry.name) || SYSTEM_FOLDERS.includes(entry.name.toLowerCase());
+  if (found.length > FILES_MAX || (isHidden && path.includes('/'))) return;
   if (path.split('/').length > DEPTH_MAX) throw new Error(`It is over ${DEPTH_MAX} folders deep.`);
 
   if (entry.isFile) {

@@ -2,7 +2,7 @@
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
-import { Refusal } from './requests.js';
+import { LOGGED_OUT, loginLink, Refusal, TOO_LARGE } from './requests.js';
 import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
@@ -45,15 +45,29 @@ async function choose(chosen) {
       if (latestChoice === chosen) offer(videos, leftOut);
       return;
     } catch (error) {
-      if (latestChoice !== chosen) return;
-      if (error instanceof Refusal && !error.mayPass) {
-        summary.textContent = `${error.message}.`;
-        return;
-      }
-      summary.textContent = 'The library does not answer. Trying again…';
+      if (latestChoice !== chosen || !explainFailure(error)) return;
       await sleep(RETRY_MS);
     }
   }
+}
+
+/**
+ * @param {unknown} error
+ * @returns {boolean} Whether to ask again.
+ */
+function explainFailure(error) {
+  if (!(error instanceof Refusal) || error.mayPass) {
+    summary.textContent = 'The library does not answer. Trying again…';
+    return true;
+  }
+  if (error.status === LOGGED_OUT) {
+    summary.replaceChildren('You were logged out. ', loginLink());
+    return true;
+  }
+
+  summary.textContent =
+    error.status === TOO_LARGE ? 'Choose fewer files at a time.' : `${error.message}.`;
+  return false;
 }
 
 /**

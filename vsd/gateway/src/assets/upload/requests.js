@@ -25,6 +25,12 @@ export class Refusal extends Error {
   }
 }
 
+/** The link opens another tab, so that this one keeps the chosen files. */
+export function loginLink() {
+  const link = { href: '/login', target: '_blank', textContent: 'Log in again' };
+  return Object.assign(document.createElement('a'), link);
+}
+
 /** @param {number} status */
 function ofProxy(status) {
   if (status >= 500) return `The library does not answer (HTTP ${status})`;

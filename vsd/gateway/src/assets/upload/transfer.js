@@ -4,7 +4,7 @@
 // after a reload it asks for the file again.
 
 import { need, RETRY_MS, sleep } from '../dom.js';
-import { asSentence, LOGGED_OUT, Refusal, request, TOO_LARGE } from './requests.js';
+import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
 
@@ -147,9 +147,8 @@ export class Transfer {
     } else if (!(error instanceof Refusal)) {
       this.#show('The library does not answer. Trying again…');
     } else if (error.status === LOGGED_OUT) {
-      const link = { href: '/login', target: '_blank', textContent: 'Log in again' };
       this.#show('You were logged out. The upload goes on once you are back. ');
-      need('p', HTMLElement, this.row).append(Object.assign(document.createElement('a'), link));
+      need('p', HTMLElement, this.row).append(loginLink());
     } else if (error.mayPass) {
       this.#show(`${error.message}. Trying again…`);
     } else {

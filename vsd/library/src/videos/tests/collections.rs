@@ -5,7 +5,9 @@ use std::time::Duration;
 use vs_core::id::VideoId;
 use vs_library::{
     LIVE_PHOTO_TAG,
+    field::Field,
     naming::{VideoFacts, VideoKind},
+    patch::VideoPatch,
 };
 use vs_wire::v1::{self, Shelf, entry::Item};
 use vsd_base::call::Call;
@@ -207,4 +209,22 @@ async fn the_half_of_a_live_photo_is_in_its_folder_but_not_among_the_new_videos(
 
     assert_eq!(ids_on(&library, &anybody(), Shelf::RecentlyAdded, "").await, [clip]);
     assert_eq!(ids_on(&library, &anybody(), Shelf::Folder, "Phone").await.len(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_former_extra_is_what_its_path_says() {
+    let library = TempLibrary::new().await;
+    let id = add(&library, "Heat (1995)").await;
+
+    for (patch, kind) in [
+        (
+            VideoPatch { extra_of: Some("Coast".to_owned()), ..VideoPatch::default() },
+            VideoKind::Extra,
+        ),
+        (VideoPatch { clear: [Field::ExtraOf].into(), ..VideoPatch::default() }, VideoKind::Film),
+    ] {
+        let change = edit(Edit { patch, ..Edit::default() });
+        let video = library.change(&anybody(), &id, change, false).await.expect("it is changed");
+        assert_eq!(video.video_kind(), kind);
+    }
 }

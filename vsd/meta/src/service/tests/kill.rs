@@ -10,7 +10,7 @@ use super::*;
 
 /// Environment variable with the data directory. Set only in the child.
 const FOLDER: &str = "VSD_META_KILL_TEST";
-const CHILD: &str = "meta::tests::kill::kill_test_child";
+const CHILD: &str = "service::tests::kill::kill_test_child";
 const KILLS: u64 = 8;
 
 /// Proposes for ever, eight at a time, and prints each upload once it is acknowledged.
