@@ -1,4 +1,5 @@
-//! The man pages, the completions and the guide agree with the programs.
+//! The man pages, the completions and the guide agree with the programs, and so do backups with the metadata.
 
+mod backup;
 mod generated;
 mod guide;

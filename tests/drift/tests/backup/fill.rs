@@ -1,0 +1,94 @@
+//! Gives every field that a backup saves a value other than its default.
+
+use std::fs;
+
+use vs_tests::{
+    Tools,
+    line::{must, text},
+    media::{Clip, numbered},
+    secured::{Library, token_of, typing},
+    wait::poll_slowly,
+};
+
+const NFO_DETAILS: &str = "<plot>Rain</plot><year>1999</year><genre>Drama</genre><director>Ana</director>\
+    <actor><name>Ben</name><role>Cook</role></actor><rating>7.4</rating><mpaa>PG</mpaa><set>Weather</set>";
+
+const COMMANDS: &[&str] = &[
+    "group add adults --members ana",
+    "folder viewers Shelf group:adults",
+    "settings set trash.keep 30d",
+    "sink add hook http://127.0.0.1:1/hook --type node",
+    "sink pause hook",
+    "live channel add Club --description Chess --folder Lessons --private --grace 20m --chat accounts",
+    "video edit Film --description Wet --tag mood=calm --edition Extended --year 2001 --recorded 2001-07-14",
+    "video replace Film tiny-4.mp4 --yes",
+    "video mark Film intro --from 0.2s --to 1s",
+    "video owner Film ana",
+    "video viewers Film ana,group:adults",
+    "video edit Pilot --series Clouds --season 2 --episode 3",
+    "video edit Trailer --extra-of Film",
+    "mv Trailer Shelf/Moved",
+    "video watched Pilot",
+    "video skip intro",
+    "chat post Film Wow --at 1s",
+    "chat mute Film ana",
+    "chat mode Film accounts",
+    "playlist create Trips Pilot Film --viewers group:adults",
+    "playlist add favourites Film",
+    "rename Pilot S01E01",
+    "share Film --download --label grandma",
+    "share --folder Shelf --download",
+    "share --playlist Trips --download",
+    "share --channel Club --embed --site school.example",
+];
+
+const REQUESTS: &[(&str, &str, &str)] = &[
+    ("PATCH", "/languages", r#"{"audio":"de","subtitles":"en"}"#),
+    ("PUT", "/videos/Film/position", r#"{"position_ms":500}"#),
+    ("POST", "/videos/Film/views", ""),
+];
+
+pub(super) fn fill(library: &Library) {
+    let admin = library.admin();
+    upload_videos(admin);
+
+    let add_user = "user add ana --role uploader --quota 1GiB --only Shelf --display-name Ana --password-stdin";
+    typing(admin, &add_user.split(' ').collect::<Vec<_>>(), "a long enough password\n").ok();
+    for line in COMMANDS {
+        must(admin, line);
+    }
+
+    // A backup leaves out the trash, which has the replaced file.
+    must(admin, &format!("purge {} --yes", text(&admin.items(&["trash"])[0]["id"])));
+
+    let bearer = format!("Bearer {}", token_of(admin));
+    let headers = [("authorization", bearer.as_str()), ("content-type", "application/json")];
+    for (method, path, body) in REQUESTS {
+        let status = library.ask(method, path, &headers, body).status;
+        assert!(status < 300, "{method} {path}: {status}");
+    }
+
+    // A node gathers views for a while before it stores them.
+    poll_slowly("the view and its time", || {
+        let days = admin.items(&["video", "stats", "Film"]);
+        ["views", "watched_ms"].iter().all(|key| days.iter().any(|day| day[key] != 0)).then_some(())
+    });
+}
+
+fn upload_videos(admin: &Tools) {
+    let shelf = admin.home().join("Videos/Shelf");
+    fs::create_dir_all(shelf.join("Clouds")).expect("the folder is made");
+    for (path, root) in [("Rain.nfo", "movie"), ("Clouds/tvshow.nfo", "tvshow")] {
+        fs::write(shelf.join(path), format!("<{root}>{NFO_DETAILS}</{root}>"))
+            .expect("it is written");
+    }
+
+    let videos = [("Rain.mp4", "Film"), ("Clouds/S01E01.mp4", "Pilot"), ("Short.mp4", "Trailer")];
+    for (number, (path, title)) in (1..).zip(videos) {
+        fs::rename(numbered(Clip::Tiny, number, admin.home()), shelf.join(path))
+            .expect("it is moved");
+        must(admin, "upload -r Videos");
+        must(admin, &format!("rename @last {title}"));
+    }
+    let _replacement = numbered(Clip::Tiny, 4, admin.home());
+}
