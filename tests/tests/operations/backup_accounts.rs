@@ -87,7 +87,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
 
         backup(admin, "restore", &folder, &[])
             .ok()
-            .says(&["since they were removed: ben", "2 present"]);
+            .says(&["since they were removed or lost: ben", "2 present"]);
         assert_eq!(details(admin), before);
     }
 

@@ -72,12 +72,16 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     must(admin, "group add adults --members tom");
     must(admin, "user add zed");
     must(admin, "playlist create Gone");
+    must(admin, "playlist create Kept tiny-3");
+    must(admin, "user add una --only Kids");
+    must(admin, "group add cousins");
     let link = Issued::by(admin, &["share", &edited]);
     must(admin, "cluster snapshot --save snapshot");
 
     must(admin, &format!("share revoke {}", link.id));
     must(admin, "user rm zed --yes");
     must(admin, "playlist delete Gone --yes");
+    must(admin, "playlist rm Kept tiny-3");
     must(admin, &format!("rename {edited} Lost"));
     must(admin, "user set tom --only Kids");
     must(admin, "group set adults --remove tom");
@@ -100,18 +104,28 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     log_in(new_admin, token.out().trim()).ok();
 
     must(new_admin, &format!("rename {edited} Since"));
+    must(new_admin, "playlist add Kept Since");
+    must(new_admin, "user set una --only Family");
+    must(new_admin, "group set cousins --add una");
+    poll_slowly("the audit log", || {
+        vsctl(new_admin, "audit ls -o json").out().contains("+una").then_some(())
+    });
+
     let restored = vsctl(new_admin, "backup restore ../b").ok();
     restored.says(&[
         "Since was edited since",
         "tiny-2 had left the library",
         "viewers of 1 folder",
+        "playlist Kept keeps 2 videos more",
+        "una stays in group:cousins",
+        "una stays limited to other folders",
         "closed again: the account zed",
         &format!("closed again: the link {}", link.id),
     ]);
     assert!(new_admin.items(&["share", "ls"]).is_empty());
-    assert_eq!(new_admin.items(&["user", "ls"]).len(), 2);
     vsctl(new_admin, "playlist show Gone").exits(5);
-    let tom = &new_admin.items(&["user", "ls"])[1];
+    let [_, tom, una] = &new_admin.items(&["user", "ls"])[..] else { panic!("not three accounts") };
+    assert_eq!([&una["only"], &una["groups"]], [&json!(["Family"]), &json!(["cousins"])]);
     assert_eq!([&tom["only"], &tom["groups"]], [&json!(["Kids"]), &json!([])]);
     assert_eq!(new_admin.show(&edited)["title"], "Since");
     for id in [&edited, &deleted] {

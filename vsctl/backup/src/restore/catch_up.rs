@@ -16,8 +16,8 @@ use crate::{
     },
 };
 
-const CHECK_BY_HAND: &str = "! links, tokens, accounts, playlists and live channels that were removed may be back, \
-                             since this restore cannot prove which; check their lists";
+const CHECK_BY_HAND: &str = "! removed links, tokens, accounts, playlists and live channels may be back, and so may \
+                             old roles and passwords; this restore cannot prove which, so check their lists";
 
 /// Has the library repeat the removals and revocations that it has lost.
 pub(crate) async fn close_again(

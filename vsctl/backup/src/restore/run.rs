@@ -138,6 +138,7 @@ async fn restore_tables(
         failures.extend(channels::restore(backup, context).await.err());
         failures.extend(playlists::restore(backup, context).await.err());
         if is_behind {
+            failures.extend(access::warn_of_conflicts(backup, context).await.err());
             failures.extend(playlists::warn_of_conflicts(backup, context).await.err());
         }
         failures.extend(sources::restore(backup, context).await.err());

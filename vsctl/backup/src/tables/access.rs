@@ -389,7 +389,9 @@ pub async fn restore(backup: &Backup, wanted: &[String], context: &Context) -> R
     let removed = saved
         .accounts
         .extract_if(.., |account| account.is_removed && !wanted.contains(&account.name));
-    let left_out: Vec<_> = removed.map(|account| account.name).collect();
+    let mut left_out: Vec<_> = removed.map(|account| account.name).collect();
+    let present = list_accounts(context).await?;
+    left_out.retain(|name| present.iter().all(|account| account.name != *name));
 
     let saved_at = context.ui.format_time(saved.saved_at_ms);
     let restored = send(saved, wanted, context.dry_run, context).await?;
@@ -401,6 +403,40 @@ pub async fn restore(backup: &Backup, wanted: &[String], context: &Context) -> R
             "! the links were saved {saved_at}; if you revoked one after that, revoke it again: \
              `vsctl share ls`"
         ));
+    }
+    Ok(())
+}
+
+async fn list_accounts(context: &Context) -> Result<Vec<v1::Account>, Failure> {
+    Ok(context.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?.items)
+}
+
+/// Names the groups and folders that accounts have beyond those of the backup, since they were edited after a recovery.
+pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Result<(), Failure> {
+    let Some(saved) = SavedAccess::read(backup)? else { return Ok(()) };
+    if context.dry_run || obstacle_to_restore(context).await?.is_some() {
+        return Ok(());
+    }
+
+    for present in list_accounts(context).await? {
+        let name = &present.name;
+        let Some(account) = saved.accounts.iter().find(|account| account.name == *name) else {
+            continue;
+        };
+
+        for Group { name: group, members, .. } in &saved.groups {
+            if present.groups.contains(group) && !members.contains(name) {
+                context.ui.message(&sanitize(&format!(
+                    "! {name} stays in group:{group}, unlike in the backup: `vsctl group ls`"
+                )));
+            }
+        }
+        let mut folders = present.only.iter().flat_map(|only| &only.paths);
+        if folders.any(|folder| !account.only.contains(folder)) {
+            context.ui.message(&sanitize(&format!(
+                "! {name} stays limited to other folders than in the backup: `vsctl user ls`"
+            )));
+        }
     }
     Ok(())
 }
@@ -447,7 +483,7 @@ fn print_restored(
     if !left_out.is_empty() {
         let names = left_out.join(", ");
         context.ui.message(&sanitize(&format!(
-            "! left out, since they were removed: {names}; add `--account NAME`"
+            "! left out, since they were removed or lost: {names}; add `--account NAME`"
         )));
     }
 }

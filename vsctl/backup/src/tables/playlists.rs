@@ -178,7 +178,7 @@ async fn confirm_if_linked(id: &str, what: &str, context: &Context) -> Result<()
     context.ui.confirm(&format!("{consequence}; go on?")).await
 }
 
-/// Names the playlists that a restore has left without videos of the backup, since they were changed after a recovery.
+/// Names the playlists that a restore has left with other videos than the backup's, since they were changed after a recovery.
 pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Result<(), Failure> {
     if !backup.has_own(FILE) || !is_admin(context).await? {
         return Ok(());
@@ -192,7 +192,20 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
         let older = saved.iter().find(|saved| {
             saved.is_same_list(&present) && saved.changed_at_ms < present.changed_at_ms
         });
-        if let Some(older) = older.filter(|older| present.with_videos_of(older).is_some()) {
+        let Some(older) = older else { continue };
+
+        let saved_videos: HashSet<_> = older.videos.iter().collect();
+        let extra = present.videos.iter().filter(|video| !saved_videos.contains(video)).count();
+        if extra > 0 && present.kind == Kind::Named {
+            context.ui.message(&sanitize(&format!(
+                "! the playlist {} keeps {} more than in the backup, also in its links; look for \
+                 any that you had taken out: `vsctl playlist show {}`",
+                present.name,
+                counted(extra, "video"),
+                present.id
+            )));
+        }
+        if present.with_videos_of(older).is_some() {
             context.ui.message(&sanitize(&format!(
                 "! the playlist {} was changed since the recovery; to add the videos that \
                  only the backup has: `vsctl backup restore {} --playlist {}`",

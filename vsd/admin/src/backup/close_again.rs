@@ -21,12 +21,15 @@ use vsd_core_state::{
     meta::{
         AccessCommand, AccountChanges, ChannelCommand, Command, LibraryCommand, PlaylistCommand,
         RestoreCommand, View,
-        table::{AccountRecord, AccountRole, Grant},
+        table::{AccountRecord, AccountRole, Grant, groups::GROUP_PREFIX},
     },
 };
 use vsd_meta::Meta;
 
-use super::people::{IdsByName, role_of};
+use super::{
+    later_edits::edited_since,
+    people::{IdsByName, role_of},
+};
 
 #[boxed]
 pub(crate) async fn run(
@@ -109,7 +112,7 @@ struct Comparison<'a> {
 }
 
 impl Comparison<'_> {
-    /// Accounts come last, since their removal takes their tokens and playlists along.
+    /// Accounts come last, since their removal takes their tokens along.
     fn plan(&self) -> Result<ClosePlan, Failure> {
         let mut plan = ClosePlan::default();
         self.compare_tokens(&mut plan)?;
@@ -144,7 +147,10 @@ impl Comparison<'_> {
 
             let (noun, command) =
                 if token.grant.is_link() { ("link", "share") } else { ("token", "token") };
-            let what = format!("the {noun} {id} ({})", token.label);
+            let what = match token.label.as_str() {
+                "" => format!("the {noun} {id}"),
+                label => format!("the {noun} {id} ({label})"),
+            };
             let is_proved = all_open.is_some() || matches!(token.grant, Grant::Link { .. });
             let is_in_use =
                 self.caller.holder().is_some_and(|holder| holder.token.hash == token.hash);
@@ -234,7 +240,7 @@ impl Comparison<'_> {
     }
 
     fn compare_channels(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
-        let edited = self.edited_since_recovery()?;
+        let edited = edited_since(self.view, self.recovered_ms)?;
         for channel in self.view.channels()? {
             let id = channel.id.to_string();
             if !self.was_removed(&id, channel.created_ms, self.saved.channels.as_ref()) {
@@ -261,14 +267,14 @@ impl Comparison<'_> {
     }
 
     fn compare_groups(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
-        let edited = self.edited_since_recovery()?;
+        let edited = edited_since(self.view, self.recovered_ms)?;
         for group in self.view.groups()? {
             let name = &group.name;
             if !self.was_removed(name, group.created_ms, self.saved.groups.as_ref()) {
                 continue;
             }
 
-            if edited.contains(name) {
+            if edited.contains(&format!("{GROUP_PREFIX}{name}")) {
                 plan.name_conflict(format!(
                     "the removed group {name} was changed since: `vsctl group rm {name}`"
                 ));
@@ -292,7 +298,7 @@ impl Comparison<'_> {
 
     fn compare_accounts(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
         let accounts = self.view.accounts()?;
-        let edited = self.edited_since_recovery()?;
+        let edited = edited_since(self.view, self.recovered_ms)?;
         let mut admins =
             accounts.iter().filter(|account| account.role == AccountRole::Admin).count();
 
@@ -345,28 +351,6 @@ impl Comparison<'_> {
             ));
         }
         Ok(())
-    }
-
-    /// Returns the names of the accounts and groups, and the ids of the channels, that were edited since the recovery. They
-    /// have no time of their last change, but their entries in the audit log begin with that word.
-    fn edited_since_recovery(&self) -> Result<BTreeSet<String>, Failure> {
-        let mut names = BTreeSet::new();
-        let mut after = None;
-        loop {
-            let mut page = self.view.audit(after)?;
-            page.retain(|entry| entry.wall_ms >= self.recovered_ms);
-            let Some(last) = page.last() else { return Ok(names) };
-            after = Some((last.wall_ms, last.id));
-
-            // Somebody who was removed cannot keep their account by using it.
-            for facts in page.iter().map(|entry| &entry.facts) {
-                let name = facts.subject.split([' ', ',']).next().unwrap_or_default();
-                let is_by_another = !facts.who.is_empty() && facts.who != name;
-                if facts.outcome == "ok" && is_by_another && !facts.action.starts_with("Backup/") {
-                    names.insert(name.to_owned());
-                }
-            }
-        }
     }
 }
 

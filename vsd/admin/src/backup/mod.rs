@@ -10,6 +10,7 @@ pub(crate) mod close_again;
 mod damage_watch;
 pub(crate) mod folders;
 pub(crate) mod known;
+mod later_edits;
 pub mod nightly;
 mod nightly_child;
 mod people;
@@ -144,11 +145,12 @@ impl BackupService {
 
         // A recovery may have lost the viewers, limits and groups that were saved before it.
         let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
-        let may_be_lost = recovered_ms.is_some_and(|at_ms| request.saved_at_ms < at_ms);
+        let recovered_ms = recovered_ms.filter(|at_ms| request.saved_at_ms < *at_ms);
+        let may_be_lost = recovered_ms.is_some();
 
         let mut answer = v1::RestoreAccessResponse::default();
         let (mut commands, ids) =
-            people::restore(&state.view(), &request, known_until_ms, may_be_lost, &mut answer)?;
+            people::restore(&state.view(), &request, known_until_ms, recovered_ms, &mut answer)?;
 
         // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
         // folders as their own.

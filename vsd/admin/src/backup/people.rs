@@ -22,6 +22,8 @@ use vsd_core_state::meta::{
     },
 };
 
+use super::later_edits::edited_since;
+
 /// Follows the role of a limited account. Earlier clients drop the fields that they do not know, but
 /// they keep the role as it is.
 const LIMITED: &str = " (limited)";
@@ -92,15 +94,19 @@ pub(super) fn saved_groups(
 /// The commands that add the accounts and groups which this library has not had until
 /// `known_until_ms`, and the ids that all have afterwards. `answer` is told what they do.
 ///
-/// If what the backup knows `may_be_lost` through a recovery, they also narrow limits and groups to
-/// what they were in the backup.
+/// `recovered_ms` is the time of a recovery after the backup. With it, they also narrow limits and groups to
+/// what they were in the backup, except for those that were edited since.
 pub(super) fn restore(
     view: &View<'_>,
     request: &v1::RestoreAccessRequest,
     known_until_ms: u64,
-    may_be_lost: bool,
+    recovered_ms: Option<u64>,
     answer: &mut v1::RestoreAccessResponse,
 ) -> Result<(Vec<Command>, IdsByName), Failure> {
+    let may_be_lost = recovered_ms.is_some();
+    let edited =
+        recovered_ms.map(|at_ms| edited_since(view, at_ms)).transpose()?.unwrap_or_default();
+
     let present = view.accounts()?;
     let mut ids = IdsByName::of(view)?;
     let mut commands = Vec::new();
@@ -116,6 +122,9 @@ pub(super) fn restore(
             // A child may have signed on, or may have been added, before the backup was at hand.
             let namesake =
                 present.iter().find(|it| it.name == name).filter(|_| is_unknown || may_be_lost);
+            // The edit may have been a new password, so it never leaves an account without a limit.
+            let namesake =
+                namesake.filter(|account| account.only.is_none() || !edited.contains(&name));
             if let Some(command) = namesake.and_then(|account| limit_command(account, saved)) {
                 commands.push(command.into());
                 answer.accounts_limited.push(name.clone());
@@ -135,7 +144,7 @@ pub(super) fn restore(
     if view.upgrade()?.supports(Feature::Groups) {
         let mut groups = Vec::new();
         if may_be_lost {
-            groups = narrow_groups(request, &present, &ids, answer);
+            groups = narrow_groups(request, &present, &ids, &edited, answer);
         }
         let known_until_ms = if may_be_lost { 0 } else { known_until_ms };
         groups.extend(restore_groups(&request.groups, known_until_ms, &mut ids, answer)?);
@@ -149,13 +158,15 @@ fn narrow_groups(
     request: &v1::RestoreAccessRequest,
     present: &[AccountRecord],
     ids: &IdsByName,
+    edited: &BTreeSet<String>,
     answer: &mut v1::RestoreAccessResponse,
 ) -> Vec<AccessCommand> {
     let saved_names: BTreeSet<_> = request.accounts.iter().map(|saved| &saved.name).collect();
 
     let mut commands = Vec::new();
     for saved in &request.groups {
-        let Some(id) = ids.principal(&format!("{GROUP_PREFIX}{}", saved.name)) else { continue };
+        let key = format!("{GROUP_PREFIX}{}", saved.name);
+        let Some(id) = ids.principal(&key).filter(|_| !edited.contains(&key)) else { continue };
         let group = GroupId(id.0);
         let has_left = |account: &&AccountRecord| {
             account.groups.contains(&group)

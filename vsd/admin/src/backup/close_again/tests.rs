@@ -1,6 +1,6 @@
 use vs_core::{
     hash::Hash,
-    id::{AccountId, NodeId},
+    id::{AccountId, GroupId, NodeId},
 };
 use vs_library::folder::FolderPath;
 use vsd_core_state::{
@@ -247,4 +247,19 @@ fn a_removed_account_cannot_keep_itself() {
     library.saved.accounts.pop();
     library.audit(LATE_MS + 1, "ben", "ben, password");
     library.assert_plan(&["account ben"], &[]);
+}
+
+#[test]
+fn a_group_that_an_admin_has_changed_since_stays() {
+    let mut library = Recovered::new();
+    let group = GroupId::from_random([3; 16]);
+    library.run(AccessCommand::GroupAdd {
+        group,
+        name: "kids".to_owned(),
+        members: BTreeSet::new(),
+    });
+    library.saved.groups = Some(v1::IdList::default());
+
+    library.audit(LATE_MS + 1, "admin", "group:kids +ben");
+    library.assert_plan(&[], &["was changed since"]);
 }
