@@ -128,6 +128,9 @@ impl FromStr for ErrorCode {
     }
 }
 
+/// Earlier releases have only this reason in place of [`Failure::may_have_applied`], so its words must stay.
+pub const MAYBE_MADE: &str = "the change may have been made before the quorum was lost";
+
 /// An error as it is sent between programs and shown to people.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
@@ -138,12 +141,14 @@ pub struct Failure {
     pub why: Vec<String>,
     /// A literal command or setting that helps.
     pub hint: Option<String>,
+    /// Whether the change that was asked for may have been made all the same.
+    pub may_have_applied: bool,
 }
 
 impl Failure {
     #[must_use]
     pub fn new(code: ErrorCode, what: impl Into<String>) -> Self {
-        Self { code, what: what.into(), why: Vec::new(), hint: None }
+        Self { code, what: what.into(), why: Vec::new(), hint: None, may_have_applied: false }
     }
 
     /// Adds a line to the reasons.
@@ -171,6 +176,12 @@ impl Failure {
             "start the nodes that are down, or their disks in another machine; nothing was changed",
         )
         .hint(format!("to give the videos up: `vsctl node rm {node} --lost --accept-loss`"))
+    }
+
+    /// Marks a change whose outcome is unknown because the quorum was lost.
+    #[must_use]
+    pub fn maybe_made(self) -> Self {
+        Self { may_have_applied: true, ..self.because(MAYBE_MADE) }
     }
 }
 

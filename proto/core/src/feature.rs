@@ -69,6 +69,16 @@ pub enum Feature {
     ClearedFacts,
     /// A restored video without an original gets the UTC offset of its recording back.
     RestoredOffsets,
+    /// A break outlasts the first slice of the connection during which it was called.
+    LastingBreaks,
+    /// Dates of recording have a sign, a precision and a source.
+    RecordedDates,
+    /// An upload can ask that a file be kept which ffmpeg cannot read.
+    UnplayableFiles,
+    /// Others can add to a playlist, and folders of an upload can become playlists.
+    Albums,
+    /// Uploads over WebDAV, and the passwords of phones.
+    Phones,
 }
 
 impl Feature {
@@ -105,7 +115,12 @@ impl Feature {
             | Self::SettledDraftJobs
             | Self::Notifiers
             | Self::ClearedFacts
-            | Self::RestoredOffsets => 24,
+            | Self::RestoredOffsets
+            | Self::LastingBreaks
+            | Self::RecordedDates
+            | Self::UnplayableFiles
+            | Self::Albums
+            | Self::Phones => 24,
         }
     }
 

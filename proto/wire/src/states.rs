@@ -238,7 +238,7 @@ impl v1::SourceStream {
     /// Whether no track was made of it. The stored note says so by a fixed beginning.
     #[must_use]
     pub fn is_left_out(&self) -> bool {
-        self.note.starts_with(LEFT_OUT)
+        self.left_out.unwrap_or_else(|| self.note.starts_with(LEFT_OUT))
     }
 }
 

@@ -5,7 +5,7 @@ use tonic::{
     Code as Grpc, Status,
     metadata::{MetadataMap, MetadataValue},
 };
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::error::{ErrorCode, Failure, MAYBE_MADE};
 
 use crate::v1;
 
@@ -115,6 +115,7 @@ pub fn failure_to_wire(failure: &Failure) -> v1::Failure {
         why: failure.why.clone(),
         hint: failure.hint.clone().unwrap_or_default(),
         retryable: failure.code.is_retryable(),
+        may_have_applied: failure.may_have_applied,
         ..v1::Failure::default()
     }
 }
@@ -130,6 +131,8 @@ pub fn failure_from_wire(mut failure: v1::Failure) -> Failure {
 
     Failure {
         code: failure.code.parse().unwrap_or(ErrorCode::Internal),
+        may_have_applied: failure.may_have_applied
+            || failure.why.iter().any(|why| why == MAYBE_MADE),
         what: failure.what,
         why: failure.why,
         hint: Some(failure.hint).filter(|hint| !hint.is_empty()),

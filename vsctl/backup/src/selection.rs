@@ -15,7 +15,7 @@ use crate::{
         history::History,
         runs::Run,
     },
-    tables::access::SavedAccess,
+    tables::access_file::SavedAccess,
 };
 
 #[derive(Debug, Default)]

@@ -19,12 +19,8 @@ use crate::{
     medium::files::damaged_or_missing,
     report::{Outcome, Report, Status},
     tables::{
-        access::{SavedAccess, shortfall},
-        channels,
-        folders::FolderViewers,
-        playlists, sinks, sources,
-        table::RowHistory,
-        watching,
+        access::shortfall, access_file::SavedAccess, channels, folders::FolderViewers, playlists,
+        sinks, sources, table::RowHistory, watching,
     },
 };
 

@@ -59,17 +59,6 @@ fn to_wire(account: &AccountRecord, groups: &[GroupRecord]) -> v1::Account {
     }
 }
 
-/// All accounts, by name.
-#[boxed]
-pub async fn list(meta: &Meta) -> Result<Vec<v1::Account>, Failure> {
-    let state = meta.read().await?;
-    let groups = state.view().groups()?;
-
-    let mut accounts = state.view().accounts()?;
-    accounts.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(accounts.iter().map(|account| to_wire(account, &groups)).collect())
-}
-
 /// Adds how many accounts and groups there are. It adds nothing if they cannot be read.
 pub fn metrics(view: &View<'_>, to: &mut Metrics) {
     let (Ok(accounts), Ok(groups)) = (view.accounts(), view.groups()) else { return };
@@ -323,4 +312,17 @@ fn warnings_of_new_owner(
         warnings.push(format!("{} is then over the quota, and cannot upload", owner.name));
     }
     Ok(warnings)
+}
+
+impl AccessService {
+    /// All accounts, by name.
+    #[boxed]
+    pub async fn list_accounts(&self) -> Result<Vec<v1::Account>, Failure> {
+        let state = self.meta.read().await?;
+        let groups = state.view().groups()?;
+
+        let mut accounts = state.view().accounts()?;
+        accounts.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(accounts.iter().map(|account| to_wire(account, &groups)).collect())
+    }
 }

@@ -26,6 +26,7 @@ use vsd_meta::Meta;
 use crate::{
     jwt::cluster_key::{ACCESS_LIFETIME, ClusterKey},
     passwords::add_session,
+    service::AccessService,
     ticket::Ticket,
 };
 
@@ -58,51 +59,6 @@ impl Ticket for RefreshToken {
     const PURPOSE: &str = "refresh tokens";
 }
 
-/// Opens a session for somebody who has shown that they know the password in `account`.
-#[boxed]
-pub async fn open(meta: &Meta, account: &AccountRecord) -> Result<SessionTokens, Failure> {
-    // No secret has this hash, so only a signed token leads to the session.
-    let session = Hash(rand::random());
-    let record = TokenRecord {
-        expires_ms: Some(wall_ms() + as_millis(REFRESH_LIFETIME)),
-        refreshes: Some(0),
-        ..TokenRecord::new(session, Grant::Session, Some(account.id), "application")
-    };
-
-    add_session(meta, account, record).await?;
-    tokens_for(meta, account, &RefreshToken { session, refreshes: 0 })
-}
-
-/// Exchanges a refresh token for new tokens.
-#[boxed]
-pub async fn refresh(meta: &Meta, call: &Call, token: &str) -> Result<SessionTokens, Failure> {
-    let refused = |what| Failure::new(ErrorCode::Unauthenticated, what).hint(LOG_IN_AGAIN);
-    let RefreshToken { session, refreshes } = RefreshToken::read(meta, token)
-        .ok_or_else(|| refused("this is no refresh token of this library"))?;
-
-    let state = meta.read().await?;
-    let record = check_token(state.view().token(session)?, "session", wall_ms())
-        .map_err(|failure| failure.hint(LOG_IN_AGAIN))?;
-    let account = record.account.map(|id| state.view().account(id)).transpose()?.flatten();
-    let account = account.ok_or(Rejection::from(Reason::NoAccount))?;
-
-    call.audit(&account.name);
-    let expires_ms = wall_ms() + as_millis(REFRESH_LIFETIME);
-    let state = meta
-        .change(call, AccessCommand::SessionRefresh { hash: session, refreshes, expires_ms }, false)
-        .await?;
-
-    if state.view().token(session)?.is_none_or(|now| now.revoked_ms.is_some()) {
-        tracing::warn!(
-            account = account.name,
-            "a refresh token was used twice, so its session has ended"
-        );
-        return Err(refused("the session has ended")
-            .because("this refresh token was used before, so it may have been stolen"));
-    }
-    tokens_for(meta, &account, &RefreshToken { session, refreshes: refreshes + 1 })
-}
-
 fn tokens_for(
     meta: &Meta,
     account: &AccountRecord,
@@ -115,4 +71,63 @@ fn tokens_for(
         refresh_token: refresh.write(meta)?,
         refresh_expires_in: REFRESH_LIFETIME.as_secs(),
     })
+}
+
+impl AccessService {
+    /// Opens a session for somebody who has shown that they know the password in `account`.
+    #[boxed]
+    pub async fn open_app_session(
+        &self,
+        account: &AccountRecord,
+    ) -> Result<SessionTokens, Failure> {
+        // No secret has this hash, so only a signed token leads to the session.
+        let session = Hash(rand::random());
+        let record = TokenRecord {
+            expires_ms: Some(wall_ms() + as_millis(REFRESH_LIFETIME)),
+            refreshes: Some(0),
+            ..TokenRecord::new(session, Grant::Session, Some(account.id), "application")
+        };
+
+        add_session(&self.meta, account, record).await?;
+        tokens_for(&self.meta, account, &RefreshToken { session, refreshes: 0 })
+    }
+
+    /// Exchanges a refresh token for new tokens.
+    #[boxed]
+    pub async fn refresh_app_session(
+        &self,
+        call: &Call,
+        token: &str,
+    ) -> Result<SessionTokens, Failure> {
+        let refused = |what| Failure::new(ErrorCode::Unauthenticated, what).hint(LOG_IN_AGAIN);
+        let RefreshToken { session, refreshes } = RefreshToken::read(&self.meta, token)
+            .ok_or_else(|| refused("this is no refresh token of this library"))?;
+
+        let state = self.meta.read().await?;
+        let record = check_token(state.view().token(session)?, "session", wall_ms())
+            .map_err(|failure| failure.hint(LOG_IN_AGAIN))?;
+        let account = record.account.map(|id| state.view().account(id)).transpose()?.flatten();
+        let account = account.ok_or(Rejection::from(Reason::NoAccount))?;
+
+        call.audit(&account.name);
+        let expires_ms = wall_ms() + as_millis(REFRESH_LIFETIME);
+        let state = self
+            .meta
+            .change(
+                call,
+                AccessCommand::SessionRefresh { hash: session, refreshes, expires_ms },
+                false,
+            )
+            .await?;
+
+        if state.view().token(session)?.is_none_or(|now| now.revoked_ms.is_some()) {
+            tracing::warn!(
+                account = account.name,
+                "a refresh token was used twice, so its session has ended"
+            );
+            return Err(refused("the session has ended")
+                .because("this refresh token was used before, so it may have been stolen"));
+        }
+        tokens_for(&self.meta, &account, &RefreshToken { session, refreshes: refreshes + 1 })
+    }
 }

@@ -22,9 +22,8 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_meta::Meta;
 
-use crate::change::change;
+use crate::{change::change, service::AccessService};
 
 /// What is done with a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,49 +33,11 @@ pub enum GroupAction {
     Remove,
 }
 
-/// All groups, by name. Whoever chooses viewers needs their names, but only admins get the members.
-#[boxed]
-pub async fn list(meta: &Meta, caller: &Caller) -> Result<Vec<v1::Group>, Failure> {
-    let state = meta.read().await?;
-    let accounts = if caller.has(Scope::Admin) { state.view().accounts()? } else { Vec::new() };
-
-    let mut groups = state.view().groups()?;
-    groups.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(groups.iter().map(|group| to_wire(group, &accounts)).collect())
-}
-
 fn to_wire(group: &GroupRecord, accounts: &[AccountRecord]) -> v1::Group {
     let members = accounts.iter().filter(|account| account.groups.contains(&group.id));
     let mut members: Vec<_> = members.map(|account| account.name.clone()).collect();
     members.sort();
     v1::Group { name: group.name.clone(), members, created_at_ms: group.created_ms }
-}
-
-/// Adds, changes or removes a group, and returns it as it is afterwards.
-#[boxed]
-pub async fn change_group(
-    meta: &Meta,
-    call: &Call,
-    action: GroupAction,
-    request: v1::GroupRequest,
-) -> Result<v1::Group, Failure> {
-    let typed = request.name.strip_prefix(GROUP_PREFIX).unwrap_or(&request.name);
-    let is_of_provider = typed.starts_with(PROVIDER_PREFIX);
-    let name = if is_of_provider { typed.to_owned() } else { typed.to_ascii_lowercase() };
-
-    let mut state = meta.read().await?;
-    if let Some(previous) = previous_response(&state.view(), call)? {
-        previous.into_result()?;
-    } else {
-        let command = command_for(&state.view(), action, &name, &request)?;
-        state =
-            change(meta, call, command, audit_subject(&name, &request), request.dry_run).await?;
-    }
-
-    Ok(match state.view().group_named(&name)? {
-        Some(group) => to_wire(&group, &state.view().accounts()?),
-        None => v1::Group { name, ..Default::default() },
-    })
 }
 
 fn command_for(
@@ -126,4 +87,45 @@ fn audit_subject(name: &str, request: &v1::GroupRequest) -> String {
     parts.extend(request.add.iter().map(|name| format!("+{name}")));
     parts.extend(request.remove.iter().map(|name| format!("-{name}")));
     parts.join(" ")
+}
+
+impl AccessService {
+    /// All groups, by name. Whoever chooses viewers needs their names, but only admins get the members.
+    #[boxed]
+    pub async fn list_groups(&self, caller: &Caller) -> Result<Vec<v1::Group>, Failure> {
+        let state = self.meta.read().await?;
+        let accounts = if caller.has(Scope::Admin) { state.view().accounts()? } else { Vec::new() };
+
+        let mut groups = state.view().groups()?;
+        groups.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(groups.iter().map(|group| to_wire(group, &accounts)).collect())
+    }
+
+    /// Adds, changes or removes a group, and returns it as it is afterwards.
+    #[boxed]
+    pub async fn change_group(
+        &self,
+        call: &Call,
+        action: GroupAction,
+        request: v1::GroupRequest,
+    ) -> Result<v1::Group, Failure> {
+        let typed = request.name.strip_prefix(GROUP_PREFIX).unwrap_or(&request.name);
+        let is_of_provider = typed.starts_with(PROVIDER_PREFIX);
+        let name = if is_of_provider { typed.to_owned() } else { typed.to_ascii_lowercase() };
+
+        let mut state = self.meta.read().await?;
+        if let Some(previous) = previous_response(&state.view(), call)? {
+            previous.into_result()?;
+        } else {
+            let command = command_for(&state.view(), action, &name, &request)?;
+            state =
+                change(&self.meta, call, command, audit_subject(&name, &request), request.dry_run)
+                    .await?;
+        }
+
+        Ok(match state.view().group_named(&name)? {
+            Some(group) => to_wire(&group, &state.view().accounts()?),
+            None => v1::Group { name, ..Default::default() },
+        })
+    }
 }

@@ -14,7 +14,7 @@ use crate::{
     accounts::{self, AccountAction},
     audit,
     device_login::code::Code,
-    groups::{self, GroupAction},
+    groups::GroupAction,
     service::AccessService,
     tokens,
 };
@@ -73,7 +73,7 @@ impl Access for AccessService {
         &self,
         _: Request<v1::ListAccountsRequest>,
     ) -> Reply<v1::ListAccountsResponse> {
-        let items = accounts::list(&self.meta).await;
+        let items = self.list_accounts().await;
         reply(items.map(|items| v1::ListAccountsResponse { items }))
     }
 
@@ -97,23 +97,23 @@ impl Access for AccessService {
         request: Request<v1::ListGroupsRequest>,
     ) -> Reply<v1::ListGroupsResponse> {
         let (call, _) = split(request)?;
-        let items = groups::list(&self.meta, &call.caller).await;
+        let items = self.list_groups(&call.caller).await;
         reply(items.map(|items| v1::ListGroupsResponse { items }))
     }
 
     async fn add_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
         let (call, request) = split(request)?;
-        reply(groups::change_group(&self.meta, &call, GroupAction::Add, request).await)
+        reply(self.change_group(&call, GroupAction::Add, request).await)
     }
 
     async fn set_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
         let (call, request) = split(request)?;
-        reply(groups::change_group(&self.meta, &call, GroupAction::Set, request).await)
+        reply(self.change_group(&call, GroupAction::Set, request).await)
     }
 
     async fn remove_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
         let (call, request) = split(request)?;
-        reply(groups::change_group(&self.meta, &call, GroupAction::Remove, request).await)
+        reply(self.change_group(&call, GroupAction::Remove, request).await)
     }
 
     async fn create_token(&self, request: Request<v1::CreateTokenRequest>) -> Reply<v1::TokenInfo> {
@@ -126,13 +126,13 @@ impl Access for AccessService {
         request: Request<v1::ListTokensRequest>,
     ) -> Reply<v1::ListTokensResponse> {
         let (call, _) = split(request)?;
-        let items = tokens::list(&self.meta, &call.caller).await;
+        let items = self.list_tokens(&call.caller).await;
         reply(items.map(|items| v1::ListTokensResponse { items }))
     }
 
     async fn revoke_token(&self, request: Request<v1::RevokeTokenRequest>) -> Reply<v1::TokenInfo> {
         let (call, request) = split(request)?;
-        reply(tokens::revoke(&self.meta, &call, &request).await)
+        reply(self.revoke_token(&call, &request).await)
     }
 
     async fn set_viewers(

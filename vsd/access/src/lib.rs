@@ -25,6 +25,7 @@ pub mod first_login;
 pub mod groups;
 pub mod grpc;
 pub mod invitations;
+pub mod issue;
 pub mod item_keys;
 pub mod jwt;
 pub mod logins;

@@ -37,7 +37,7 @@ use vsd_library::{
 };
 use vsd_meta::Meta;
 
-use crate::change::change;
+use crate::{change::change, service::AccessService};
 
 /// Parses the hash of a secret, as a client has sent it.
 pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
@@ -428,17 +428,6 @@ fn subject(info: &v1::TokenInfo) -> String {
     format!("{} {} {target}", info.kind, info.id)
 }
 
-/// The tokens and links that the caller may see and revoke, newest first.
-#[boxed]
-pub async fn list(meta: &Meta, caller: &Caller) -> Result<Vec<v1::TokenInfo>, Failure> {
-    let state = meta.read().await?;
-    let mut tokens = state.view().tokens()?;
-    tokens.retain(|token| may_manage(caller, token));
-    tokens.sort_by_key(|token| Reverse(token.created_ms));
-
-    tokens.iter().map(|token| to_wire(&state.view(), token)).collect()
-}
-
 /// Whether the caller may see and revoke a token.
 fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
     if caller.has(Scope::Admin) {
@@ -462,45 +451,6 @@ pub(crate) fn open_links_of(
     links.iter().map(|link| to_wire(view, link)).collect()
 }
 
-/// Revokes a token or a link. Unless it is a log-out, the links that the token has made end too.
-#[boxed]
-pub async fn revoke(
-    meta: &Meta,
-    call: &Call,
-    request: &v1::RevokeTokenRequest,
-) -> Result<v1::TokenInfo, Failure> {
-    let state = meta.read().await?;
-    let token = &find_token(&state.view(), &call.caller, &request.id)?;
-    let mut info =
-        to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
-
-    // Before version 9 no link names the token that has made it.
-    let hash = token.hash;
-    let knows_makers = state.view().upgrade()?.supports(Feature::LinkMakers);
-    let command = if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
-        let all = state.view().tokens()?;
-        let links =
-            all.iter().filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
-        info.ended_links = links.map(|link| link.hash.short()).collect();
-        AccessCommand::TokenRevokeWithLinks { hash }
-    } else {
-        AccessCommand::TokenRevoke { hash }
-    };
-
-    change(meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
-    Ok(info)
-}
-
-/// Ends the token that the caller has shown, if any. Its links stay.
-#[boxed]
-pub async fn log_out(meta: &Meta, call: &Call) -> Result<(), Failure> {
-    check_not_from_provider(&call.caller, "log out here")?;
-    let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };
-    let request =
-        v1::RevokeTokenRequest { id: hash.to_string(), dry_run: false, ends_links: Some(false) };
-    revoke(meta, call, &request).await.map(drop)
-}
-
 /// The one token whose id begins with `prefix`, among those that the caller manages.
 fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRecord, Failure> {
     let is_named = |token: &TokenRecord| {
@@ -522,4 +472,61 @@ fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRec
 /// Whether a session ends itself.
 fn is_logout(caller: &Caller, token: &TokenRecord) -> bool {
     token_in_use(caller) == Some(token.hash) && token.grant == Grant::Session
+}
+
+impl AccessService {
+    /// The tokens and links that the caller may see and revoke, newest first.
+    #[boxed]
+    pub async fn list_tokens(&self, caller: &Caller) -> Result<Vec<v1::TokenInfo>, Failure> {
+        let state = self.meta.read().await?;
+        let mut tokens = state.view().tokens()?;
+        tokens.retain(|token| may_manage(caller, token));
+        tokens.sort_by_key(|token| Reverse(token.created_ms));
+
+        tokens.iter().map(|token| to_wire(&state.view(), token)).collect()
+    }
+
+    /// Revokes a token or a link. Unless it is a log-out, the links that the token has made end too.
+    #[boxed]
+    pub async fn revoke_token(
+        &self,
+        call: &Call,
+        request: &v1::RevokeTokenRequest,
+    ) -> Result<v1::TokenInfo, Failure> {
+        let state = self.meta.read().await?;
+        let token = &find_token(&state.view(), &call.caller, &request.id)?;
+        let mut info =
+            to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
+
+        // Before version 9 no link names the token that has made it.
+        let hash = token.hash;
+        let knows_makers = state.view().upgrade()?.supports(Feature::LinkMakers);
+        let command =
+            if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
+                let all = state.view().tokens()?;
+                let links = all
+                    .iter()
+                    .filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
+                info.ended_links = links.map(|link| link.hash.short()).collect();
+                AccessCommand::TokenRevokeWithLinks { hash }
+            } else {
+                AccessCommand::TokenRevoke { hash }
+            };
+
+        change(&self.meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
+        Ok(info)
+    }
+
+    /// Ends the token that the caller has shown, if any. Its links stay.
+    #[boxed]
+    pub async fn log_out(&self, call: &Call) -> Result<(), Failure> {
+        check_not_from_provider(&call.caller, "log out here")?;
+        let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };
+        let request = v1::RevokeTokenRequest {
+            id: hash.to_string(),
+            dry_run: false,
+            ends_links: Some(false),
+        };
+        self.revoke_token(call, &request).await.map(drop)
+    }
 }

@@ -10,12 +10,11 @@ use axum::{
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vsd_access::{
-    app_sessions::{self, SessionTokens},
+    app_sessions::SessionTokens,
     invitations::Invitation,
     jwt::cluster_key::{ClusterKey, KeySet},
     passwords::PASSWORD_CHARS,
     registration::check_may_register,
-    tokens,
 };
 use vsd_base::{
     call::Call,
@@ -85,15 +84,15 @@ async fn login(State(gateway): Shared, call: Call, JsonBody(login): JsonBody<Log
     let meta = &gateway.node.meta;
     let account =
         gateway.access.logins.passwords.verify(meta, &call, &login.name, login.password).await?;
-    Ok(hand_out(&app_sessions::open(meta, &account).await?))
+    Ok(hand_out(&gateway.access.open_app_session(&account).await?))
 }
 
 async fn refresh(State(gateway): Shared, call: Call, JsonBody(body): JsonBody<Refresh>) -> Reply {
-    Ok(hand_out(&app_sessions::refresh(&gateway.node.meta, &call, &body.refresh_token).await?))
+    Ok(hand_out(&gateway.access.refresh_app_session(&call, &body.refresh_token).await?))
 }
 
 async fn logout(State(gateway): Shared, call: Call) -> Reply {
-    tokens::log_out(&gateway.node.meta, &call).await?;
+    gateway.access.log_out(&call).await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
@@ -115,7 +114,8 @@ async fn register(
         }
         _ => return Err(invalid("the body needs either `name` or `invitation`").into()),
     };
-    Ok((StatusCode::CREATED, hand_out(&app_sessions::open(meta, &account).await?)).into_response())
+    Ok((StatusCode::CREATED, hand_out(&gateway.access.open_app_session(&account).await?))
+        .into_response())
 }
 
 async fn keys(State(gateway): Shared) -> Reply {

@@ -17,7 +17,7 @@ use vs_wire::{
     TokenKind,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::{service::NewToken, tokens};
+use vsd_access::issue::NewToken;
 use vsd_base::{
     call::Call,
     http::{
@@ -107,7 +107,7 @@ impl Link {
 }
 
 pub(crate) async fn list_links(State(gateway): Shared, call: Call) -> Reply {
-    let tokens = tokens::list(&gateway.node.meta, &call.caller).await?;
+    let tokens = gateway.access.list_tokens(&call.caller).await?;
     let links = tokens.iter().filter(|token| token.kind() == TokenKind::Link);
     Ok(json(&Page::new(links.map(Link::new), "")))
 }
@@ -159,11 +159,14 @@ pub(crate) async fn end_link(
     // Sessions and API tokens have ids of the same form, and are not ended here.
     let meta = &gateway.node.meta;
     let request = v1::RevokeTokenRequest { id, dry_run: true, ends_links: None };
-    if tokens::revoke(meta, &call, &request).await?.kind() != TokenKind::Link {
+    if gateway.access.revoke_token(&call, &request).await?.kind() != TokenKind::Link {
         return Err(not_found("such link").into());
     }
 
-    tokens::revoke(meta, &call, &v1::RevokeTokenRequest { dry_run: false, ..request }).await?;
+    gateway
+        .access
+        .revoke_token(&call, &v1::RevokeTokenRequest { dry_run: false, ..request })
+        .await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 

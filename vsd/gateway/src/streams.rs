@@ -48,7 +48,7 @@ pub(crate) async fn hls_for_browsers(
     Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::Browsers, watching.for_player(&headers)).await
+    master_playlist(&gateway, &call, &name, Audience::Browsers, watching, &headers).await
 }
 
 /// `source.m3u8`: the tracks of the uploaded file, for players that decode any codec. The audience
@@ -60,7 +60,7 @@ pub(crate) async fn hls_of_source(
     Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::Source, watching.for_player(&headers)).await
+    master_playlist(&gateway, &call, &name, Audience::Source, watching, &headers).await
 }
 
 /// `all.m3u8`: both, so that each device takes the best that it decodes.
@@ -71,7 +71,7 @@ pub(crate) async fn hls_of_all(
     Params(watching): Params<LiveParams>,
     headers: HeaderMap,
 ) -> Reply {
-    master_playlist(&gateway, &call, &name, Audience::All, watching.for_player(&headers)).await
+    master_playlist(&gateway, &call, &name, Audience::All, watching, &headers).await
 }
 
 /// Answers with the master playlist of a video or a live stream. A stream has the address that its
@@ -82,11 +82,12 @@ async fn master_playlist(
     name: &str,
     audience: Audience,
     watching: LiveParams,
+    headers: &HeaderMap,
 ) -> Reply {
     // A recording that grows is in no cache, so it is not opened for each new viewer.
     let found = gateway.library().freshest().await.find_playable(&call.caller, name)?;
     if found.is_open_stream()? {
-        return live::media::multivariant(gateway, call, name, watching).await;
+        return live::media::multivariant(gateway, call, name, watching.for_player(headers)).await;
     }
 
     let media = gateway.open_found(found).await?;

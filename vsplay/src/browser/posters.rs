@@ -11,6 +11,7 @@ use futures::{
     future::{BoxFuture, select_all},
 };
 use ratatui::layout::Rect;
+use tokio::sync::OnceCell;
 use vs_client::{connect::chunk::ChunkClient, rpc};
 use vs_library::artwork::PictureRole;
 use vs_wire::v1;
@@ -52,6 +53,8 @@ struct Picture {
 pub(super) struct Posters {
     library: Library,
     http: ChunkClient,
+    /// The address of the gateway that is asked. It is looked up again after a failure.
+    gateway: Arc<OnceCell<String>>,
     /// For a picture that no gateway has sent, this has the time of that attempt.
     known: HashMap<PictureId, Result<Picture, Instant>>,
     loading: Vec<(PictureId, BoxFuture<'static, Option<Frame>>)>,
@@ -70,7 +73,7 @@ pub(super) struct ScreenPictures<'a> {
 impl Posters {
     pub(super) fn new(library: Library) -> Self {
         let http = ChunkClient::new(library.cluster.connector());
-        Self { library, http, known: HashMap::new(), loading: Vec::new() }
+        Self { library, http, gateway: Arc::default(), known: HashMap::new(), loading: Vec::new() }
     }
 
     pub(super) fn for_screen(
@@ -93,6 +96,10 @@ impl Posters {
 
         let (frame, at, _) = select_all(self.loading.iter_mut().map(|(_, load)| load)).await;
         let (id, _) = self.loading.remove(at);
+        if frame.is_none() {
+            self.gateway = Arc::default();
+        }
+
         let picture = frame.map(|source| Picture { source, scaled: HashMap::new() });
         self.known.insert(id, picture.ok_or_else(Instant::now));
     }
@@ -108,7 +115,12 @@ impl Posters {
             let is_new =
                 !self.known.contains_key(id) && self.loading.iter().all(|(it, _)| it != id);
             if is_new && self.loading.len() < LOADING_MAX {
-                let load = fetch(self.library.clone(), self.http.clone(), id.clone());
+                let load = fetch(
+                    self.library.clone(),
+                    self.http.clone(),
+                    self.gateway.clone(),
+                    id.clone(),
+                );
                 self.loading.push((id.clone(), load.boxed()));
             }
         }
@@ -156,15 +168,24 @@ impl ScreenPictures<'_> {
     }
 }
 
-async fn fetch(library: Library, http: ChunkClient, (video, role): PictureId) -> Option<Frame> {
+async fn fetch(
+    library: Library,
+    http: ChunkClient,
+    gateway: Arc<OnceCell<String>>,
+    (video, role): PictureId,
+) -> Option<Frame> {
     tokio::time::sleep(DELAY).await;
-
-    let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    let nodes = library.cluster.query(TIMEOUT, request, rpc!(admin.list_nodes)).await.ok()?;
-    let mut nodes = nodes.value.items.into_iter();
-    let gateway = nodes.find(|node| node.status().is_up() && node.has_role("gateway"))?;
+    let addr =
+        gateway.get_or_try_init(|| find_gateway(&library).map(|addr| addr.ok_or(()))).await.ok()?;
 
     // An earlier release knows only the width.
     let path = format!("/videos/{video}/thumbnail.ppm?width=96&picture={}", role.as_str());
-    Frame::of_ppm(&http.get_from_gateway(&gateway.addr, &path, TIMEOUT).await?)
+    Frame::of_ppm(&http.get_from_gateway(addr, &path, TIMEOUT).await?)
+}
+
+async fn find_gateway(library: &Library) -> Option<String> {
+    let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
+    let nodes =
+        library.cluster.query(TIMEOUT, request, rpc!(admin.list_nodes)).await.ok()?.value.items;
+    Some(nodes.into_iter().find(|node| node.status().is_up() && node.has_role("gateway"))?.addr)
 }

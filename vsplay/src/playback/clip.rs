@@ -23,12 +23,12 @@ const EXIT_WAIT: Duration = Duration::from_secs(3);
 
 /// Without a mark, a clip goes from the start or to the end of its video.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Marks {
+pub(crate) struct ClipBounds {
     pub(crate) from_ms: Option<u64>,
     pub(crate) to_ms: Option<u64>,
 }
 
-impl Marks {
+impl ClipBounds {
     /// A line for the footer, and one for the log with the command that trims the video itself.
     pub(crate) fn describe(self, video: VideoId) -> String {
         let from = format_position(self.from_ms.unwrap_or(0));
@@ -44,7 +44,7 @@ impl Marks {
 
 pub(super) fn make(
     video: VideoId,
-    marks: Marks,
+    marks: ClipBounds,
     cluster: FailoverClient,
     outbox: &Outbox,
     events: EventSender,

@@ -46,7 +46,7 @@ use vsplay_core::{
 };
 
 use super::{
-    clip::{self, Marks},
+    clip::{self, ClipBounds},
     keep,
     live::ChatSession,
     outbox::Outbox,
@@ -243,8 +243,8 @@ impl Engine {
     }
 
     /// Returns at once. What has become of the clip comes as a notice.
-    pub(crate) fn make_clip(&mut self, marks: Marks) {
-        if marks == Marks::default() {
+    pub(crate) fn make_clip(&mut self, marks: ClipBounds) {
+        if marks == ClipBounds::default() {
             return self.notify("first mark a start with i, or an end with o");
         }
         self.notify("cutting the clip");

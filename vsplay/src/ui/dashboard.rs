@@ -38,7 +38,7 @@ use crate::{
     decode::ffmpeg::find_ffmpeg,
     options::{Options, PlayerKind, VideoMode},
     playback::{
-        clip::Marks,
+        clip::ClipBounds,
         control::{Choices, Control, choices},
         engine::Engine,
         monitor::Monitor,
@@ -105,7 +105,7 @@ pub(crate) struct Dashboard {
     message: Option<(Instant, String)>,
     /// The message for the chat that is being typed. It takes all keys.
     draft: Option<String>,
-    marks: Marks,
+    marks: ClipBounds,
     skipping: SkipState,
     /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
@@ -147,7 +147,7 @@ impl Dashboard {
             subtitles: None,
             message: None,
             draft: None,
-            marks: Marks::default(),
+            marks: ClipBounds::default(),
             skipping: SkipState::default(),
             drawn: None,
         })
@@ -163,7 +163,7 @@ impl Dashboard {
             presenter.volume = self.volume;
         }
         self.place = place;
-        self.marks = Marks::default();
+        self.marks = ClipBounds::default();
         self.draft = None;
         self.view.has_chat = engine.manifest.video.has_chat;
         self.message = None;

@@ -21,7 +21,7 @@ struct Report {
 /// The line with which the child reports a failure.
 #[must_use]
 pub fn encode_failure(failure: &Failure) -> String {
-    let Failure { code, what, why, hint } = failure.clone();
+    let Failure { code, what, why, hint, .. } = failure.clone();
     format!("{}\n", serde_json::json!(Report { code: code.name().to_owned(), what, why, hint }))
 }
 
@@ -30,7 +30,13 @@ pub fn encode_failure(failure: &Failure) -> String {
 pub fn decode_failure(output: &[u8]) -> Option<Failure> {
     let last = output.trim_ascii_end().rsplit(|byte| *byte == b'\n').next()?;
     let Report { code, what, why, hint } = serde_json::from_slice(last).ok()?;
-    Some(Failure { code: code.parse().unwrap_or(ErrorCode::Internal), what, why, hint })
+    Some(Failure {
+        code: code.parse().unwrap_or(ErrorCode::Internal),
+        what,
+        why,
+        hint,
+        may_have_applied: false,
+    })
 }
 
 #[cfg(test)]

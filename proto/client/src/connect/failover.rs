@@ -29,10 +29,6 @@ pub const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the next nodes may take to accept a connection.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The reason that a node adds to `NoQuorum` if it had already sent the change to a leader. Nodes and
-/// clients of other builds use the same words, so they must not change.
-pub const MAYBE_MADE: &str = "the change may have been made before the quorum was lost";
-
 /// Calls a cluster. Cheap to clone; all clones share the connection.
 #[derive(Clone, Debug)]
 pub struct FailoverClient {
@@ -297,7 +293,7 @@ impl CallFailures {
             self.no_quorum = Some(failure.clone());
         }
 
-        self.may_have_applied |= error.may_have_applied() || says_maybe_made(&failure);
+        self.may_have_applied |= error.may_have_applied() || failure.may_have_applied;
         self.last = Some(failure);
         error
     }
@@ -305,10 +301,7 @@ impl CallFailures {
     fn timed_out(&mut self, waited: Duration) -> CallError {
         // The last attempt gets only the time that is left, which may be a few milliseconds. An
         // earlier timeout explains more, above all one in which a node says what it waited for.
-        let has_timed_out = self.last.as_ref().is_some_and(|last| last.code == ErrorCode::Timeout);
-        if !has_timed_out {
-            self.last = Some(no_answer(waited));
-        }
+        self.keep_unless(no_answer(waited), |earlier| earlier == ErrorCode::Timeout);
 
         self.may_have_applied = true;
         CallError::TimedOut
@@ -316,7 +309,12 @@ impl CallFailures {
 
     fn unreachable(&mut self, failure: Failure) {
         // Keep an earlier answer: it explains more than that other nodes cannot be reached.
-        if self.last.as_ref().is_none_or(|last| last.code == ErrorCode::Unreachable) {
+        self.keep_unless(failure, |earlier| earlier != ErrorCode::Unreachable);
+    }
+
+    /// Makes `failure` the one to report, unless the earlier one explains more.
+    fn keep_unless(&mut self, failure: Failure, explains_more: fn(ErrorCode) -> bool) {
+        if !self.last.as_ref().is_some_and(|last| explains_more(last.code)) {
             self.last = Some(failure);
         }
     }
@@ -338,14 +336,8 @@ impl CallFailures {
     }
 }
 
-/// Whether one of its reasons is [`MAYBE_MADE`].
-#[must_use]
-pub fn says_maybe_made(failure: &Failure) -> bool {
-    failure.why.iter().any(|why| why == MAYBE_MADE)
-}
-
 fn with_unknown_outcome(failure: Failure, is_unknown: bool) -> Failure {
-    if is_unknown && !says_maybe_made(&failure) {
+    if is_unknown && !failure.may_have_applied {
         failure.because("whether the request took effect is unknown")
     } else {
         failure
@@ -367,7 +359,7 @@ mod tests {
     #[test]
     fn a_later_node_does_not_hide_that_a_change_may_have_been_made() {
         let refusal = Failure::new(ErrorCode::NoQuorum, "no quorum");
-        let warning = refusal.clone().because(MAYBE_MADE);
+        let warning = refusal.clone().maybe_made();
         let reasons_after = |answers: [&Failure; 2]| {
             let mut failures = CallFailures { is_write: true, ..CallFailures::default() };
             for answer in answers {
@@ -380,7 +372,7 @@ mod tests {
             reasons_after([&warning, &refusal]),
             ["whether the request took effect is unknown"]
         );
-        assert_eq!(reasons_after([&refusal, &warning]), [MAYBE_MADE]);
+        assert_eq!(reasons_after([&refusal, &warning]), warning.why);
         assert!(reasons_after([&refusal, &refusal]).is_empty());
     }
 

@@ -19,6 +19,9 @@ pub struct Failure {
     /// The id of the call's trace, if it has one.
     #[prost(string, tag = "7")]
     pub request_id: ::prost::alloc::string::String,
+    /// The change that was asked for may have been made all the same.
+    #[prost(bool, tag = "8")]
+    pub may_have_applied: bool,
 }
 /// The redundancy scheme of an asset.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -136,6 +139,9 @@ pub struct BeginRequest {
     /// For operators: the accounts that see a private video from the start. Unknown names are left out.
     #[prost(string, repeated, tag = "19")]
     pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a restore: the keys of `VideoSettings.facts_json` that the client does not know.
+    #[prost(string, tag = "20")]
+    pub more_facts_json: ::prost::alloc::string::String,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1636,6 +1642,9 @@ pub struct VideoSettings {
     /// Whether somebody has chosen the title.
     #[prost(bool, tag = "3")]
     pub has_own_title: bool,
+    /// All facts as a backup stores them. Lists and earlier releases leave this empty.
+    #[prost(string, tag = "4")]
+    pub facts_json: ::prost::alloc::string::String,
 }
 /// Names of accounts, and `group:NAME`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1868,6 +1877,9 @@ pub struct SourceStream {
     /// Special handling of the stream, such as "kept in the original only".
     #[prost(string, tag = "9")]
     pub note: ::prost::alloc::string::String,
+    /// Whether the stream has become no track. Earlier releases say this only in `note`.
+    #[prost(bool, optional, tag = "10")]
+    pub left_out: ::core::option::Option<bool>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TrackInfo {
@@ -1980,6 +1992,9 @@ pub struct EditVideoRequest {
     /// A person has just chosen all the facts, so a contradiction among them is refused. Others may send stored ones back.
     #[prost(bool, tag = "13")]
     pub is_new_edit: bool,
+    /// For a restore: the keys of `VideoSettings.facts_json` that the client does not know.
+    #[prost(string, tag = "14")]
+    pub more_facts_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetManifestRequest {
@@ -12796,6 +12811,8 @@ pub struct SavedAccount {
     pub display_name: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "9")]
     pub only: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "10")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedGroup {
@@ -12805,6 +12822,8 @@ pub struct SavedGroup {
     pub members: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, tag = "3")]
     pub created_at_ms: u64,
+    #[prost(string, tag = "4")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedLink {
@@ -12831,6 +12850,8 @@ pub struct SavedLink {
     pub frame_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, tag = "11")]
     pub playlist: ::prost::alloc::string::String,
+    #[prost(string, tag = "12")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedChannel {
@@ -12858,6 +12879,8 @@ pub struct SavedChannel {
     /// everyone, accounts or off.
     #[prost(string, tag = "11")]
     pub chat: ::prost::alloc::string::String,
+    #[prost(string, tag = "12")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveChannelsRequest {}
@@ -12905,6 +12928,8 @@ pub struct SavedPlaylist {
     pub changed_at_ms: u64,
     #[prost(string, repeated, tag = "9")]
     pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "10")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavePlaylistsRequest {
@@ -12949,6 +12974,8 @@ pub struct SavedFolderViewers {
     pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, tag = "4")]
     pub set_at_ms: u64,
+    #[prost(string, tag = "5")]
+    pub more_json: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveAccessRequest {

@@ -1,16 +1,13 @@
 //! A large library with many accounts and groups: how long a limited account waits for its first
 //! page.
 
-use std::{
-    io::{Read, Write},
-    net::{SocketAddr, TcpStream},
-    time::Instant,
-};
+use std::{net::SocketAddr, time::Instant};
 
 use crate::{
     BenchContext,
     common::{
         BenchResult,
+        http::Connection,
         server::{Server, free_addr},
         table::{Row, Samples, Target, print_line},
         tools::{Tools, output_of},
@@ -81,14 +78,6 @@ fn add_people(admin: &Tools, accounts: u64) -> BenchResult<()> {
 /// From connecting to the last byte of the answer.
 fn get_ms(addr: SocketAddr, path: &str, token: &str) -> BenchResult<f64> {
     let began = Instant::now();
-    let mut stream = TcpStream::connect(addr)?;
-    let headers = format!("host: {addr}\r\nauthorization: Bearer {token}\r\nconnection: close");
-    stream.write_all(format!("GET {path} HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes())?;
-
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer)?;
-    if !answer.starts_with("HTTP/1.1 200") {
-        return Err(format!("GET {path}: {answer:.200}").into());
-    }
+    Connection::open(addr)?.with_token(token).get(path)?;
     Ok(began.elapsed().as_secs_f64() * 1e3)
 }

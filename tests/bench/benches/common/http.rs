@@ -64,13 +64,19 @@ pub(crate) fn load(
 pub(crate) struct Connection {
     stream: TcpStream,
     buffer: Vec<u8>,
+    /// Further lines of each request, each with its line break.
+    headers: String,
 }
 
 impl Connection {
     pub(crate) fn open(addr: SocketAddr) -> BenchResult<Self> {
         let stream = TcpStream::connect(addr)?;
         stream.set_nodelay(true)?;
-        Ok(Self { stream, buffer: vec![0; BUFFER_BYTES] })
+        Ok(Self { stream, buffer: vec![0; BUFFER_BYTES], headers: String::new() })
+    }
+
+    pub(crate) fn with_token(self, token: &str) -> Self {
+        Self { headers: format!("authorization: Bearer {token}\r\n"), ..self }
     }
 
     pub(crate) fn get(&mut self, path: &str) -> BenchResult<&[u8]> {
@@ -79,8 +85,10 @@ impl Connection {
 
     /// A request without a body.
     pub(crate) fn ask(&mut self, method: &str, path: &str) -> BenchResult<&[u8]> {
-        self.stream
-            .write_all(format!("{method} {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
+        self.stream.write_all(
+            format!("{method} {path} HTTP/1.1\r\nhost: localhost\r\n{}\r\n", self.headers)
+                .as_bytes(),
+        )?;
         let mut filled = 0;
         let mut wanted = None;
         while wanted.as_ref().is_none_or(|body: &Range<usize>| filled < body.end) {

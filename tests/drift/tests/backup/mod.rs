@@ -43,46 +43,91 @@ const COMPARED_TABLES: &[(&str, PrintRecord)] = &[
 ];
 
 /// Tables and fields that a backup leaves out, by reason.
-const NOT_SAVED: &[&str] = &[
+const NOT_SAVED: &[&[&str]] = &[
     // Indexes, which follow from other tables.
-    "ByAge ByAsset ByFileName ByTitle Dedup EpochRefCounts ExpiryQueue PlaylistRanks ProgressByVideo",
+    &[
+        "ByAge",
+        "ByAsset",
+        "ByFileName",
+        "ByTitle",
+        "Dedup",
+        "EpochRefCounts",
+        "ExpiryQueue",
+        "PlaylistRanks",
+        "ProgressByVideo",
+    ],
     // A restore uploads each file again, which makes these anew.
-    "Assets IndexPages Parts Videos.asset",
+    &["Assets", "IndexPages", "Parts", "Videos.asset"],
     // These describe one cluster and its machines.
-    "Alarms Clocks Cluster Counters Dirs EndedIncarnations Layouts Nodes Notes Security Upgrade Workers",
+    &[
+        "Alarms",
+        "Clocks",
+        "Cluster",
+        "Counters",
+        "Dirs",
+        "EndedIncarnations",
+        "Layouts",
+        "Nodes",
+        "Notes",
+        "Security",
+        "Upgrade",
+        "Workers",
+    ],
     // Work in progress.
-    "Cleanup Clients Encodings Jobs MisplacedRows OpenStreams Streams UploadedAgain Uploads",
+    &[
+        "Cleanup",
+        "Clients",
+        "Encodings",
+        "Jobs",
+        "MisplacedRows",
+        "OpenStreams",
+        "Streams",
+        "UploadedAgain",
+        "Uploads",
+    ],
     // What has happened in one cluster.
-    "Bounds Events Journal RemovedChannels",
+    &["Bounds", "Events", "Journal", "RemovedChannels"],
     // These hold secrets.
-    "NightlyBackup Tiers Sinks.spec.notifier Sinks.spec.query Sinks.spec.secret",
+    &["NightlyBackup", "Tiers", "Sinks.spec.notifier", "Sinks.spec.query", "Sinks.spec.secret"],
     // These matter only during an upload, a stream or a log-in.
-    "Accounts.role_issued_s Accounts.upload_bytes Channels.access.is_confined Channels.open_streams",
-    "Tokens.made_by Tokens.refreshes Tokens.revoked_ms Videos.access.is_confined",
+    &[
+        "Accounts.role_issued_s",
+        "Accounts.upload_bytes",
+        "Channels.access.is_confined",
+        "Channels.open_streams",
+    ],
+    &["Tokens.made_by", "Tokens.refreshes", "Tokens.revoked_ms", "Videos.access.is_confined"],
     // A backup leaves out the trash and deleted messages.
-    "Chats.deleted Videos.trashed",
+    &["Chats.deleted", "Videos.trashed"],
     // These count from the restore.
-    "Folders.rules.set_ms Groups.created_ms Sinks.progress Sinks.revision Videos.listed_index Videos.revision",
+    &[
+        "Folders.rules.set_ms",
+        "Groups.created_ms",
+        "Sinks.progress",
+        "Sinks.revision",
+        "Videos.listed_index",
+        "Videos.revision",
+    ],
     // Only a series has these. A video has its description and its year instead.
-    "Videos.facts.about.plot Videos.facts.about.year",
+    &["Videos.facts.about.plot", "Videos.facts.about.year"],
 ];
 
 /// Other tables and fields that this test does not fill or compare, by reason.
-const NOT_COMPARED: &[&str] = &[
+const NOT_COMPARED: &[&[&str]] = &[
     // The backup and the restore add entries of their own.
-    "Audit",
+    &["Audit"],
     // The new library has its own first admin.
-    "Accounts.created_ms",
+    &["Accounts.created_ms"],
     // These need an import or a watched folder.
-    "PurgedSources Playlists.source Videos.facts.chapters Videos.facts.renamed_to",
+    &["PurgedSources", "Playlists.source", "Videos.facts.chapters", "Videos.facts.renamed_to"],
     // These need a live stream.
-    "Channels.last_recording Videos.facts.peak_viewers",
+    &["Channels.last_recording", "Videos.facts.peak_viewers"],
     // These need single sign-on, a certificate, and a rule by an uploader.
-    "Accounts.external_id Sinks.spec.authorities_pem Folders.rules.owner",
+    &["Accounts.external_id", "Sinks.spec.authorities_pem", "Folders.rules.owner"],
 ];
 
 fn exceptions() -> impl Iterator<Item = &'static str> {
-    NOT_SAVED.iter().chain(NOT_COMPARED).flat_map(|paths| paths.split(' '))
+    NOT_SAVED.iter().chain(NOT_COMPARED).flat_map(|paths| paths.iter().copied())
 }
 
 fn stop_and_read(mut library: Library) -> Vec<Row> {

@@ -30,7 +30,7 @@ use vs_core::{
     text::{is_same_text, shell_quote_path},
     unit::DAY_MS,
 };
-use vs_library::{artwork::Artwork, naming::VideoFacts};
+use vs_library::artwork::Artwork;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::sink::file_error;
@@ -38,6 +38,7 @@ use vsctl_transfer::download::sink::file_error;
 use super::{
     chat::SavedChat,
     last_run::{AccessOutcome, LastRun},
+    node_keys::SavedFacts,
 };
 use crate::medium::{
     files::{Medium, damaged_or_missing},
@@ -178,8 +179,8 @@ pub(crate) struct OwnSettings {
     /// The title that it was uploaded with, if a better one is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stored_title: Option<String>,
-    #[serde(skip_serializing_if = "VideoFacts::is_empty")]
-    pub(crate) facts: VideoFacts,
+    #[serde(skip_serializing_if = "SavedFacts::is_empty")]
+    pub(crate) facts: SavedFacts,
     /// Present if its folders let fewer accounts see it than it does itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     own_viewers: Option<OwnViewers>,
@@ -201,7 +202,7 @@ impl OwnSettings {
         };
         Self {
             stored_title: Some(video.stored_title.clone()).filter(|title| !title.is_empty()),
-            facts: video.settings.as_ref().map(v1::VideoSettings::video_facts).unwrap_or_default(),
+            facts: video.settings.as_ref().map(SavedFacts::of).unwrap_or_default(),
             own_viewers,
         }
     }
@@ -283,7 +284,8 @@ impl Record {
             format!("{} before {}", self.id, self.own.facts.replaced_ms.unwrap_or(0)).as_bytes(),
         );
         let title: String = self.title.chars().take(TITLE_CHARS_MAX - REMARK.len()).collect();
-        let facts = VideoFacts { is_title_set: true, ..self.own.facts.clone() };
+        let mut facts = self.own.facts.clone();
+        facts.is_title_set = true;
         Self {
             id: VideoId::from_random(std::array::from_fn(|at| hash.0[at])),
             title: title + REMARK,

@@ -10,10 +10,7 @@ use vsctl_base::{calls::is_of_earlier_release, context::Context};
 use crate::{
     format::{contents::Backup, last_run::AccessOutcome},
     known::BackupRegistration,
-    tables::{
-        access::{SavedAccess, is_admin},
-        channels, playlists,
-    },
+    tables::{access::is_admin, access_file::SavedAccess, channels, playlists},
 };
 
 const CHECK_BY_HAND: &str = "! removed links, tokens, accounts, playlists and live channels may be back, and so may \

@@ -11,7 +11,7 @@ use vsctl_base::context::Context;
 use crate::{
     format::{contents::Backup, history::History, runs::Run},
     tables::{
-        access::SavedAccess,
+        access_file::SavedAccess,
         channels, folders, playlists,
         table::{Row, RowHistory},
     },

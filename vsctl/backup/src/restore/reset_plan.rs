@@ -10,7 +10,7 @@ use vs_library::{
 };
 use vs_wire::v1;
 
-use crate::format::contents::Record;
+use crate::format::{contents::Record, node_keys::SavedFacts};
 
 /// Whether somebody is among `wanted` who is not among `present`. `None` stands for every account.
 pub(crate) fn is_wider(wanted: Option<&[String]>, present: Option<&[String]>) -> bool {
@@ -92,9 +92,13 @@ fn edit_for(record: &Record, video: &v1::Video, version: u32) -> Option<v1::Edit
     let is_same_title = record.title == video.title || (is_stored_alike && !has_own_title);
 
     let (facts, clear) = other_facts(record, video, version);
+    let more = &record.own.facts.more;
+    let has_other_keys =
+        video.settings.as_ref().is_some_and(|settings| SavedFacts::of(settings).more != *more);
     let edit = v1::EditVideoRequest {
         title: (!is_same_title).then(|| record.title.clone()),
         facts: facts.map(Into::into),
+        more_facts_json: if has_other_keys { more.to_wire() } else { String::new() },
         clear: clear.iter().map(|field| field.name().to_owned()).collect(),
         description: Some(record.description.clone()).filter(|text| *text != video.description),
         set_tags,
@@ -124,7 +128,7 @@ fn other_facts(
         is_title_set: false,
         source_folder: None,
         marks: own.facts.marks.clone().filter(|_| Feature::Playlists.is_in(version)),
-        ..own.facts.clone().before_channels()
+        ..own.facts.known.clone().before_channels()
     };
 
     let mut clear = Vec::new();

@@ -203,12 +203,11 @@ async fn restore_settings(
 /// The names of all accounts, and `group:NAME` for each group. None if the library refuses to list
 /// its accounts. That is no error: an operator may restore videos, but may not list accounts.
 async fn viewer_names(version: u32, context: &Context) -> Result<Option<Vec<String>>, Failure> {
-    let accounts = match context.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await
-    {
+    let accounts = match access::list_accounts(context).await {
         Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => {
             return Ok(None);
         }
-        listed => listed?.items,
+        listed => listed?,
     };
     let mut names: Vec<_> = accounts.into_iter().map(|account| account.name).collect();
 

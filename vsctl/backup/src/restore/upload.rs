@@ -160,7 +160,7 @@ impl Restorer<'_> {
 fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
     VideoOptions {
         title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
-        facts: record.own.facts.clone(),
+        facts: record.own.facts.known.clone(),
         is_watched: false,
         base_folder: Default::default(),
         description: record.description.clone(),
@@ -172,6 +172,7 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
         private: false,
         restored: RestoredVideo {
             file_name: Some(record.file_name.clone()),
+            more_facts_json: record.own.facts.more.to_wire(),
             sidecars,
             ..RestoredVideo::default()
         },

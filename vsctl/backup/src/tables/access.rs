@@ -6,14 +6,12 @@
 //! - A link is restored only if the last run has saved it. One in an older file may have been
 //!   revoked since.
 
-use std::{fs, os::unix::fs::PermissionsExt, path::PathBuf};
+use std::{fs, os::unix::fs::PermissionsExt};
 
-use serde::{Deserialize, Serialize};
 use serde_json::json;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     limit::PAGE_ITEMS_MAX,
     text::{counted, sanitize, shell_quote_path},
 };
@@ -21,172 +19,17 @@ use vs_wire::v1;
 use vsctl_base::{audit::AuditRow, calls::identity, context::Context};
 
 use super::{
+    access_file::{Account, Group, KEY, Link, SavedAccess},
     folders::FolderViewers,
     table::{NewRun, RowHistory},
 };
 use crate::{
     format::{
-        contents::{Backup, read_checked, write_checked},
+        contents::{Backup, write_checked},
         last_run::AccessOutcome,
     },
     medium::folder::FileMode,
 };
-
-const FILE: &str = "access.json";
-/// The JSON key of the content in its file.
-const KEY: &str = "access";
-
-/// The content of `access.json`: the accounts and links of a library.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct SavedAccess {
-    cluster: String,
-    /// By the clock of the server.
-    saved_at_ms: u64,
-    accounts: Vec<Account>,
-    /// The links that were open when it was saved.
-    links: Vec<Link>,
-    /// The open links to channels. An earlier release would treat them as damaged if they were in `links`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    channel_links: Vec<Link>,
-    /// The open links to playlists. An earlier release would treat them as damaged if they were in `links`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    playlist_links: Vec<Link>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) folders: Vec<FolderViewers>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    groups: Vec<Group>,
-    /// The ids of all tokens, log-ins and links that had not ended. `None` if an earlier release took part.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    open_tokens: Option<Vec<String>>,
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-struct Group {
-    name: String,
-    members: Vec<String>,
-    created_at_ms: u64,
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-struct Account {
-    name: String,
-    role: String,
-    password_hash: Option<String>,
-    quota_bytes: Option<u64>,
-    created_at_ms: u64,
-    /// The OpenID provider. Like `subject`, it is empty unless the account was created by single sign-on.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    issuer: String,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    subject: String,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    display_name: String,
-    /// The folders of a limited account. Its role says whether it is one.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    only: Vec<String>,
-    /// Whether the account was no longer in the library at the last backup run.
-    is_removed: bool,
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-struct Link {
-    secret_sha256: String,
-    account: String,
-    video: String,
-    /// One of these three can be in place of `video`.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    folder: String,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    channel: String,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    playlist: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    frame_sites: Vec<String>,
-    may_download: bool,
-    label: String,
-    created_at_ms: u64,
-    expires_at_ms: Option<u64>,
-}
-
-impl SavedAccess {
-    pub(crate) fn path(backup: &Backup) -> PathBuf {
-        backup.own_path(FILE)
-    }
-
-    /// None if the backup has no accounts.
-    pub(crate) fn read(backup: &Backup) -> Result<Option<Self>, Failure> {
-        let path = Self::path(backup);
-        let should_exist = backup.access_outcome() == Some(AccessOutcome::Saved);
-        if should_exist || backup.has_own(FILE) {
-            read_checked(backup, &path, KEY).map(Some)
-        } else {
-            Ok(None)
-        }
-    }
-
-    /// Forgets the links unless the last run has saved them. Older ones may have been revoked
-    /// since.
-    fn drop_outdated_links(&mut self, backup: &Backup) {
-        if backup.access_outcome() != Some(AccessOutcome::Saved) {
-            self.links.clear();
-            self.channel_links.clear();
-            self.playlist_links.clear();
-        }
-    }
-
-    fn all_links(&self) -> impl Iterator<Item = &Link> {
-        self.links.iter().chain(&self.channel_links).chain(&self.playlist_links)
-    }
-
-    pub(crate) fn check_has_accounts(&self, wanted: &[String]) -> Result<(), Failure> {
-        for name in wanted {
-            if self.accounts.iter().all(|account| account.name != *name) {
-                let what = format!("the backup has no account `{name}`");
-                return Err(Failure::new(ErrorCode::NotFound, what));
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns what the file proves that its library had, apart from channels and playlists.
-    pub(crate) fn into_proof(self) -> v1::CloseAgainRequest {
-        let links = self
-            .all_links()
-            .flat_map(|link| link.secret_sha256.parse())
-            .map(|hash: Hash| hash.short())
-            .collect();
-
-        // An earlier release may not have known groups.
-        let has_groups = self.open_tokens.is_some() || !self.groups.is_empty();
-        v1::CloseAgainRequest {
-            cluster_id: self.cluster,
-            saved_at_ms: self.saved_at_ms,
-            accounts: self
-                .accounts
-                .into_iter()
-                .filter(|account| !account.is_removed)
-                .map(Into::into)
-                .collect(),
-            links,
-            open_tokens: self.open_tokens.map(|ids| v1::IdList { ids }),
-            groups: has_groups.then(|| v1::IdList {
-                ids: self.groups.into_iter().map(|group| group.name).collect(),
-            }),
-            folders: self.folders.into_iter().map(Into::into).collect(),
-            ..Default::default()
-        }
-    }
-
-    /// A text such as `3 accounts and 1 link`.
-    pub(crate) fn summary(&self) -> String {
-        let accounts = self.accounts.iter().filter(|account| !account.is_removed).count();
-        format!(
-            "{} and {}",
-            counted(accounts, "account"),
-            counted(self.all_links().count(), "link")
-        )
-    }
-}
 
 /// What a backup is missing of accounts and links, if anything.
 pub(crate) fn shortfall(
@@ -295,9 +138,7 @@ async fn fetch(cluster: &str, context: &Context) -> Result<Option<SavedAccess>, 
         }
         saved.accounts.extend(page.accounts.into_iter().map(Account::from));
         saved.folders.extend(page.folders.into_iter().map(FolderViewers::from));
-        for v1::SavedGroup { name, members, created_at_ms } in page.groups {
-            saved.groups.push(Group { name, members, created_at_ms });
-        }
+        saved.groups.extend(page.groups.into_iter().map(Group::from));
         for link in page.links {
             let list = if !link.channel.is_empty() {
                 &mut saved.channel_links
@@ -407,7 +248,7 @@ pub async fn restore(backup: &Backup, wanted: &[String], context: &Context) -> R
     Ok(())
 }
 
-async fn list_accounts(context: &Context) -> Result<Vec<v1::Account>, Failure> {
+pub(crate) async fn list_accounts(context: &Context) -> Result<Vec<v1::Account>, Failure> {
     Ok(context.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?.items)
 }
 
@@ -533,10 +374,7 @@ async fn send(
     let mut links = saved.all_links().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
     let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
     let mut folders = Vec::from_iter(saved.folders.into_iter().map(Into::into));
-    let mut groups = Vec::new();
-    for Group { name, members, created_at_ms } in saved.groups {
-        groups.push(v1::SavedGroup { name, members, created_at_ms });
-    }
+    let mut groups = Vec::from_iter(saved.groups.into_iter().map(Into::into));
     let mut total = v1::RestoreAccessResponse::default();
 
     loop {
@@ -565,78 +403,5 @@ async fn send(
         if links.is_empty() {
             return Ok(total);
         }
-    }
-}
-
-impl From<v1::SavedAccount> for Account {
-    fn from(account: v1::SavedAccount) -> Self {
-        Self {
-            name: account.name,
-            role: account.role,
-            password_hash: account.password_hash,
-            quota_bytes: account.quota_bytes,
-            created_at_ms: account.created_at_ms,
-            issuer: account.issuer,
-            subject: account.subject,
-            display_name: account.display_name,
-            only: account.only,
-            is_removed: false,
-        }
-    }
-}
-
-impl From<Account> for v1::SavedAccount {
-    fn from(account: Account) -> Self {
-        Self {
-            name: account.name,
-            role: account.role,
-            password_hash: account.password_hash,
-            quota_bytes: account.quota_bytes,
-            created_at_ms: account.created_at_ms,
-            issuer: account.issuer,
-            subject: account.subject,
-            display_name: account.display_name,
-            only: account.only,
-        }
-    }
-}
-
-impl Link {
-    fn from_wire(link: v1::SavedLink) -> Result<Self, Failure> {
-        let hash = vs_wire::hash_from_wire(&link.secret_sha256).map_err(|error| {
-            Failure::new(ErrorCode::Internal, "the server sent an invalid link").because(error)
-        })?;
-        Ok(Self {
-            secret_sha256: hash.to_string(),
-            account: link.account,
-            video: link.video,
-            folder: link.folder,
-            channel: link.channel,
-            playlist: link.playlist,
-            frame_sites: link.frame_sites,
-            may_download: link.download,
-            label: link.label,
-            created_at_ms: link.created_at_ms,
-            expires_at_ms: link.expires_at_ms,
-        })
-    }
-
-    fn to_wire(&self) -> Result<v1::SavedLink, Failure> {
-        let hash: Hash = self.secret_sha256.parse().map_err(|_| {
-            Failure::new(ErrorCode::Integrity, format!("a link in {FILE} is damaged"))
-        })?;
-        Ok(v1::SavedLink {
-            secret_sha256: hash.0.to_vec(),
-            account: self.account.clone(),
-            video: self.video.clone(),
-            folder: self.folder.clone(),
-            channel: self.channel.clone(),
-            playlist: self.playlist.clone(),
-            frame_sites: self.frame_sites.clone(),
-            download: self.may_download,
-            label: self.label.clone(),
-            created_at_ms: self.created_at_ms,
-            expires_at_ms: self.expires_at_ms,
-        })
     }
 }

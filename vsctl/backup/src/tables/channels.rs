@@ -23,6 +23,7 @@ use crate::{
     format::{
         contents::{Backup, write_checked},
         last_run::AccessOutcome,
+        node_keys::NodeKeys,
     },
     medium::folder::FileMode,
 };
@@ -45,6 +46,8 @@ pub struct SavedChannel {
     grace_ms: Option<u64>,
     created_at_ms: u64,
     last_recording: String,
+    #[serde(flatten)]
+    more: NodeKeys,
 }
 
 impl Row for SavedChannel {
@@ -160,6 +163,7 @@ impl SavedChannel {
             grace_ms: channel.grace_ms,
             created_at_ms: channel.created_at_ms,
             last_recording: channel.last_recording,
+            more: NodeKeys::from_wire(&channel.more_json),
         })
     }
 
@@ -179,6 +183,7 @@ impl SavedChannel {
             grace_ms: self.grace_ms,
             created_at_ms: self.created_at_ms,
             last_recording: self.last_recording,
+            more_json: self.more.to_wire(),
         })
     }
 }

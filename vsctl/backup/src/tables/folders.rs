@@ -10,6 +10,7 @@ use vs_wire::v1;
 use vsctl_base::context::Context;
 
 use super::table::Row;
+use crate::format::node_keys::NodeKeys;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FolderViewers {
@@ -18,6 +19,8 @@ pub(crate) struct FolderViewers {
     owner: String,
     viewers: Vec<String>,
     set_at_ms: u64,
+    #[serde(flatten)]
+    more: NodeKeys,
 }
 
 impl Row for FolderViewers {
@@ -30,15 +33,15 @@ impl Row for FolderViewers {
 
 impl From<v1::SavedFolderViewers> for FolderViewers {
     fn from(
-        v1::SavedFolderViewers { folder, owner, viewers, set_at_ms }: v1::SavedFolderViewers,
+        v1::SavedFolderViewers { folder, owner, viewers, set_at_ms, more_json }: v1::SavedFolderViewers,
     ) -> Self {
-        Self { folder, owner, viewers, set_at_ms }
+        Self { folder, owner, viewers, set_at_ms, more: NodeKeys::from_wire(&more_json) }
     }
 }
 
 impl From<FolderViewers> for v1::SavedFolderViewers {
-    fn from(FolderViewers { folder, owner, viewers, set_at_ms }: FolderViewers) -> Self {
-        Self { folder, owner, viewers, set_at_ms }
+    fn from(FolderViewers { folder, owner, viewers, set_at_ms, more }: FolderViewers) -> Self {
+        Self { folder, owner, viewers, set_at_ms, more_json: more.to_wire() }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Saves and restores what a library has besides its videos.
 
 pub mod access;
+pub(crate) mod access_file;
 pub mod channels;
 pub mod folders;
 pub mod playlists;

@@ -1,6 +1,6 @@
 //! Playlists in a backup, with everybody's Favourites and Watch later. Only an admin saves or restores them.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
@@ -17,7 +17,10 @@ use super::{
     table::{NewRun, Row, RowHistory, read_table},
 };
 use crate::{
-    format::contents::{Backup, write_checked},
+    format::{
+        contents::{Backup, write_checked},
+        node_keys::NodeKeys,
+    },
     medium::folder::FileMode,
 };
 
@@ -37,6 +40,8 @@ pub struct SavedPlaylist {
     created_at_ms: u64,
     changed_at_ms: u64,
     videos: Vec<String>,
+    #[serde(flatten)]
+    more: NodeKeys,
 }
 
 impl Row for SavedPlaylist {
@@ -98,7 +103,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
     }
 
     let mut restored = 0_usize;
-    let mut without_owner = Vec::new();
+    let mut without_owner = BTreeSet::new();
     let saved = read(backup)?;
     if !saved.is_empty() {
         context.require(Feature::Playlists, "playlists").await?;
@@ -110,7 +115,9 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
             dry_run: context.dry_run,
         };
         match context.query(request, rpc!(backup.restore_playlist)).await {
-            Err(failure) if failure.code == ErrorCode::NotFound => without_owner.push(owner),
+            Err(failure) if failure.code == ErrorCode::NotFound => {
+                drop(without_owner.insert(owner))
+            }
             answer => restored += usize::from(answer?.is_changed),
         }
     }
@@ -119,10 +126,9 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         let what = counted(restored, "playlist");
         context.report_change(&format!("restore {what}"), &format!("restored {what}"));
     }
-    without_owner.sort();
-    without_owner.dedup();
+
     if !without_owner.is_empty() && !context.dry_run {
-        let names = sanitize(&without_owner.join(", "));
+        let names = sanitize(&Vec::from_iter(without_owner).join(", "));
         context.ui.message(&format!(
             "! the playlists of {names} are left out, since this library has no such accounts"
         ));
@@ -253,6 +259,7 @@ impl From<v1::SavedPlaylist> for SavedPlaylist {
             created_at_ms: playlist.created_at_ms,
             changed_at_ms: playlist.changed_at_ms,
             videos: playlist.videos,
+            more: NodeKeys::from_wire(&playlist.more_json),
         }
     }
 }
@@ -274,6 +281,7 @@ impl From<SavedPlaylist> for v1::SavedPlaylist {
             created_at_ms: playlist.created_at_ms,
             changed_at_ms: playlist.changed_at_ms,
             videos: playlist.videos,
+            more_json: playlist.more.to_wire(),
         }
     }
 }

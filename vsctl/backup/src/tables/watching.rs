@@ -12,7 +12,10 @@ use vs_library::{marks::Skips, watching::Languages};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::{access::is_admin, table::read_table};
+use super::{
+    access::{is_admin, list_accounts},
+    table::read_table,
+};
 use crate::{
     format::contents::{Backup, write_checked},
     medium::folder::FileMode,
@@ -125,7 +128,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
 }
 
 async fn viewers(context: &Context) -> Result<Vec<String>, Failure> {
-    let listed = context.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?;
-    let names: Vec<_> = listed.items.into_iter().map(|account| account.name).collect();
+    let names: Vec<_> =
+        list_accounts(context).await?.into_iter().map(|account| account.name).collect();
     Ok(if names.is_empty() { vec![FIRST_VIEWER.to_owned()] } else { names })
 }

@@ -86,3 +86,16 @@ fn a_restored_playlist_keeps_what_was_added_since() {
 fn a_playlist_that_has_lost_nothing_stays() {
     assert_eq!(list("cba").with_videos_of(&list("ab")), None);
 }
+
+#[test]
+fn a_key_that_only_the_node_knows_comes_back() {
+    let sent =
+        v1::SavedPlaylist { more_json: r#"{"colour":"red"}"#.to_owned(), ..Default::default() };
+    let stored = json!(SavedPlaylist::from(sent.clone()));
+
+    assert_eq!(stored["colour"], "red");
+    assert_eq!(
+        v1::SavedPlaylist::from(serde_json::from_value::<SavedPlaylist>(stored).unwrap()),
+        sent
+    );
+}

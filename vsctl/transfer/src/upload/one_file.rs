@@ -431,6 +431,7 @@ fn open_resume_file(
     let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
     let options = options.replace(r#", repairs: "", viewers: []"#, "");
+    let options = options.replace(r#", more_facts_json: """#, "");
     let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {

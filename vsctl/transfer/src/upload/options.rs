@@ -128,6 +128,8 @@ pub struct RestoredVideo {
     pub viewers: Vec<String>,
     /// The id of the damaged video that it repairs.
     pub repairs: String,
+    /// The facts that only a later release knows.
+    pub more_facts_json: String,
 }
 
 impl VideoOptions {
@@ -188,6 +190,7 @@ impl VideoOptions {
             video: self.restored.id.clone(),
             viewers: self.restored.viewers.clone(),
             repairs: self.restored.repairs.clone(),
+            more_facts_json: self.restored.more_facts_json.clone(),
             title: self.title_of(file_name),
             description: self.description.clone(),
             tags: self.tags.clone(),

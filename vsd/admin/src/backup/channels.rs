@@ -43,6 +43,7 @@ pub(crate) async fn save(meta: &Meta) -> Result<v1::SavedChannels, Failure> {
             chat: mode_to_wire(channel.chat).name().to_owned(),
             created_at_ms: channel.created_ms,
             last_recording: channel.last_recording.map(|id| id.to_string()).unwrap_or_default(),
+            more_json: String::new(),
         });
     }
     Ok(v1::SavedChannels { items })

@@ -114,13 +114,15 @@ struct Comparison<'a> {
 impl Comparison<'_> {
     /// Accounts come last, since their removal takes their tokens along.
     fn plan(&self) -> Result<ClosePlan, Failure> {
+        let edited = edited_since(self.view, self.recovered_ms)?;
+
         let mut plan = ClosePlan::default();
         self.compare_tokens(&mut plan)?;
         self.compare_folders(&mut plan)?;
         self.compare_playlists(&mut plan)?;
-        self.compare_channels(&mut plan)?;
-        self.compare_groups(&mut plan)?;
-        self.compare_accounts(&mut plan)?;
+        self.compare_channels(&edited, &mut plan)?;
+        self.compare_groups(&edited, &mut plan)?;
+        self.compare_accounts(&edited, &mut plan)?;
         Ok(plan)
     }
 
@@ -239,8 +241,11 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    fn compare_channels(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
-        let edited = edited_since(self.view, self.recovered_ms)?;
+    fn compare_channels(
+        &self,
+        edited: &BTreeSet<String>,
+        plan: &mut ClosePlan,
+    ) -> Result<(), Failure> {
         for channel in self.view.channels()? {
             let id = channel.id.to_string();
             if !self.was_removed(&id, channel.created_ms, self.saved.channels.as_ref()) {
@@ -266,8 +271,11 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    fn compare_groups(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
-        let edited = edited_since(self.view, self.recovered_ms)?;
+    fn compare_groups(
+        &self,
+        edited: &BTreeSet<String>,
+        plan: &mut ClosePlan,
+    ) -> Result<(), Failure> {
         for group in self.view.groups()? {
             let name = &group.name;
             if !self.was_removed(name, group.created_ms, self.saved.groups.as_ref()) {
@@ -296,9 +304,12 @@ impl Comparison<'_> {
             .find(|saved| saved.name == account.name && saved.created_at_ms == account.created_ms)
     }
 
-    fn compare_accounts(&self, plan: &mut ClosePlan) -> Result<(), Failure> {
+    fn compare_accounts(
+        &self,
+        edited: &BTreeSet<String>,
+        plan: &mut ClosePlan,
+    ) -> Result<(), Failure> {
         let accounts = self.view.accounts()?;
-        let edited = edited_since(self.view, self.recovered_ms)?;
         let mut admins =
             accounts.iter().filter(|account| account.role == AccountRole::Admin).count();
 

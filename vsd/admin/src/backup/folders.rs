@@ -37,6 +37,7 @@ pub(super) fn save(view: &View<'_>) -> Result<Vec<v1::SavedFolderViewers>, Failu
             owner,
             viewers: viewer_names(view, &rule.viewers)?.names,
             set_at_ms: rule.set_ms,
+            more_json: String::new(),
         });
     }
     Ok(saved)

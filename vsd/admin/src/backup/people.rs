@@ -75,6 +75,7 @@ pub(super) fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
         subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
         display_name: account.display_name.clone().unwrap_or_default(),
         only: account.only.iter().flatten().map(FolderPath::to_string).collect(),
+        more_json: String::new(),
     }
 }
 
@@ -86,7 +87,12 @@ pub(super) fn saved_groups(
     for group in view.groups()? {
         let members = accounts.iter().filter(|account| account.groups.contains(&group.id));
         let members = members.map(|account| account.name.clone()).collect();
-        saved.push(v1::SavedGroup { name: group.name, members, created_at_ms: group.created_ms });
+        saved.push(v1::SavedGroup {
+            name: group.name,
+            members,
+            created_at_ms: group.created_ms,
+            more_json: String::new(),
+        });
     }
     Ok(saved)
 }
@@ -104,8 +110,12 @@ pub(super) fn restore(
     answer: &mut v1::RestoreAccessResponse,
 ) -> Result<(Vec<Command>, IdsByName), Failure> {
     let may_be_lost = recovered_ms.is_some();
-    let edited =
-        recovered_ms.map(|at_ms| edited_since(view, at_ms)).transpose()?.unwrap_or_default();
+    let has_people = !request.accounts.is_empty() || !request.groups.is_empty();
+    let edited = recovered_ms
+        .filter(|_| has_people)
+        .map(|at_ms| edited_since(view, at_ms))
+        .transpose()?
+        .unwrap_or_default();
 
     let present = view.accounts()?;
     let mut ids = IdsByName::of(view)?;

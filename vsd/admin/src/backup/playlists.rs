@@ -70,6 +70,7 @@ fn saved_playlist(view: &View<'_>, playlist: PlaylistRecord) -> Result<v1::Saved
         created_at_ms: playlist.created_ms,
         changed_at_ms: playlist.changed_ms,
         videos: view.playlist_videos(playlist.id)?.iter().map(VideoId::to_string).collect(),
+        more_json: String::new(),
     })
 }
 

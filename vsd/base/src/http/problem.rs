@@ -83,7 +83,7 @@ impl From<Failure> for Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let Self(status, Failure { code, what, why, hint }) = self.clone();
+        let Self(status, Failure { code, what, why, hint, .. }) = self.clone();
         let body = ProblemJson {
             title: what,
             status: status.as_u16(),

@@ -5,10 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_json::access::AccountRow;
 use vs_wire::v1;
-use vsd_access::{
-    accounts::{self, AccountAction},
-    passwords::PASSWORD_CHARS,
-};
+use vsd_access::{accounts::AccountAction, passwords::PASSWORD_CHARS};
 use vsd_base::{
     call::Call,
     http::{
@@ -55,7 +52,7 @@ pub(super) struct AccountEdit {
 }
 
 pub(super) async fn list(State(gateway): Shared) -> Reply {
-    let all = accounts::list(&gateway.node.meta).await?;
+    let all = gateway.access.list_accounts().await?;
     Ok(json(&Page::new(all.iter().map(AccountRow::new), "")))
 }
 

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_json::access::GroupRow;
 use vs_wire::v1;
-use vsd_access::groups::{self, GroupAction, change_group};
+use vsd_access::groups::GroupAction;
 use vsd_base::{
     call::Call,
     http::{
@@ -36,7 +36,7 @@ pub(super) struct GroupEdit {
 }
 
 pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
-    let all = groups::list(&gateway.node.meta, &call.caller).await?;
+    let all = gateway.access.list_groups(&call.caller).await?;
     Ok(json(&Page::new(all.iter().map(GroupRow::new), "")))
 }
 
@@ -47,7 +47,7 @@ pub(super) async fn add(
     JsonBody(NewGroup { name, members }): JsonBody<NewGroup>,
 ) -> Reply {
     let request = v1::GroupRequest { name, add: members, ..Default::default() };
-    let added = change_group(&gateway.node.meta, &call, GroupAction::Add, request).await?;
+    let added = gateway.access.change_group(&call, GroupAction::Add, request).await?;
     Ok((StatusCode::CREATED, json(&GroupRow::new(&added))).into_response())
 }
 
@@ -60,7 +60,7 @@ pub(super) async fn edit(
 ) -> Reply {
     let members = members.map(|names| v1::Viewers { names });
     let request = v1::GroupRequest { name, members, add, remove, dry_run: false };
-    let edited = change_group(&gateway.node.meta, &call, GroupAction::Set, request).await?;
+    let edited = gateway.access.change_group(&call, GroupAction::Set, request).await?;
     Ok(json(&GroupRow::new(&edited)))
 }
 
@@ -71,6 +71,6 @@ pub(super) async fn remove(
     InPath(name): InPath,
 ) -> Reply {
     let request = v1::GroupRequest { name, ..Default::default() };
-    change_group(&gateway.node.meta, &call, GroupAction::Remove, request).await?;
+    gateway.access.change_group(&call, GroupAction::Remove, request).await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }

@@ -92,7 +92,7 @@ pub(crate) async fn by_quick_connect(request: AppRequest) -> Reply {
 }
 
 pub(crate) async fn log_out(request: AppRequest) -> Reply {
-    tokens::log_out(request.meta(), &request.call).await?;
+    request.gateway().access.log_out(&request.call).await?;
     no_content()
 }
 

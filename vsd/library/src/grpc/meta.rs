@@ -16,9 +16,12 @@ use vsd_core_state::meta::{
 };
 use vsd_meta::Meta;
 
-use crate::videos::{
-    change::{Change, Edit},
-    service::Library,
+use crate::{
+    saved_facts::facts_of,
+    videos::{
+        change::{Change, Edit},
+        service::Library,
+    },
 };
 
 struct Adapter {
@@ -67,26 +70,23 @@ impl meta_server::Meta for Adapter {
 
     async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Reply<v1::Video> {
         let (call, request) = split(request)?;
-        let patch = match request.patch() {
-            Ok(patch) => patch,
-            Err(failure) => return reply(Err(failure)),
-        };
-        let edit = Edit {
-            patch,
-            is_restore: request.is_restore,
-            title: request.title,
-            description: request.description,
-            set_tags: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
-            unset_tags: request.unset_tags.into_iter().collect(),
-            if_revision: request.if_revision,
-            facts: request.facts.unwrap_or_default().into(),
-            may_widen: request.may_widen,
-        };
-        reply(
+        let edited = async {
+            let edit = Edit {
+                patch: request.patch()?,
+                is_restore: request.is_restore,
+                title: request.title,
+                description: request.description,
+                set_tags: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
+                unset_tags: request.unset_tags.into_iter().collect(),
+                if_revision: request.if_revision,
+                facts: facts_of(request.facts, &request.more_facts_json)?,
+                may_widen: request.may_widen,
+            };
             self.library
                 .change(&call, &request.video, Change::Edit(Box::new(edit)), request.dry_run)
-                .await,
-        )
+                .await
+        };
+        reply(edited.await)
     }
 
     async fn trash_video(&self, request: Request<v1::VideoRef>) -> Reply<v1::Video> {

@@ -26,6 +26,7 @@ use vsd_core_state::{
 use vsd_meta::service::cluster_view::disk_usage;
 
 use super::sessions::Uploader;
+use crate::saved_facts::facts_of;
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
@@ -63,7 +64,11 @@ pub(super) fn begin_command(
     let repairs_original =
         repaired.as_ref().is_some_and(|old| old.options.keep_original && old.bytes == request.size);
     let keeps_facts = state.view().upgrade()?.supports(Feature::Library);
-    let mut facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
+    let mut facts = if keeps_facts {
+        facts_of(request.facts, &request.more_facts_json)?
+    } else {
+        VideoFacts::default()
+    };
     facts.check()?;
     if !state.view().upgrade()?.supports(Feature::Kinds) {
         facts = facts.before_kinds();

@@ -37,9 +37,9 @@ use vsd_core_media::{
         head_start::HeadStart,
         host::ProcessingStage,
         lease::DeclinedUploads,
-        process::NO_SPACE_PREFIX,
         segment::SEGMENT_BYTES_MAX,
         state::UploadState,
+        unplayable::UnplayableCause,
         warnings::{single_copy_warning, source_warnings},
     },
 };
@@ -435,7 +435,7 @@ fn fill_outcome(
     let failure = match end {
         UploadEnd::Ready | UploadEnd::Duplicate { .. } | UploadEnd::Aborted => None,
         UploadEnd::Unplayable { reason } => {
-            let code = if reason.starts_with(NO_SPACE_PREFIX) {
+            let code = if UnplayableCause::of(reason) == UnplayableCause::NoSpace {
                 ErrorCode::NoSpace
             } else {
                 ErrorCode::MediaRejected

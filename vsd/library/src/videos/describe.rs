@@ -132,7 +132,7 @@ impl Library {
 
     /// Players try every word that was typed as a name, so most names are of no video. The catalog
     /// tells that without a scan of all records.
-    async fn find_by_any_name(
+    pub(super) async fn find_by_any_name(
         &self,
         state: &StateRead,
         caller: &Caller,
@@ -158,6 +158,7 @@ impl Library {
         let (mut video, asset) = self.describe(view, record, context)?;
         if let Some(settings) = &mut video.settings {
             settings.facts = Some(Box::new(record.facts.clone().into()));
+            settings.facts_json = serde_json::json!(record.facts).to_string();
         }
         Ok((video, asset))
     }
@@ -307,6 +308,7 @@ fn settings_of(
         facts: Some(Box::new(video.facts.for_naming().into())),
         viewers: video.access.viewers.as_ref().map(|ids| viewer_names(view, ids)).transpose()?,
         has_own_title: naming.is_title_set,
+        facts_json: String::new(),
     })
 }
 
@@ -349,6 +351,7 @@ fn source_to_wire(source: &SourceInfo, bytes: u64) -> v1::Source {
         sample_rate: stream.sample_rate,
         channels: stream.channels,
         note: stream.note.clone().unwrap_or_default(),
+        left_out: Some(stream.is_left_out()),
     };
     v1::Source {
         container: source.container.clone(),

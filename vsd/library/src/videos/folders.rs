@@ -209,11 +209,12 @@ fn plan_rename(
     rename: &FolderRename,
 ) -> Result<RenamePlan, Failure> {
     let visibility = Visibility::new(view, caller)?;
+    let widening = Widening::new(view, Some(rename), wall_ms())?;
     let mut plan = RenamePlan {
         videos: Vec::new(),
         uploads: Vec::new(),
-        widening: Widening::new(view, Some(rename), wall_ms())?,
-        of_hidden: Widening::new(view, Some(rename), wall_ms())?,
+        of_hidden: widening.clone(),
+        widening,
         counts: v1::RenameFolderResponse::default(),
     };
 

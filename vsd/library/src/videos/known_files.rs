@@ -16,6 +16,14 @@ use super::service::Library;
 
 const VIDEOS_PER_FILE_MAX: usize = 10;
 
+struct WantedFile<'a> {
+    /// Its position in the request.
+    index: u32,
+    name: &'a str,
+    /// How many more videos may be returned for it.
+    room: usize,
+}
+
 impl Library {
     /// The videos that the caller sees, and that were uploaded with these names and sizes.
     #[boxed]
@@ -28,9 +36,13 @@ impl Library {
             let what = format!("one call looks for at most {PAGE_ITEMS_MAX} files");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
-        let mut by_size: HashMap<u64, Vec<(u32, &str, usize)>> = HashMap::new();
+        let mut by_size: HashMap<u64, Vec<WantedFile<'_>>> = HashMap::new();
         for (index, file) in (0..).zip(files) {
-            by_size.entry(file.bytes).or_default().push((index, &file.name, VIDEOS_PER_FILE_MAX));
+            by_size.entry(file.bytes).or_default().push(WantedFile {
+                index,
+                name: &file.name,
+                room: VIDEOS_PER_FILE_MAX,
+            });
         }
 
         self.meta.read().await?;
@@ -50,7 +62,7 @@ impl Library {
                     continue;
                 };
 
-                for (index, name, room) in same_size {
+                for WantedFile { index, name, room } in same_size {
                     if *name == record.file_name && *room > 0 {
                         *room -= 1;
                         let folder = video.folder.as_str().to_owned();

@@ -23,7 +23,7 @@ use vsd_core_state::{
 
 use super::{
     describe::marks_to_wire,
-    find::{find_video, may_read_asset},
+    find::may_read_asset,
     service::Library,
     tracks::not_indexed,
     watching::{languages_in, skips_in},
@@ -39,7 +39,7 @@ impl Library {
         consistency: Consistency,
     ) -> Result<v1::Manifest, Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
-        let record = find_video(&state.view(), caller, name)?;
+        let record = self.find_by_any_name(&state, caller, name).await?;
         let mut manifest = self.manifest_of(&state.view(), caller, &record)?;
         self.take_progress_of_copies(caller, manifest.video.iter_mut().collect()).await?;
         Ok(v1::Manifest { age_ms, ..manifest })

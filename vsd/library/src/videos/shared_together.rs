@@ -1,5 +1,7 @@
 //! Gathers videos that are shared together into a playlist.
 
+use std::collections::BTreeSet;
+
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
@@ -16,7 +18,10 @@ use super::{find::find_own_video, service::Library};
 /// Returns the usual name of such a playlist.
 #[must_use]
 pub fn usual_name(first_title: &str, videos: usize) -> String {
-    format!("{first_title:.150} and {} more", videos.saturating_sub(1))
+    match videos {
+        0 | 1 => format!("{first_title:.150}"),
+        _ => format!("{first_title:.150} and {} more", videos - 1),
+    }
 }
 
 impl Library {
@@ -37,10 +42,12 @@ impl Library {
         }
 
         let state = self.meta.read().await?;
-        let videos = names
+        let mut videos = names
             .iter()
             .map(|name| find_own_video(&state.view(), caller, name))
             .collect::<Result<Vec<_>, _>>()?;
+        let mut seen = BTreeSet::new();
+        videos.retain(|video| seen.insert(video.id));
         if videos.iter().any(|video| video.trashed.is_some()) {
             return Err(Rejection::from(Reason::VideoTrashed).into());
         }

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use openraft::{AnyError, BasicNode, ErrorSubject, ErrorVerb, StorageIOError};
-use vs_client::connect::failover::MAYBE_MADE;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -131,8 +130,7 @@ impl From<MetaError> for Failure {
             }
             MetaError::NoQuorum(call) => {
                 let failure = call.lines.into_iter().fold(failure, Failure::because);
-                let failure =
-                    if call.is_outcome_unknown { failure.because(MAYBE_MADE) } else { failure };
+                let failure = if call.is_outcome_unknown { failure.maybe_made() } else { failure };
                 failure.hint(vsd_base::call::STALE_HINT)
             }
             _ => failure,

@@ -90,6 +90,7 @@ impl Recovered {
             owner: String::new(),
             viewers: vec!["ben".to_owned()],
             set_at_ms: saved_ms,
+            more_json: String::new(),
         }];
     }
 

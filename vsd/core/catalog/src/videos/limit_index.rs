@@ -4,10 +4,7 @@
 //! Invariant: it finds every video that such an account sees. It may find more, so the caller still asks
 //! `Visibility` about each.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    iter::once,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::id::PrincipalId;
 use vs_library::folder::FolderPath;
@@ -56,9 +53,7 @@ impl LimitIndex {
             .iter()
             .flat_map(|folder| self.within(folder))
             .map(|(_, videos)| videos);
-        let groups = account.groups.iter().map(|group| PrincipalId::from(*group));
-        let principals = once(account.id.into()).chain(groups);
-        let by_name = principals.filter_map(|id| self.0.get(&Heading::Principal(id)));
+        let by_name = account.principals().filter_map(|id| self.0.get(&Heading::Principal(id)));
 
         let sets: Vec<_> = in_folders.chain(by_name).collect();
         if sets.iter().map(|videos| videos.len()).sum::<usize>() > at_most {

@@ -80,11 +80,14 @@ async fn all_assets<S: NodeHost>(
 ) -> Result<BTreeSet<AssetId>, TableError> {
     let mut assets = BTreeSet::new();
     loop {
-        let page = asset_page(host, state, assets.last().copied()).await?;
+        let page = state.view().asset_ids(assets.last().copied(), PAGE_ITEMS_MAX)?;
         if page.is_empty() {
             return Ok(assets);
         }
-        assets.extend(page.iter().map(|asset| asset.id));
+        if page.len() == PAGE_ITEMS_MAX as usize {
+            host.sleep(PAGE_PAUSE).await;
+        }
+        assets.extend(page);
     }
 }
 

@@ -4,10 +4,10 @@
 //! name. Subtitles and posters that a user has added are never replaced: nothing else has them.
 
 use vs_core::{
-    manifest::{LEFT_OUT, Track, TrackKind},
+    manifest::{Track, TrackKind},
     media::{index::FragmentStart, rendition::Rendition},
 };
-use vsd_core_state::meta::table::{AssetRecord, SourceInfo};
+use vsd_core_state::meta::table::{AssetRecord, SourceInfo, SourceStream};
 
 use super::ladder::missing_renditions;
 use crate::{
@@ -77,9 +77,8 @@ impl Revision<'_> {
     fn has_failed_before(&self, planned: &TrackPlan) -> bool {
         let stream =
             self.asset.source.as_ref().and_then(|source| source.streams.get(planned.stream));
-        let note = stream.and_then(|stream| stream.note.as_deref());
-        planned.track.kind == TrackKind::Audio
-            && note.is_some_and(|note| note.starts_with(LEFT_OUT))
+
+        planned.track.kind == TrackKind::Audio && stream.is_some_and(SourceStream::is_left_out)
     }
 
     /// Why the result of making all tracks is worse than what the video has, if it is.

@@ -3,7 +3,7 @@
 //! An asset does not store that. It follows from the names of the tracks, which count the streams of
 //! each kind that `track_plan` has accepted.
 
-use vs_core::manifest::{LEFT_OUT, Track, TrackKind};
+use vs_core::manifest::{Track, TrackKind};
 use vsd_core_state::meta::table::SourceStream;
 
 use super::track_plan::{CHANNELS_MAX, POSTER_NOTE, SUBTITLES_TEXT};
@@ -18,7 +18,7 @@ pub fn tracks_of_streams<'a>(
 
     let track_of = |(at, stream): (usize, &SourceStream)| {
         // A stream that has failed later keeps its number.
-        let letter = letters[at].filter(|_| !is_left_out(stream))?;
+        let letter = letters[at].filter(|_| !stream.is_left_out())?;
         let number = letters[..at].iter().filter(|earlier| **earlier == Some(letter)).count();
         let name = format!("{letter}{number}");
         let track = tracks.iter().find(|it| it.name == name && it.kind != TrackKind::Hidden)?;
@@ -39,15 +39,11 @@ fn track_letter(stream: &SourceStream) -> Option<char> {
         && stream.sample_rate > 0;
 
     match TrackKind::from_name(&stream.kind)? {
-        TrackKind::Video if !is_poster && !is_left_out(stream) => Some('v'),
+        TrackKind::Video if !is_poster && !stream.is_left_out() => Some('v'),
         TrackKind::Audio if is_known_audio => Some('a'),
         TrackKind::Subtitle if SUBTITLES_TEXT.contains(&stream.codec.as_str()) => Some('s'),
         _ => None,
     }
-}
-
-fn is_left_out(stream: &SourceStream) -> bool {
-    stream.note.as_ref().is_some_and(|note| note.starts_with(LEFT_OUT))
 }
 
 #[cfg(test)]

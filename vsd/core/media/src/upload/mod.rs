@@ -7,6 +7,7 @@
 pub(crate) mod audio_mix;
 pub(crate) mod convert;
 mod cutter;
+pub mod unplayable;
 
 pub mod ffmpeg_args;
 pub mod file_streams;

@@ -53,6 +53,7 @@ use super::{
     stored_part::StoredPart,
     track_plan::MediaPlan,
     truncation::check_end,
+    unplayable::UnplayableCause,
     upload_host::UploadHost,
     writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
 };
@@ -65,8 +66,6 @@ const PROBE_KILLS_MAX: u32 = 6;
 /// spool for as long as its tracks keep failing. The job that shrinks derives it later.
 const DERIVING_FAILURES_MAX: u32 = 3;
 const REASON_CHARS_MAX: usize = 1_000;
-/// The reason begins with this if there was only room for the original.
-pub const NO_SPACE_PREFIX: &str = "no room for its tracks";
 
 /// Why this node stops processing an upload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -680,7 +679,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let reason = text_of(&failure);
         match self.reject(failure).await {
             Err(AttemptError::NotOurs) => {
-                self.commit(Vec::new(), None, Some(format!("{NO_SPACE_PREFIX}: {reason}"))).await
+                self.commit(Vec::new(), None, Some(UnplayableCause::NoSpace.reason(&reason))).await
             }
             ended => ended,
         }

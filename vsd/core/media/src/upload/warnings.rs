@@ -2,7 +2,7 @@
 
 use vs_core::{
     layout::Layout,
-    manifest::{LEFT_OUT, TrackKind},
+    manifest::TrackKind,
     media::{language::LanguageTag, picture::dolby_vision_5_level},
     text::counted,
 };
@@ -41,7 +41,7 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
 }
 
 fn stream_warning(
-    (at, SourceStream { kind, codec, note, .. }): (usize, &SourceStream),
+    (at, stream @ SourceStream { kind, codec, note, .. }): (usize, &SourceStream),
 ) -> Option<String> {
     let is_played = match TrackKind::from_name(kind)? {
         TrackKind::Video => !IMAGE_CODECS.contains(&codec.as_str()),
@@ -50,8 +50,9 @@ fn stream_warning(
     };
     match note.as_deref()? {
         DAMAGED => Some(DAMAGED.to_owned()),
-        note => (is_played && note.starts_with(LEFT_OUT))
-            .then(|| format!("{kind} stream {at} is {note}")),
+        note => {
+            (is_played && stream.is_left_out()).then(|| format!("{kind} stream {at} is {note}"))
+        }
     }
 }
 

@@ -12,7 +12,7 @@ use crate::meta::{
 };
 
 /// Compares who sees videos before and after a change, and sums up who is new.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Widening {
     rules_before: FolderRules,
     rules_after: FolderRules,
@@ -27,7 +27,7 @@ pub struct Widening {
 }
 
 /// All of a move that decides which accounts gain or lose the video.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Move {
     from: FolderPath,
     to: FolderPath,
@@ -41,7 +41,7 @@ struct Effect {
     is_narrower: bool,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct FolderLink {
     hash: Hash,
     before: Visibility,

@@ -70,6 +70,20 @@ pub(crate) fn page<F: TableDef>(
     range::<F>(tables, &from, &prefix_end(prefix), limit)
 }
 
+/// Lists up to `limit` ids of a table from the first one after `after`, without decoding their records.
+pub(crate) fn ids<F: TableDef>(
+    tables: &dyn KvStore,
+    after: Option<&F::Id>,
+    limit: usize,
+) -> Result<Vec<F::Id>, TableError> {
+    let from = after.map_or_else(|| vec![F::TAG], |id| [key::<F>(id), vec![0]].concat());
+    tables
+        .scan(&from, &prefix_end(&[F::TAG]), limit)?
+        .iter()
+        .map(|(key, _)| id_of::<F>(key))
+        .collect()
+}
+
 /// Up to `limit` records with `from <= key < to`.
 pub(crate) fn range<F: TableDef>(
     tables: &dyn KvStore,

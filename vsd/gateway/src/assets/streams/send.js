@@ -17,9 +17,6 @@ const QUICK_START = 'x-google-start-bitrate=1500;';
 const NEEDS_HTTPS =
   'Browsers allow camera and screen only over HTTPS, or on the machine that runs the library. ' +
   'Open this page by its https:// address, or send from OBS.';
-/** What was sent before a break is recorded within this time. */
-const LAST_PICTURES_MS = 30_000;
-
 const NEEDS_H264 =
   'This browser cannot send H.264. In Firefox, turn on the plug-in OpenH264 under about:addons. ' +
   'Otherwise use another browser, or send from OBS.';
@@ -34,8 +31,6 @@ let onAir = null;
 let senders = {};
 /** What went wrong last, until it works again. */
 let problem = '';
-/** @type {{length_ms: number, calledAt: number} | null} The break for which this page has just stopped sending. */
-let lastBreak = null;
 
 /**
  * Returns the new picture, if there is one.
@@ -179,23 +174,6 @@ async function takeBreak() {
   if (!(await control('break', { length_ms })) || !onAir) return;
 
   stop();
-  lastBreak = { length_ms, calledAt: performance.now() };
-}
-
-/**
- * The first pictures of a connection end a break. If this page has only just begun to send, they may be recorded after
- * its own break, which is then called once more.
- *
- * @param {StreamStatus} stream
- */
-async function keepBreak({ state, on_break }) {
-  if (lastBreak && (onAir || performance.now() - lastBreak.calledAt > LAST_PICTURES_MS))
-    lastBreak = null;
-  if (!lastBreak || on_break || state !== 'live') return;
-
-  const { length_ms } = lastBreak;
-  lastBreak = null;
-  await control('break', { length_ms });
 }
 
 async function keepReporting() {
@@ -210,7 +188,6 @@ async function keepReporting() {
       onAir = null;
       location.assign(`/watch/${id}`);
     }
-    if (stream) await keepBreak(stream);
 
     need('#breaks', HTMLElement).hidden = stream?.state !== 'live' || !!stream.on_break;
     need('#resume', HTMLElement).hidden = !stream?.on_break || stream.reconnecting;

@@ -35,8 +35,9 @@ async function choose(chosen) {
   offer([], []);
   if (chosen.length > FILES_MAX) {
     summary.textContent = `Choose at most ${FILES_MAX} files at a time.`;
+    return;
   }
-  if (chosen.length > FILES_MAX || chosen.length === 0) return;
+  if (chosen.length === 0) return;
 
   summary.textContent = 'Looking for videos…';
   while (latestChoice === chosen) {

@@ -8,7 +8,6 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_wire::{TokenKind, TokenStatus, v1};
-use vsd_access::tokens;
 use vsd_base::{call::Call, http::problem::Reply};
 
 use crate::{
@@ -28,7 +27,7 @@ pub(crate) struct EndedApp {
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let address = gateway.access.web_address.for_apps(call.host.as_ref().map(|used| used.host()));
-    let mut apps = tokens::list(&gateway.node.meta, &call.caller).await?;
+    let mut apps = gateway.access.list_tokens(&call.caller).await?;
     apps.retain(|token| token.kind() == TokenKind::App && token.status() == TokenStatus::Valid);
 
     let config = &gateway.operations.config;
@@ -90,6 +89,6 @@ pub(crate) async fn log_out(
     Fields(EndedApp { id }): Fields<EndedApp, SMALL_FORM>,
 ) -> Reply {
     let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: None };
-    tokens::revoke(&gateway.node.meta, &call, &request).await?;
+    gateway.access.revoke_token(&call, &request).await?;
     Ok(Redirect::to("/apps").into_response())
 }

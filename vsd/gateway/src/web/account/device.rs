@@ -13,7 +13,6 @@ use serde::Deserialize;
 use vs_core::error::Failure;
 use vs_wire::v1;
 use vsd_access::{
-    accounts,
     cookie::Cookie,
     device_login::{
         code::Code,
@@ -185,7 +184,7 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
         return Ok(html! { p { "It will be logged in as " b { (own) } "." } });
     }
 
-    let all = accounts::list(&gateway.node.meta).await?;
+    let all = gateway.access.list_accounts().await?;
     Ok(html! {
         label {
             "Log it in as"

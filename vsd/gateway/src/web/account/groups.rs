@@ -9,10 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::text::counted;
 use vs_wire::v1;
-use vsd_access::{
-    accounts,
-    groups::{self, GroupAction, change_group},
-};
+use vsd_access::groups::GroupAction;
 use vsd_base::{
     call::Call,
     http::{
@@ -64,10 +61,10 @@ pub(crate) async fn page(
     call: Call,
     Params(Named { name }): Params<Named>,
 ) -> Reply {
-    let all = groups::list(&gateway.node.meta, &call.caller).await?;
+    let all = gateway.access.list_groups(&call.caller).await?;
     let group =
         all.iter().find(|group| group.name == name).ok_or_else(|| not_found("such group"))?;
-    let people = accounts::list(&gateway.node.meta).await?;
+    let people = gateway.access.list_accounts().await?;
     Ok(Frame::titled(&format!("The group {name}")).narrow(&call, group_form(group, &people)))
 }
 
@@ -98,7 +95,7 @@ pub(crate) async fn change(
     };
 
     let request = v1::GroupRequest { name, members, ..Default::default() };
-    change_group(&gateway.node.meta, &call, action, request).await?;
+    gateway.access.change_group(&call, action, request).await?;
     Ok(Redirect::to(PAGE).into_response())
 }
 

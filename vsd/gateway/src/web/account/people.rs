@@ -14,10 +14,7 @@ use vs_core::{
     unit::{human_bytes, parse_bytes},
 };
 use vs_wire::v1::{self, create_token_request::Grant};
-use vsd_access::{
-    accounts::{self, AccountAction},
-    service::NewToken,
-};
+use vsd_access::{accounts::AccountAction, issue::NewToken};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
@@ -125,8 +122,8 @@ async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure>
         return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
     }
     let meta = &gateway.node.meta;
-    let groups = vsd_access::groups::list(meta, &call.caller).await?;
-    Ok(Household { people: accounts::list(meta).await?, groups })
+    let groups = gateway.access.list_groups(&call.caller).await?;
+    Ok(Household { people: gateway.access.list_accounts().await?, groups })
 }
 
 async fn apply(

@@ -5,7 +5,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::error::Failure;
 use vs_wire::v1;
-use vsd_access::{accounts, groups};
 use vsd_base::call::Call;
 use vsd_core_state::meta::table::groups::GROUP_PREFIX;
 
@@ -43,8 +42,8 @@ pub(super) async fn audience_fields(
         return Ok(Markup::default());
     }
 
-    let accounts = accounts::list(&gateway.node.meta).await?;
-    let groups = groups::list(&gateway.node.meta, &call.caller).await?;
+    let accounts = gateway.access.list_accounts().await?;
+    let groups = gateway.access.list_groups(&call.caller).await?;
     let choice = |value: &String, label: Markup| {
         html! {
             label.row {

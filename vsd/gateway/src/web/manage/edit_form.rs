@@ -293,7 +293,7 @@ fn detail_fields(form: &VideoForm) -> Markup {
         label { "Directors, one on each line" textarea name="directors" rows="2" { (form.directors) } }
         label { "Cast, as Name or Name=Role on each line" textarea name="cast" rows="3" { (form.cast) } }
         .columns {
-            label { "Rating" input type="number" name="rating" min="0" max="10" step="0.1" value=(form.rating); }
+            label { "Rating, from 0 to 10" input type="number" name="rating" min="0" max="10" step="0.1" value=(form.rating); }
             label { "Age rating" input name="age_rating" value=(form.age_rating); }
         }
     }

@@ -20,7 +20,7 @@ use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::{service::NewToken, tokens};
+use vsd_access::issue::NewToken;
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
@@ -375,7 +375,7 @@ fn notes_on_embedding(link: &v1::TokenInfo) -> Vec<String> {
 }
 
 pub(crate) async fn list(State(gateway): Shared, call: Call) -> Reply {
-    let mut links = tokens::list(&gateway.node.meta, &call.caller).await?;
+    let mut links = gateway.access.list_tokens(&call.caller).await?;
     links.retain(|link| link.kind() == TokenKind::Link);
     links.retain(|link| matches!(link.status(), TokenStatus::Valid | TokenStatus::Suspended));
 
@@ -436,6 +436,6 @@ pub(crate) async fn end(
     }
 
     let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: None };
-    tokens::revoke(&gateway.node.meta, &call, &request).await?;
+    gateway.access.revoke_token(&call, &request).await?;
     Ok(Redirect::to("/links").into_response())
 }

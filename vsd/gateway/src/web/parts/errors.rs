@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
-use vs_client::{connect::failover::says_maybe_made, span::Span};
+use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::{
     call::Call,
@@ -85,7 +85,7 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
     use ErrorCode::{Conflict, Denied, Invalid, Limited, MediaRejected, NoSpace, Unauthenticated};
 
     let (what, advice) = in_general(failure.code);
-    if failure.code == ErrorCode::Timeout || says_maybe_made(failure) {
+    if failure.code == ErrorCode::Timeout || failure.may_have_applied {
         let warning = "if you were changing something, look first whether it was saved";
         return (what.to_owned(), vec![advice.to_owned(), warning.to_owned()]);
     }
@@ -136,7 +136,6 @@ pub(crate) fn for_people(sentence: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use vs_client::connect::failover::MAYBE_MADE;
 
     use super::*;
 
@@ -147,7 +146,7 @@ mod tests {
         let refusal = Failure::new(ErrorCode::NoQuorum, "no quorum");
 
         assert!(!warns(&refusal));
-        assert!(warns(&refusal.because(MAYBE_MADE)));
+        assert!(warns(&refusal.maybe_made()));
         assert!(warns(&Failure::new(ErrorCode::Timeout, "no answer")));
     }
 }

@@ -71,7 +71,10 @@ impl ApplyContext<'_, '_> {
         stream.hashes = hashes;
         stream.last_active = self.now;
         stream.trouble = None;
-        stream.called_break.take_if(|called| slice.take.is_some() || called.until <= self.now);
+        stream.called_break.take_if(|called| {
+            let is_back = slice.take.is_some() && called.outlasts != Some(slice.ballot);
+            is_back || called.until <= self.now
+        });
         self.txn.put::<Streams>(&video, &stream);
         Ok(())
     }

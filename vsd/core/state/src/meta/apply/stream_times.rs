@@ -1,6 +1,6 @@
 //! The start of a stream, its breaks, and the most viewers that it has had.
 
-use vs_core::id::VideoId;
+use vs_core::{feature::Feature, id::VideoId};
 
 use super::context::{ApplyContext, ApplyError, reject};
 use crate::meta::table::{
@@ -42,7 +42,11 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::BreakOutOfRange);
         }
 
+        // Frames that were sent before the break may be recorded after it, and must not end it.
+        let awaits_take = stream.running_take().is_none()
+            && self.view().upgrade()?.supports(Feature::LastingBreaks);
         stream.called_break = Some(Break {
+            outlasts: stream.ballot().filter(|_| awaits_take),
             until: self.now.plus_ms(length_ms.unwrap_or(OPEN_BREAK_MS)),
             ends_ms: length_ms.map(|ms| self.wall_ms.saturating_add(ms)),
         });

@@ -196,8 +196,13 @@ impl AccountRecord {
     /// The entry of these viewers that stands for this account: itself, or else one of its groups.
     #[must_use]
     pub fn named_in(&self, viewers: &Principals) -> Option<PrincipalId> {
-        let groups = self.groups.iter().map(|group| PrincipalId::from(*group));
-        std::iter::once(self.id.into()).chain(groups).find(|own| viewers.contains(own))
+        self.principals().find(|own| viewers.contains(own))
+    }
+
+    /// Lists the account itself, and then its groups.
+    pub fn principals(&self) -> impl Iterator<Item = PrincipalId> {
+        std::iter::once(self.id.into())
+            .chain(self.groups.iter().map(|group| PrincipalId::from(*group)))
     }
 
     /// Whether the account has no limit, or one that includes this folder.

@@ -17,7 +17,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version},
     layout::Scheme,
-    manifest::{ManifestHead, ObjectId, Track, TrackKind},
+    manifest::{LEFT_OUT, ManifestHead, ObjectId, Track, TrackKind},
     media::{details::Chapter, rendition::Rendition},
 };
 
@@ -31,8 +31,8 @@ use super::{
     uploads::{Redundancy, TrackOptions, UploadRecord},
 };
 use crate::meta::{
-    table_def::{TableDef, load},
-    view::{Read, View},
+    table_def::{TableDef, ids, load},
+    view::{Read, View, clamped},
 };
 
 /// Most streams of a source that are stored.
@@ -148,6 +148,14 @@ pub struct SourceStream {
     /// Why the stream did not become a track, or how it was changed.
     #[serde(default)]
     pub note: Option<String>,
+}
+
+impl SourceStream {
+    /// Whether the stream has become no track. The stored form of this is the beginning of its note.
+    #[must_use]
+    pub fn is_left_out(&self) -> bool {
+        self.note.as_ref().is_some_and(|note| note.starts_with(LEFT_OUT))
+    }
 }
 
 /// The stored content of an upload: its tracks, its redundancy and its placement.
@@ -610,6 +618,10 @@ impl View<'_> {
         let tier = asset.tier().map(|id| self.tier(id)).transpose()?.flatten();
         let is_tier_away = tier.is_some_and(|tier| !tier.is_readable());
         Ok(is_tier_away || asset.is_unreadable || asset.objects.failed_read.is_some())
+    }
+
+    pub fn asset_ids(&self, after: Option<AssetId>, limit: u32) -> Read<Vec<AssetId>> {
+        ids::<Assets>(self.tables, after.as_ref(), clamped(limit))
     }
 }
 

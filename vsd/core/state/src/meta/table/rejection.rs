@@ -527,7 +527,7 @@ impl Rejection {
     /// Converts the reason to plain text, for a node that may not know the reason's code.
     #[must_use]
     pub fn into_text(self) -> Self {
-        let Failure { code, what, why, hint } = self.into();
+        let Failure { code, what, why, hint, .. } = self.into();
         Self { code, reason: Reason::Text(what), why, hint }
     }
 }
@@ -544,7 +544,7 @@ impl From<Rejection> for Failure {
             why.push(cause);
             hint = Some(command);
         }
-        Self { code, what: reason.to_string(), why, hint }
+        Self { code, what: reason.to_string(), why, hint, may_have_applied: false }
     }
 }
 

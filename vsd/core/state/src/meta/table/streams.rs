@@ -98,6 +98,9 @@ pub struct Break {
     pub until: ClusterTime,
     /// The wall time at which the break ends, if the owner has given a duration.
     pub ends_ms: Option<u64>,
+    /// The publisher that was connected when the break was called, if none of its slices was recorded yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outlasts: Option<Ballot>,
 }
 
 impl StreamRecord {

@@ -330,6 +330,26 @@ fn a_break_outlasts_the_last_slices_of_its_publisher_and_ends_with_a_new_take() 
 }
 
 #[test]
+fn a_break_outlasts_the_first_slice_of_a_connected_publisher() {
+    let (mut meta, first) = TestMeta::with_publisher();
+    let commands = [
+        append(first, 0),
+        append(first, 1),
+        publish(2, Some(first)),
+        StreamCommand::Break { length_ms: None },
+    ];
+    assert_eq!(commands.map(|it| meta.refusal_of(it)), [None; 4]);
+
+    let second = meta.stream().ballot().expect("it has a publisher");
+    let StreamCommand::Append(mut slice) = append(second, 2) else {
+        unreachable!("it is that command")
+    };
+    slice.take = Some(Take { first_segment: 2, first_sequence: 2, ..take(second) });
+    assert_eq!(meta.refusal_of(StreamCommand::Append(slice)), None);
+    assert!(meta.stream().called_break.is_some());
+}
+
+#[test]
 fn the_peak_never_falls_and_stays_with_the_video() {
     let (mut meta, _) = TestMeta::with_publisher();
     assert_eq!(
