@@ -229,7 +229,7 @@ scenario('the timeline has only clips, which follow each other by a swipe, a key
 
   await page.goto(`${node.url}/browse/timeline`);
   const shapes = await page.locator('.poster').evaluateAll((all) => all.map((it) => it.clientWidth > it.clientHeight));
-  assert.deepEqual(shapes, [false, true, true]);
+  assert.deepEqual(shapes, [false, false, false], 'a phone crops all tiles alike');
 
   await press(page, /^2024-05-02 pond/);
   await swipe(page, [300, 100]);

@@ -16,7 +16,7 @@ use vsctl_terminal::{
 use crate::{
     commands::{
         about,
-        access::{audit, group, login, share, token, user, whoami},
+        access::{audit, group, login, phone, share, token, user, whoami},
         backup, chunk, clip, cluster, config, context, disk, doctor, download,
         events::{notify, sink, stream},
         folder, import, job, launch, layout, live, logs, ls, maintenance, node, playlist,
@@ -126,6 +126,8 @@ pub(crate) enum Commands {
     User(user::UserCommand),
     #[command(subcommand)]
     Group(group::GroupCommand),
+    #[command(subcommand)]
+    Phone(phone::PhoneCommand),
     #[command(subcommand)]
     Token(token::TokenCommand),
     #[command(subcommand)]
@@ -288,6 +290,7 @@ impl Commands {
             Self::Whoami(whoami::WhoamiArgs {}) => whoami::run(app).await,
             Self::Share(args) => share::run(args, app).await,
             Self::User(command) => user::run(command, app).await,
+            Self::Phone(command) => phone::run(command, app).await,
             Self::Group(command) => group::run(command, app).await,
             Self::Token(command) => token::run(command, app).await,
             Self::Audit(command) => audit::run(command, app).await,

@@ -22,7 +22,7 @@ const GROUPS: [Group; 5] = [
     Group {
         heading: "Accounts",
         common: "login user share",
-        others: "whoami logout group token audit",
+        others: "whoami logout group phone token audit",
     },
     Group {
         heading: "Cluster",

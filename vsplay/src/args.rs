@@ -81,7 +81,7 @@ pub(crate) struct Args {
     /// End position
     #[arg(long, value_name = "TIME", value_parser = parse_position)]
     end: Option<Duration>,
-    /// From 0.25 to 4
+    /// From 0.125 to 4
     #[arg(long, value_name = "X", default_value = "1", value_parser = speed)]
     speed: f64,
     /// Go on where the video was left, also with --headless

@@ -15,7 +15,7 @@ use vs_core::{
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
 };
-use vs_library::{folder::FolderPath, naming::VideoKind};
+use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind};
 use vs_wire::v1::{self, VideoStatus};
 
 use super::{
@@ -371,15 +371,6 @@ fn parse_time(value: &str) -> Result<Timestamp, String> {
     })
 }
 
-/// Parses a recording date, given as a time or a UTC day, into milliseconds since 1970.
-pub fn parse_time_ms(text: &str) -> Result<u64, Failure> {
-    let time = parse_time(text).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
-    u64::try_from(time.0.as_millisecond()).ok().filter(|ms| *ms > 0).ok_or_else(|| {
-        Failure::new(ErrorCode::Invalid, "a date of recording must be later than 1970-01-01")
-            .hint("set the year of an older video instead")
-    })
-}
-
 fn invalid(part: &str, why: &str) -> Failure {
     Failure::new(ErrorCode::Invalid, format!("`{part}` is not a filter"))
         .because(why)
@@ -412,6 +403,11 @@ impl Sort {
 
     /// Sorts the videos.
     pub fn apply(&self, videos: &mut [v1::Video]) {
+        // The chapters of one recording have the same time.
+        if self.key == "recorded_at" {
+            videos.sort_by_cached_key(|video| NaturalKey::of(&sort_name(&video.title)));
+        }
+
         if self.descending {
             videos.sort_by_cached_key(|video| Reverse(self.rank(video)));
         } else {
@@ -424,7 +420,7 @@ impl Sort {
             _ if self.key == "tags" => Rank::Text(fold(&tags_text(video))),
             Cell::Number(number) => Rank::Number(number?),
             Cell::Text(text) if ["title", "series", "folder"].contains(&self.key.as_str()) => {
-                Rank::Title(NaturalKey::of(text?))
+                Rank::Title(NaturalKey::of(&sort_name(text?)))
             }
             Cell::Text(text) => Rank::Text(fold(text?)),
             Cell::Time(time) => Rank::Time(time?),

@@ -5,6 +5,7 @@ pub mod access;
 pub mod cell;
 pub mod clips;
 pub mod cluster;
+pub mod dates;
 pub mod disks;
 pub mod filter;
 pub mod library;

@@ -102,6 +102,8 @@ row! {
         /// The id of the playlist's first video.
         cover_id: Option<String> = non_empty(&playlist.cover),
         changed_at: Option<Timestamp> = timestamp(playlist.changed_at_ms),
+        /// The accounts and groups that may add to it besides its owner.
+        contributors: Vec<String> = playlist.contributors.clone(),
     }
 }
 

@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Serialize;
 use vs_core::manifest::TrackKind;
-use vs_library::marks::MarkKind;
+use vs_library::{
+    dates::{date::LocalDate, period::Period},
+    marks::MarkKind,
+};
 use vs_wire::v1::{self, SessionState, VideoStatus};
 
 use super::{
@@ -57,7 +60,7 @@ keyed_row! {
         #[serde(flatten)]
         media: MediaSummary = MediaSummary::new(video),
         last_viewed_at: Option<Timestamp> = timestamp(video.viewed_at_ms),
-        recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
+        recorded_at: Option<Timestamp> = recorded_at(video),
         #[serde(flatten)]
         place: PlaceInLibrary = PlaceInLibrary::new(video),
         /// The views of today and the six days before it.
@@ -69,6 +72,8 @@ keyed_row! {
         owner: Option<String> = non_empty(&video.owner),
         #[serde(flatten)]
         liking: FavouriteStats = FavouriteStats::new(video),
+        #[serde(flatten)]
+        date: DateOfVideo = DateOfVideo::new(video),
     }
 }
 
@@ -95,9 +100,26 @@ keyed_row! {
     }
 }
 
+fn recorded_at(video: &v1::Video) -> Option<Timestamp> {
+    jiff::Timestamp::from_millisecond(video.local_date()?.utc_ms()).ok().map(Timestamp)
+}
+
 fn recorded_on(video: &v1::Video) -> Option<String> {
-    let local = timestamp(video.recorded_local_ms())?;
-    Some(local.0.strftime("%Y-%m-%d").to_string())
+    Some(Period::Day(video.local_date()?.day()).to_string())
+}
+
+keyed_row! {
+    /// How well the date of recording is known.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct DateOfVideo(video: &v1::Video) {
+        /// As much as is known, such as `1987-06` or `2023-04-10T09:00:00+09:00`.
+        recorded_date: Option<String> = video.local_date().map(|date| date.to_string()),
+        /// `year`, `month`, `day` or `time`.
+        recorded_precision: Option<String> = video.local_date().map(|date| date.precision.name().to_owned()),
+        /// `set`, `takeout`, `tag`, `frames`, `name`, `folder` or `file_time`.
+        recorded_source: Option<String> = video.recorded.map(|date| date.as_local().source.name().to_owned()),
+        recorded_guess: bool = video.local_date().is_some_and(LocalDate::is_guess),
+    }
 }
 
 keyed_row! {
@@ -221,7 +243,7 @@ row! {
         viewers: Option<Vec<String>> = video.private.then(|| video.viewers.clone()),
         /// Tracks that are stored only because a derived original is rebuilt from them.
         hidden_tracks: Vec<TrackRow> = detail.hidden.iter().map(TrackRow::new).collect(),
-        recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
+        recorded_at: Option<Timestamp> = recorded_at(&video),
         chapters: Vec<ChapterRow> = detail.chapters.iter().map(ChapterRow::new).collect(),
         /// What is damaged, or is in the original only.
         warnings: Vec<String> = detail.warnings.clone(),
@@ -244,6 +266,8 @@ row! {
         /// Whether it is in the caller's Watch later.
         watch_later: bool = detail.is_for_later,
         marks: Vec<MarkRow> = detail.marks.iter().map(MarkRow::new).collect(),
+        #[serde(flatten)]
+        date: DateOfVideo = DateOfVideo::new(&video),
     }
 }
 

@@ -96,7 +96,10 @@ impl Field {
             Self::Season => facts.season = None,
             Self::Episode => facts.episode = None,
             Self::Year => facts.year = None,
-            Self::RecordedAt => facts.recorded_ms = None,
+            Self::RecordedAt => {
+                facts.recorded_ms = None;
+                facts.date = None;
+            }
             Self::Genres => about.genres.clear(),
             Self::Directors => about.directors.clear(),
             Self::Cast => about.cast.clear(),
@@ -118,7 +121,7 @@ impl Field {
             Self::Season => facts.season.is_some(),
             Self::Episode => facts.episode.is_some(),
             Self::Year => facts.year.is_some(),
-            Self::RecordedAt => facts.recorded_ms.is_some(),
+            Self::RecordedAt => facts.recorded_ms.is_some() || facts.date.is_some(),
             Self::Genres => about.is_some_and(|about| !about.genres.is_empty()),
             Self::Directors => about.is_some_and(|about| !about.directors.is_empty()),
             Self::Cast => about.is_some_and(|about| !about.cast.is_empty()),

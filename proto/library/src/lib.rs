@@ -3,6 +3,8 @@
 
 pub mod about;
 pub mod artwork;
+pub mod camera_names;
+pub mod dates;
 pub mod field;
 pub mod file_names;
 pub mod files;

@@ -8,6 +8,7 @@ use vs_core::error::{ErrorCode, Failure};
 
 use crate::{
     about::{About, Actor},
+    dates::date::RecordedDate,
     field::Field,
     naming::{VideoFacts, VideoKind},
 };
@@ -23,7 +24,7 @@ pub struct VideoPatch {
     pub season: Option<u32>,
     pub episode: Option<u32>,
     pub year: Option<u32>,
-    pub recorded_ms: Option<u64>,
+    pub recorded: Option<RecordedDate>,
     /// A list that is not empty replaces the stored one.
     pub genres: Vec<String>,
     pub directors: Vec<String>,
@@ -48,7 +49,7 @@ impl VideoPatch {
             season,
             episode,
             year,
-            recorded_ms,
+            recorded,
             genres,
             directors,
             cast,
@@ -73,6 +74,8 @@ impl VideoPatch {
             clear.iter().for_each(|field| field.clear(&mut kept));
             Box::new(changes.or(*kept.about.unwrap_or_default()))
         });
+        // Earlier nodes, and the backups of earlier clients, keep only the unsigned form.
+        let recorded_ms = recorded.and_then(RecordedDate::as_unsigned);
         VideoFacts {
             kind,
             edition,
@@ -82,6 +85,7 @@ impl VideoPatch {
             episode,
             year,
             recorded_ms,
+            date: recorded.filter(|_| recorded_ms.is_none()),
             about,
             ..VideoFacts::default()
         }
@@ -140,7 +144,7 @@ mod tests {
             season: Some(1),
             episode: Some(2),
             year: Some(1995),
-            recorded_ms: Some(3),
+            recorded: Some(RecordedDate::of_unsigned(3, None, crate::dates::date::DateSource::Set)),
             genres: vec!["Crime".to_owned()],
             directors: vec!["Ana".to_owned()],
             cast: vec![Actor::parse("Ben=Driver")],

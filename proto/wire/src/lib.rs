@@ -21,6 +21,7 @@ pub mod v1 {
 }
 
 mod convert;
+mod dates;
 mod library;
 mod live;
 mod session;

@@ -3,6 +3,7 @@
 use vs_core::{error::Failure, text::counted};
 use vs_library::{
     about::{About, Actor},
+    dates::date::{DateSource, RecordedDate},
     field::Field,
     folder::{FOLDER_TAG, FolderPath},
     marks::{Mark, MarkKind, Skips},
@@ -27,17 +28,6 @@ impl v1::Video {
             Some(_) => self.kind().into(),
             None if self.series.is_empty() => VideoKind::Clip,
             None => VideoKind::Episode,
-        }
-    }
-
-    /// What the clocks showed where it was recorded, as if that were UTC. 0 if unknown.
-    #[must_use]
-    pub fn recorded_local_ms(&self) -> u64 {
-        let offset_ms = i64::from(self.recorded_offset_minutes) * 60_000;
-        if self.recorded_at_ms == 0 {
-            0
-        } else {
-            self.recorded_at_ms.saturating_add_signed(offset_ms)
         }
     }
 
@@ -121,28 +111,35 @@ impl v1::BrowseResponse {
     pub fn videos(&self) -> impl Iterator<Item = &v1::Video> {
         self.items().filter_map(|item| match item {
             Item::Video(video) => Some(video),
-            Item::Folder(_) | Item::Series(_) | Item::Playlist(_) => None,
+            _ => None,
         })
     }
 
     pub fn folders(&self) -> impl Iterator<Item = &v1::Folder> {
         self.items().filter_map(|item| match item {
             Item::Folder(folder) => Some(folder),
-            Item::Video(_) | Item::Series(_) | Item::Playlist(_) => None,
+            _ => None,
         })
     }
 
     pub fn all_series(&self) -> impl Iterator<Item = &v1::Series> {
         self.items().filter_map(|item| match item {
             Item::Series(series) => Some(series),
-            Item::Video(_) | Item::Folder(_) | Item::Playlist(_) => None,
+            _ => None,
         })
     }
 
     pub fn playlists(&self) -> impl Iterator<Item = &v1::Playlist> {
         self.items().filter_map(|item| match item {
             Item::Playlist(playlist) => Some(playlist),
-            Item::Video(_) | Item::Folder(_) | Item::Series(_) => None,
+            _ => None,
+        })
+    }
+
+    pub fn groups(&self) -> impl Iterator<Item = &v1::ClipGroup> {
+        self.items().filter_map(|item| match item {
+            Item::Group(group) => Some(group),
+            _ => None,
         })
     }
 
@@ -174,6 +171,9 @@ impl From<v1::VideoFacts> for VideoFacts {
             replaced_ms: facts.replaced_at_ms,
             marks: facts.marks.map(|marks| marks.items.iter().map(Into::into).collect()),
             peak_viewers: facts.peak_viewers,
+            date: facts.date.map(Into::into),
+            sidecar_date: facts.sidecar_date.map(Into::into),
+            date_clues: facts.date_clues.map(Into::into),
         }
     }
 }
@@ -200,6 +200,9 @@ impl From<VideoFacts> for v1::VideoFacts {
                 .marks
                 .map(|marks| v1::Marks { items: marks.into_iter().map(Into::into).collect() }),
             peak_viewers: facts.peak_viewers,
+            date: facts.date.map(Into::into),
+            sidecar_date: facts.sidecar_date.map(Into::into),
+            date_clues: facts.date_clues.map(Into::into),
         }
     }
 }
@@ -335,7 +338,16 @@ impl v1::EditVideoRequest {
     /// If it clears an unknown field.
     pub fn patch(&self) -> Result<VideoPatch, Failure> {
         let VideoFacts {
-            kind, edition, extra_of, series, season, episode, year, recorded_ms, ..
+            kind,
+            edition,
+            extra_of,
+            series,
+            season,
+            episode,
+            year,
+            recorded_ms,
+            date,
+            ..
         } = self.facts.clone().filter(|_| self.is_new_edit).unwrap_or_default().into();
         let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
             self.about.clone().unwrap_or_default().into();
@@ -348,7 +360,9 @@ impl v1::EditVideoRequest {
             season,
             episode,
             year,
-            recorded_ms,
+            recorded: recorded_ms
+                .map(|ms| RecordedDate::of_unsigned(ms, None, DateSource::Set))
+                .or(date),
             genres,
             directors,
             cast,

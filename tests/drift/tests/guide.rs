@@ -445,6 +445,8 @@ test_pages! {
     other_players: "man/guide/use/other-players.md",
     player: "man/guide/use/player.md",
     playlists: "man/guide/use/playlists.md",
+    phones: "man/guide/use/phones.md",
+    dates: "man/guide/use/dates.md",
     privacy_and_parental_controls: "man/guide/use/privacy-and-parental-controls.md",
     search: "man/guide/use/search.md",
     share_links: "man/guide/use/share-links.md",

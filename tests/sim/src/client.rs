@@ -281,6 +281,7 @@ impl Client {
             file_modified_ms: None,
             tus_metadata: String::new(),
             repairs: None,
+            keeps_unplayable: false,
             access: Default::default(),
         };
 

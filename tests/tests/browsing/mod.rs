@@ -5,6 +5,7 @@ mod family;
 mod folder_access;
 mod folders;
 pub(crate) mod household;
+mod phones;
 mod playlists;
 mod surfaces;
 mod terminal;

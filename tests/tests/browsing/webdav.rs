@@ -15,7 +15,7 @@ use super::household::{SUBTITLES, upload, write, write_video};
 const ODD_NAME: &str = "Été & <co> 100%/a #1.mp4";
 
 /// Runs rclone with the library as `:webdav:`.
-fn rclone(library: &Library, user: &Tools, password: &str, args: &str) -> Output {
+pub(super) fn rclone(library: &Library, user: &Tools, password: &str, args: &str) -> Output {
     let url = format!("http://{}/dav/", library.tunnel.addr());
     user.shell(&format!(
         "rclone --retries 1 --low-level-retries 1 --webdav-url {url} --webdav-user ben \
@@ -60,7 +60,7 @@ fn clients_read_the_tree_that_their_account_sees() {
     let mut cadaver = ben.shell_command(&format!("cadaver http://{addr}/dav/"));
     let session =
         program::run_with(&mut cadaver, b"cd Films\nls\ncat Tide.de.vtt\nrm Tide.mp4\n").out();
-    for expected in ["Tide-poster.jpg", "Guten Abend", "405"] {
+    for expected in ["Tide-poster.jpg", "Guten Abend", "403"] {
         assert!(session.contains(expected), "{expected}: {session}");
     }
 

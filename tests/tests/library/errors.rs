@@ -131,7 +131,7 @@ fn files_that_are_no_videos_are_rejected() {
     }
 
     let text_upload = tools.vsctl(&["upload", text(&folder.join("text.mp4"))]);
-    for words in ["it is not a video, or it is damaged", "hint: if it is a video"] {
+    for words in ["it is not a video, or it is damaged", "--keep-unplayable"] {
         assert!(text_upload.err.contains(words), "{text_upload}");
     }
 

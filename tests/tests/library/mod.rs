@@ -4,6 +4,7 @@ mod batches;
 mod clips;
 mod errors;
 mod everyday_use;
+mod home_videos;
 mod import;
 mod names;
 mod video;

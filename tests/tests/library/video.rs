@@ -66,6 +66,10 @@ const LS_KEYS: &[&str] = &[
     "owner",
     "favourites",
     "favourite",
+    "recorded_date",
+    "recorded_precision",
+    "recorded_source",
+    "recorded_guess",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

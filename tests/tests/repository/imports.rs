@@ -50,11 +50,13 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "testing",
             "grpc",
+            "inbox",
             "clip",
             "thumbnails",
             "encode",
             "videos",
             "upload",
+            "saved_facts",
             "copies",
             "ffmpeg",
         ],

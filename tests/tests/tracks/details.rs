@@ -126,7 +126,7 @@ fn the_date_of_recording_is_that_of_the_container_the_name_or_the_file() {
                  -metadata com.apple.quicktime.creationdate=2012-03-04T12:00:00+0200";
     let files = [
         ("Apple.mov", format!("{apple} -metadata creation_time=2020-01-01T00:00:00Z")),
-        ("VID_20010101_000000.mp4", "-metadata creation_time=2015-06-01T10:00:00Z".to_owned()),
+        ("VID_20150101_000000.mp4", "-metadata creation_time=2015-06-01T10:00:00Z".to_owned()),
         ("VID_20240714_101502.mkv", "-metadata creation_time=1970-01-01T00:00:09Z".to_owned()),
         ("Tape.avi", "-metadata date=1999-12-31".to_owned()),
         ("Plain.mp4", String::new()),

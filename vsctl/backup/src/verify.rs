@@ -19,8 +19,8 @@ use crate::{
     medium::files::damaged_or_missing,
     report::{Outcome, Report, Status},
     tables::{
-        access::shortfall, access_file::SavedAccess, channels, folders::FolderViewers, playlists,
-        sinks, sources, table::RowHistory, watching,
+        access::shortfall, access_file::SavedAccess, channels, folders::FolderViewers, node_rows,
+        playlists, sinks, sources, table::RowHistory, watching,
     },
 };
 
@@ -47,6 +47,7 @@ pub async fn run(
         channels::read(backup).err(),
         playlists::read(backup).err(),
         sources::read(backup).err(),
+        node_rows::read(backup).err(),
     ];
     let damaged = unreadable
         .into_iter()

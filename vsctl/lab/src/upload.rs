@@ -50,6 +50,8 @@ pub(crate) async fn upload_test_video(
         encoding: None,
         options: VideoOptions {
             is_watched: false,
+            is_favourite: false,
+            keep_unplayable: false,
             title: Some(title),
             description: String::new(),
             tags: vec![tag],

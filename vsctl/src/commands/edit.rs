@@ -8,9 +8,10 @@ use vs_core::{
     feature::Feature,
     text::sanitize,
 };
-use vs_json::filter::parse_time_ms;
+use vs_json::dates::parse_date;
 use vs_library::{
     about::{Actor, parse_rating},
+    dates::date::RecordedDate,
     field::Field,
     folder::FOLDER_TAG,
     naming::{VideoFacts, VideoKind},
@@ -68,9 +69,9 @@ pub(crate) struct EditArgs {
     /// The year in which it was made
     #[arg(long)]
     pub(super) year: Option<u32>,
-    /// When it was recorded, as in 2024-07-14
-    #[arg(long, value_name = "DATE", value_parser = parse_time_ms)]
-    pub(super) recorded: Option<u64>,
+    /// When it was recorded, as in 2024-07-14 or 1987
+    #[arg(long, value_name = "DATE", value_parser = parse_date)]
+    pub(super) recorded: Option<RecordedDate>,
     /// Replace the genres; may be repeated
     #[arg(long, value_name = "NAME")]
     pub(super) genre: Vec<String>,
@@ -108,7 +109,7 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         season: args.season,
         episode: args.episode,
         year: args.year,
-        recorded_ms: args.recorded,
+        recorded: args.recorded,
         genres: args.genre,
         directors: args.director,
         cast: args.actor.iter().map(|text| Actor::parse(text)).collect(),
@@ -131,7 +132,10 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
     // An earlier release would accept a contradiction, ignore newer fields, and report success.
     patch.validate()?;
     let patched = v1::EditVideoRequest::of_patch(&patch);
-    if patched.about.is_some() || !patch.clear.is_empty() {
+    if patched.about.is_some()
+        || !patch.clear.is_empty()
+        || patch.to_facts(&VideoFacts::default()).needs_dates()
+    {
         app.require(Feature::ClearedFacts, "edits of these details").await?;
     } else if patch.to_facts(&VideoFacts::default()).needs_kinds() {
         app.require(Feature::Kinds, "kinds and editions").await?;

@@ -9,6 +9,7 @@ pub(crate) mod cluster;
 pub(crate) mod config;
 pub(crate) mod config_file;
 pub(crate) mod context;
+mod date;
 pub(crate) mod disk;
 pub(crate) mod doctor;
 pub(crate) mod download;

@@ -100,8 +100,8 @@ pub(crate) enum PlaylistCommand {
     /// Take videos out; they stay in the library
     #[command(alias = "remove", after_help = RM_AFTER_HELP)]
     Rm(VideosArgs),
-    /// Change its name, or who sees it
-    #[command(alias = "edit", mut_group("ViewersArgs", |group| group.arg("name").required(true)))]
+    /// Change its name, who sees it, or who adds to it
+    #[command(alias = "edit", mut_group("ViewersArgs", |group| group.args(["name", "contributors"]).required(true)))]
     #[command(override_usage = "vsctl playlist set <PLAYLIST> <OPTIONS>")]
     #[command(
         after_help = "Examples:\n  vsctl playlist set Algebra --name \"Algebra I\"\n  vsctl playlist set Algebra --private"
@@ -112,6 +112,9 @@ pub(crate) enum PlaylistCommand {
         /// The playlist's new name
         #[arg(long)]
         name: Option<String>,
+        /// These accounts and groups may add; '' for none
+        #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+        contributors: Option<Vec<String>>,
         #[command(flatten)]
         viewers: ViewersArgs,
     },
@@ -201,11 +204,11 @@ pub(crate) async fn run(command: PlaylistCommand, app: &App) -> anyhow::Result<E
         PlaylistCommand::Add(args) => add(args, app).await?,
         PlaylistCommand::Mv(args) => mv(args, app).await?,
         PlaylistCommand::Rm(args) => rm(args, app).await?,
-        PlaylistCommand::Set { playlist, name, viewers } => {
-            set(&playlist.playlist, name, &viewers, app).await?
+        PlaylistCommand::Set { playlist, name, contributors, viewers } => {
+            set(&playlist.playlist, name, contributors, &viewers, app).await?
         }
         PlaylistCommand::Rename { playlist, name } => {
-            set(&playlist.playlist, Some(name), &ViewersArgs::default(), app).await?
+            set(&playlist.playlist, Some(name), None, &ViewersArgs::default(), app).await?
         }
         PlaylistCommand::Delete { playlist } => delete(&playlist.playlist, app).await?,
     };
@@ -325,14 +328,28 @@ async fn rm(args: VideosArgs, app: &App) -> Result<v1::Playlist, Failure> {
 async fn set(
     playlist: &str,
     name: Option<String>,
+    contributors: Option<Vec<String>>,
     viewers: &ViewersArgs,
     app: &App,
 ) -> Result<v1::Playlist, Failure> {
+    if contributors.is_some() {
+        app.require(Feature::Albums, "contributors").await?;
+    }
+    let contributors = contributors.map(|typed| v1::Viewers {
+        names: typed
+            .iter()
+            .map(|name| name.trim().to_owned())
+            .filter(|name| !name.is_empty())
+            .collect(),
+    });
+
     let audience = viewers
         .chosen()
         .map(Audience::Viewers)
         .or(viewers.everyone.then_some(Audience::Everyone(true)));
-    let edited = change(playlist, Change::Edit(v1::EditPlaylist { name, audience }), app).await?;
+    let edited =
+        change(playlist, Change::Edit(v1::EditPlaylist { name, audience, contributors }), app)
+            .await?;
     let playlist = edited.playlist.unwrap_or_default();
 
     let what = format!("the playlist {}", sanitize(&playlist.name));

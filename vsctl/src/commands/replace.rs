@@ -156,6 +156,8 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         base_folder: video.folder(),
         facts: Default::default(),
         is_watched: false,
+        is_favourite: false,
+        keep_unplayable: false,
         restored: Default::default(),
     })
 }

@@ -12,6 +12,7 @@ use vs_core::{
     unit::{format_hms, format_position},
 };
 use vs_json::{values::non_empty, video::VideoDetailRow};
+use vs_library::dates::date::DateSource;
 use vs_wire::v1;
 use vsctl_base::text::truncation_note;
 use vsctl_terminal::{
@@ -148,11 +149,13 @@ fn render_text(video: &Value, style: &Style) -> String {
         format!("  asset       a{}  sha256 {}", number(video, "asset"), text(video, "sha256")),
     ];
 
-    if human::time_ms(video, "recorded_at").is_some() {
-        let [at, day] = ["recorded_at", "recorded_on"].map(|key| text(video, key));
-        let there =
-            if at.starts_with(&day) { String::new() } else { format!(" ({day} at that place)") };
-        lines.push(format!("  recorded    {at}{there}"));
+    if let Some(date) = video["recorded_date"].as_str() {
+        let source =
+            DateSource::ALL.into_iter().find(|source| video["recorded_source"] == source.name());
+        let guess = if video["recorded_guess"] == true { "a guess " } else { "" };
+        let origin =
+            source.map(|source| format!(", {guess}{}", source.origin())).unwrap_or_default();
+        lines.push(format!("  recorded    {date}{origin}"));
     }
     lines.extend(value_lines(
         video,
@@ -369,7 +372,8 @@ mod tests {
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
                     folder series season episode year private position_ms watched audience \
                     week_views kind edition extra_of recorded_on about about_series peak_viewers \
-                    favourites favourite watch_later marks";
+                    favourites favourite watch_later marks \
+                    recorded_date recorded_precision recorded_source recorded_guess";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

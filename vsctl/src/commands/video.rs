@@ -11,6 +11,7 @@ use vsctl_terminal::{app::App, output::human};
 
 use super::{
     access::{owner, viewers},
+    date,
     edit::{EditArgs, edit},
     ls, marks,
     names::for_each_video,
@@ -59,6 +60,7 @@ pub(crate) enum VideoCommand {
     Show(show::ShowArgs),
     Stats(stats::StatsArgs),
     Edit(Box<EditArgs>),
+    Date(date::DateArgs),
     #[command(aliases = ["delete", "remove"], after_help = VIDEO_RM_AFTER_HELP)]
     Rm(RmArgs),
     Restore(RestoreArgs),
@@ -128,6 +130,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
     match command {
         VideoCommand::Ls(args) => ls::run(args, app).await,
         VideoCommand::Show(args) => show::run(args, app).await,
+        VideoCommand::Date(args) => date::run(args, app).await,
         VideoCommand::Stats(args) => stats::run(args, app).await,
         VideoCommand::Edit(args) => edit(*args, app).await,
         VideoCommand::Rm(args) => rm(args, app).await,

@@ -119,3 +119,47 @@ fn show_outcome(entry: &Value, _: &Style) -> String {
         (outcome, count) => format!("{outcome} ×{count}"),
     }
 }
+
+row! {
+    /// A phone that uploads over WebDAV.
+    pub(crate) struct PhoneRow(phone: &v1::Phone) {
+        id: String = phone.id.clone(),
+        name: String = phone.name.clone(),
+        account: String = phone.account.clone(),
+        folder: String = phone.folder.clone(),
+        last_sent_at: Option<Timestamp> = timestamp(phone.last_sent_at_ms),
+    }
+}
+
+pub(crate) static PHONES: Schema = Schema {
+    id: "id",
+    keys: keys::<PhoneRow>,
+    columns: &[
+        Column::text("id", "ID"),
+        Column::text("name", "NAME").essential(),
+        Column::text("account", "ACCOUNT"),
+        Column::text("folder", "FOLDER").elastic(),
+        Column::time("last_sent_at", "SENT"),
+    ],
+};
+
+row! {
+    /// What to type into the app of a phone.
+    pub(crate) struct NewPhoneRow(new: &v1::NewPhone) {
+        id: Option<String> = new.phone.as_ref().map(|phone| phone.id.clone()),
+        url: String = new.url.clone(),
+        account: Option<String> = new.phone.as_ref().map(|phone| phone.account.clone()),
+        password: String = new.password.clone(),
+    }
+}
+
+pub(crate) static NEW_PHONES: Schema = Schema {
+    id: "id",
+    keys: keys::<NewPhoneRow>,
+    columns: &[
+        Column::text("id", "ID"),
+        Column::text("url", "ADDRESS"),
+        Column::text("account", "ACCOUNT"),
+        Column::text("password", "PASSWORD").essential(),
+    ],
+};

@@ -1,6 +1,9 @@
-//! Clips, and videos that have got another file.
+//! Clips, and videos that have got another file or date.
 
-use vs_json::clips::{ClipRow, ReplacementRow};
+use vs_json::{
+    clips::{ClipRow, ReplacementRow},
+    dates::ChangedDateRow,
+};
 use vsctl_terminal::output::schema::{Column, Schema, keys};
 
 pub(crate) static CLIPS: Schema = Schema {
@@ -22,5 +25,17 @@ pub(crate) static REPLACEMENTS: Schema = Schema {
         Column::text("video_id", "ID"),
         Column::text("title", "TITLE").essential().elastic(),
         Column::text("former_id", "FORMER"),
+    ],
+};
+
+pub(crate) static CHANGED_DATES: Schema = Schema {
+    id: "id",
+    keys: keys::<ChangedDateRow>,
+    columns: &[
+        Column::text("id", "ID").wide(),
+        Column::text("title", "TITLE").essential().elastic(),
+        Column::text("before", "BEFORE"),
+        Column::text("after", "AFTER").essential(),
+        Column::text("source", "SOURCE"),
     ],
 };

@@ -1,4 +1,4 @@
-//! Basic authentication (RFC 7617), for WebDAV. The password is the account's, or a token.
+//! Basic authentication (RFC 7617), for WebDAV. The password is the account's, a phone's, or a token.
 
 use std::{sync::Arc, time::Duration};
 
@@ -9,7 +9,10 @@ use vs_core::{error::Failure, hash::Hash, token::Token};
 use vsd_base::{boxed, call::Call};
 use vsd_meta::Meta;
 
-use crate::{credential::Credential, passwords::Passwords};
+use crate::{
+    credential::{Credential, phone_token_hash},
+    passwords::Passwords,
+};
 
 /// Clients send the password with every request, and checking it is slow on purpose.
 const REMEMBER: Duration = Duration::from_secs(600);
@@ -43,6 +46,11 @@ impl BasicLogins {
         let password = basic.password();
         if let Ok(token) = password.parse::<Token>() {
             return Credential::bearer(&token, meta.cluster_id()).map(Some);
+        }
+
+        let of_phone = phone_token_hash(password);
+        if meta.local().view().token(of_phone)?.is_some() {
+            return Ok(Some(Credential::Phone(of_phone)));
         }
 
         // The account may have been given the same password again, which has another hash.

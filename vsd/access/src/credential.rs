@@ -68,7 +68,9 @@ pub enum Credential {
     Link(Hash),
     /// At `gateway.jellyfin_listen`: the token of an app, or the one that an item key names.
     App(Hash),
-    /// A password that was found to be right. It only reads, and ends when the password changes.
+    /// The password of a phone, at WebDAV.
+    Phone(Hash),
+    /// A password that was found to be right. It only reads and uploads, and ends when the password changes.
     Password {
         account: AccountId,
         stamp: Hash,
@@ -110,7 +112,11 @@ impl Credential {
     /// The key of its record in the table of tokens, and of its limits.
     pub fn hash(self) -> Hash {
         match self {
-            Self::Bearer(hash) | Self::Cookie(hash) | Self::Link(hash) | Self::App(hash) => hash,
+            Self::Bearer(hash)
+            | Self::Cookie(hash)
+            | Self::Link(hash)
+            | Self::App(hash)
+            | Self::Phone(hash) => hash,
             Self::Password { stamp, .. } => stamp,
             Self::Signed(token) => token.session,
             Self::External { account, .. } => provider_token_hash(account),
@@ -163,9 +169,10 @@ impl Credential {
             }
             Self::Signed(_) => ("session", "log in again"),
             Self::App(_) => ("log-in of this app", "log in again"),
+            Self::Phone(_) => ("password of this phone", "make a new one on the page Phones"),
             Self::Link(_) => ("link", "ask for a new one"),
             Self::Bearer(_) | Self::Cookie(_) => ("token", LOGIN_HINT),
-            Self::Password { account, stamp } => return reader_in(view, account, stamp),
+            Self::Password { account, stamp } => return password_holder_in(view, account, stamp),
         };
         let token = view.token(self.hash())?.filter(|token| self.can_carry(&token.grant));
         let token = check_token(token, noun, wall_ms()).map_err(|failure| failure.hint(hint))?;
@@ -182,7 +189,10 @@ impl Credential {
     fn can_carry(self, grant: &Grant) -> bool {
         let is_link = grant.is_link();
         match self {
-            Self::Bearer(_) => !is_link && !matches!(grant, Grant::Invitation | Grant::App),
+            Self::Bearer(_) => {
+                !is_link && !matches!(grant, Grant::Invitation | Grant::App | Grant::Phone { .. })
+            }
+            Self::Phone(_) => matches!(grant, Grant::Phone { .. }),
             Self::App(_) => *grant == Grant::App,
             Self::Cookie(_) | Self::Signed(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
@@ -191,13 +201,13 @@ impl Credential {
     }
 }
 
-/// The caller for a [`Credential::Password`]. It is treated as a token with the scope `read`.
-fn reader_in(view: &View<'_>, id: AccountId, stamp: Hash) -> Result<Caller, Failure> {
+/// The caller for a [`Credential::Password`]. It is treated as a token with the scopes `read` and `upload`.
+fn password_holder_in(view: &View<'_>, id: AccountId, stamp: Hash) -> Result<Caller, Failure> {
     let account = view.account(id)?.filter(|now| Credential::password_of(now).hash() == stamp);
     let account = account
         .ok_or_else(|| Failure::new(ErrorCode::Unauthenticated, "the password has changed"))?;
 
-    let grant = Grant::Api { scopes: [Scope::Read].into() };
+    let grant = Grant::Api { scopes: [Scope::Read, Scope::Upload].into() };
     let token = TokenRecord::new(stamp, grant, Some(id), "password");
     Ok(Caller::Token(Box::new(TokenHolder { token, account })))
 }
@@ -217,4 +227,9 @@ fn external_in(
         ..TokenRecord::new(provider_token_hash(id), grant, Some(id), "provider")
     };
     Ok(Caller::Token(Box::new(TokenHolder { token, account })))
+}
+
+/// Returns the key of the token for a phone's password, which is random enough to need no slow hash.
+pub(crate) fn phone_token_hash(password: &str) -> Hash {
+    Hash::of(format!("phone {}", password.trim()).as_bytes())
 }

@@ -157,4 +157,14 @@ impl Access for AccessService {
     ) -> Reply<v1::ListAuditResponse> {
         reply(audit::list(&self.meta, request.get_ref()).await)
     }
+
+    async fn add_phone(&self, request: Request<v1::AddPhoneRequest>) -> Reply<v1::NewPhone> {
+        let (call, request) = split(request)?;
+        reply(Self::add_phone(self, &call, request).await)
+    }
+
+    async fn list_phones(&self, request: Request<v1::ListPhonesRequest>) -> Reply<v1::Phones> {
+        let (call, _) = split(request)?;
+        reply(Self::list_phones(self, &call.caller).await)
+    }
 }

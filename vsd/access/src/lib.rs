@@ -32,6 +32,7 @@ pub mod logins;
 mod names;
 pub mod oidc;
 pub mod passwords;
+mod phones;
 pub mod registration;
 pub mod service;
 pub mod switch;

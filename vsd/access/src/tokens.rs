@@ -56,6 +56,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
         ),
         Grant::App => ("app", vec!["watch".to_owned()]),
+        Grant::Phone { .. } => ("phone", vec!["add".to_owned()]),
         Grant::Invitation => ("invitation", vec!["password".to_owned()]),
         Grant::Join { is_reusable, .. } => {
             ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])
@@ -92,7 +93,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         },
         ended_links: Vec::new(),
         folder: match &token.grant {
-            Grant::FolderLink { folder, .. } => folder.to_string(),
+            Grant::FolderLink { folder, .. } | Grant::Phone { folder } => folder.to_string(),
             _ => String::new(),
         },
         channel: match token.grant {
@@ -387,7 +388,7 @@ fn own_account(caller: &Caller) -> Result<&AccountRecord, Failure> {
 }
 
 /// The account with this name, or without a name the caller's. Only an admin names another one.
-fn account_of_api_token(
+pub(crate) fn account_of_api_token(
     view: &View<'_>,
     caller: &Caller,
     name: &str,
@@ -429,7 +430,7 @@ fn subject(info: &v1::TokenInfo) -> String {
 }
 
 /// Whether the caller may see and revoke a token.
-fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
+pub(crate) fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
     if caller.has(Scope::Admin) {
         return true;
     }

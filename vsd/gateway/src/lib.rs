@@ -13,10 +13,12 @@
 //! - Every route is behind `guard`.
 
 mod admin;
+mod albums;
 mod auth;
 mod caching;
 mod clips;
 mod cluster;
+mod dates;
 pub mod dav;
 mod event_stream;
 mod events;

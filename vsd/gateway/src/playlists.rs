@@ -53,6 +53,8 @@ pub(crate) struct PlaylistEdit {
     #[serde(default, deserialize_with = "audience")]
     #[schemars(with = "Option<Vec<String>>")]
     viewers: Option<Audience>,
+    /// The accounts and groups that may add to it besides its owner.
+    contributors: Option<Vec<String>>,
 }
 
 fn audience<'de, D: Deserializer<'de>>(json: D) -> Result<Option<Audience>, D::Error> {
@@ -129,10 +131,19 @@ pub(crate) async fn edit(
     call: Call,
     _: NoParams,
     InPath(playlist): InPath,
-    JsonBody(PlaylistEdit { name, viewers }): JsonBody<PlaylistEdit>,
+    JsonBody(PlaylistEdit { name, viewers, contributors }): JsonBody<PlaylistEdit>,
 ) -> Reply {
-    change(&gateway, &call, &playlist, Change::Edit(v1::EditPlaylist { name, audience: viewers }))
-        .await
+    change(
+        &gateway,
+        &call,
+        &playlist,
+        Change::Edit(v1::EditPlaylist {
+            name,
+            audience: viewers,
+            contributors: contributors.map(|names| v1::Viewers { names }),
+        }),
+    )
+    .await
 }
 
 pub(crate) async fn delete(

@@ -21,6 +21,7 @@ use vs_json::{
     access::AudienceRow,
     clips::{ClipRow, ReplacementRow},
     cluster::{ClusterRow, JobRow, NodeRow},
+    dates::ChangedDateRow,
     library::{FolderRow, FolderViewersRow, PlaylistRow, PositionRow, RenamedFolderRow, SeriesRow},
     video::{MarkRow, RedundancyRow, SessionRow},
 };
@@ -35,7 +36,7 @@ use vsd_base::http::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use crate::{
-    admin, auth, clips, cluster, dav, event_stream, events, folders, form,
+    admin, albums, auth, clips, cluster, dates, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
     lists, live, marks, oembed, original, playlists, search, sharing, sidecars,
@@ -304,6 +305,14 @@ fn upload_routes() -> Routes {
             .summary("Which of these files are videos, with their subtitles and posters")
             .takes::<upload_plan::ChosenFiles>(JSON)
             .gives_json::<upload_plan::FilePlan>(),
+        Route::new("POST /upload/albums", UPLOAD, albums::keep)
+            .summary("Make playlists of the folders whose clips went to other folders")
+            .takes::<albums::UploadedFolders>(JSON)
+            .gives_json::<Page<PlaylistRow>>(),
+        Route::new("POST /dates", UPLOAD, dates::change)
+            .summary("Change the dates of recording of several videos")
+            .takes::<dates::DateChange>(JSON)
+            .gives_json::<Page<ChangedDateRow>>(),
         Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
             .summary("What has become of an upload")
             .gives_json::<SessionRow>(),

@@ -157,7 +157,6 @@ pub(crate) async fn end_link(
     InPath(id): InPath,
 ) -> Reply {
     // Sessions and API tokens have ids of the same form, and are not ended here.
-    let meta = &gateway.node.meta;
     let request = v1::RevokeTokenRequest { id, dry_run: true, ends_links: None };
     if gateway.access.revoke_token(&call, &request).await?.kind() != TokenKind::Link {
         return Err(not_found("such link").into());

@@ -40,6 +40,7 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
     let mut request = v1::BeginRequest {
         upload: UploadId::from_random(rand::random()).to_string(),
         private: !is_public,
+        keep_unplayable: ["true", "1", "yes", "on"].contains(&field("keep_unplayable").as_str()),
         file_name: field("filename"),
         title: field("title"),
         description: field("description"),

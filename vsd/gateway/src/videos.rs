@@ -12,7 +12,8 @@ use vs_core::{
     manifest::{Track, TrackKind},
 };
 use vs_json::{
-    filter::{Filter, Sort, parse_time_ms},
+    dates::parse_date,
+    filter::{Filter, Sort},
     query::{PageToken, Query},
     values::{scheme_name, timestamp},
     video::TrackRow,
@@ -102,7 +103,7 @@ pub(crate) struct EditBody {
     season: Option<u32>,
     episode: Option<u32>,
     year: Option<u32>,
-    /// A day such as `2024-07-14`, or a time.
+    /// A year, a month, a day or a time, such as `1987-06`.
     recorded_at: Option<String>,
     /// `film`, `episode`, `clip` or `extra`.
     kind: Option<String>,
@@ -154,7 +155,7 @@ impl TryFrom<EditBody> for Edit {
             season: body.season,
             episode: body.episode,
             year: body.year,
-            recorded_ms: body.recorded_at.as_deref().map(parse_time_ms).transpose()?,
+            recorded: body.recorded_at.as_deref().map(parse_date).transpose()?,
             kind: body.kind.as_deref().map(VideoKind::parse).transpose()?,
             edition: body.edition,
             extra_of: body.extra_of,

@@ -5,6 +5,7 @@ mod copies;
 pub mod encode;
 pub mod ffmpeg;
 pub mod grpc;
+pub mod inbox;
 mod saved_facts;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

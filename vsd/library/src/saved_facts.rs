@@ -27,7 +27,7 @@ mod tests {
     #[test]
     fn a_fact_that_the_client_does_not_know_is_restored() {
         let typed = v1::VideoFacts { year: Some(1999), ..Default::default() };
-        let facts = facts_of(Some(typed), r#"{"edition":"Extended"}"#).unwrap();
+        let facts = facts_of(Some(typed), r#"{"edition":"Extended"}"#).expect("it is valid");
 
         assert_eq!((facts.year, facts.edition.as_deref()), (Some(1999), Some("Extended")));
     }

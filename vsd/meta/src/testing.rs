@@ -155,6 +155,7 @@ pub fn upload_begin(n: u64) -> Command {
         file_modified_ms: None,
         tus_metadata: String::new(),
         repairs: None,
+        keeps_unplayable: false,
     }))
 }
 

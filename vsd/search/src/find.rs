@@ -122,7 +122,8 @@ impl SearchService {
 
         search.take_steps().await?;
         // Nearly any few letters are somewhere in a long title, so these would only bury real matches.
-        if request.fuzzy && search.found() == 0 && !search.query.terms.is_empty() {
+        let is_by_letters = request.fuzzy && search.found() == 0 && !search.query.terms.is_empty();
+        if is_by_letters {
             search.add_with_letters().await?;
         }
         let is_sorted = search.sort_in_catalog(&request.sort).await?;
@@ -135,6 +136,7 @@ impl SearchService {
             total: search.found().max(search.named) as u64,
             is_total_open: search.is_full(),
             notice: search.notice(),
+            is_by_letters,
             age_ms,
             ..Default::default()
         })
@@ -167,11 +169,16 @@ impl Search<'_> {
             match step {
                 _ if self.is_full() => break,
                 Step::Names => self.add_named().await?,
-                Step::Recorded(month) => {
-                    let zone = |at_ms| self.service.library.zone_offset_minutes(at_ms);
-                    let ids =
-                        self.in_catalog(|listings| listings.recorded_in(&month, zone)).await?;
+                Step::Recorded(date) => {
+                    let ids = self.in_catalog(|listings| listings.recorded_in(&date)).await?;
                     self.add(&ids).await?;
+                }
+                Step::Playlists => {
+                    for playlist in
+                        self.service.library.playlists_named(self.caller, self.text).await?
+                    {
+                        self.add(&playlist.videos).await?;
+                    }
                 }
                 Step::Index(clause) => self.add_indexed(&clause).await?,
                 Step::Phrase { whole, unfinished } => {
@@ -239,7 +246,7 @@ impl Search<'_> {
             match entry {
                 Entry::Series(series) => self.series.push(series),
                 Entry::Video(id) => ids.push(id),
-                Entry::Folder(_) => {}
+                Entry::Folder(_) | Entry::Group(_) => {}
             }
         }
         self.add(&ids).await?;

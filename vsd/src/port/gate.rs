@@ -150,7 +150,7 @@ impl Gate {
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
         let routed = self.route(connection.port, admitted, request, is_grpc);
         let mut response = span.clone().around(routed).await;
-        if pass.route == DAV {
+        if DAV.contains(&pass.route) {
             dav::ask_for_password(&mut response);
         }
 

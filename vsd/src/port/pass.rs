@@ -232,7 +232,7 @@ impl Pass {
             }
             Some(PresentedCredential::Jwt(_)) | None => None,
         };
-        if self.credential.is_none() && self.route == DAV {
+        if self.credential.is_none() && DAV.contains(&self.route) {
             let Rules { meta, basic_logins, .. } = &*self.rules;
             self.credential = basic_logins.credential(meta, call, request.headers()).await?;
         }

@@ -17,7 +17,8 @@ pub(super) const PROBES: [&str; 4] =
 pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
     ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
 /// The routes that count against the limits of uploads at a time.
-pub(super) const UPLOADS: [&str; 5] = [
+pub(super) const UPLOADS: [&str; 6] = [
+    DAV_PUT,
     "/vs.v1.Upload/Append",
     "PATCH /uploads/*",
     "POST /upload",
@@ -42,7 +43,9 @@ pub(super) const LONG: [&str; 10] = [
 pub(super) const INTERNAL: [&str; 4] =
     ["GET /metrics", "GET /healthz", "PUT /chunk/*/*", "/vs.v1.Admin/CheckChunks"];
 /// All methods and paths of WebDAV. Only here is a password taken with each request.
-pub(super) const DAV: &str = "WebDAV";
+pub(super) const DAV: [&str; 2] = [DAV_PUT, DAV_OTHER];
+const DAV_PUT: &str = "PUT /dav/*";
+const DAV_OTHER: &str = "WebDAV";
 /// The routes of WebRTC that need no token. Their secret is a stream key or the id of a connection.
 /// OBS sends the key as a bearer token.
 pub(super) const WEBRTC: [&str; 3] = ["POST /whip", "POST /whip/*", "DELETE /webrtc/*"];
@@ -79,7 +82,7 @@ pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'stat
     };
 
     if is_dav_path(path) {
-        return Some((DAV, Need::Scope(Scope::Read)));
+        return Some((if method == "PUT" { DAV_PUT } else { DAV_OTHER }, Need::WebDav));
     }
     let (name, need) = HTTP_ROUTES
         .get(&depth_of(path))?

@@ -79,7 +79,7 @@ pub const MEMORY_BYTES_MIN: u64 = 32 << 20;
 /// Most bytes fetched to rebuild chunks of one stripe.
 pub const STRIPE_BYTES_MAX: u64 = (STRIPE_DATA * CHUNK_BYTES_MAX) as u64;
 /// The playback speeds that are allowed.
-pub const SPEEDS: std::ops::RangeInclusive<f64> = 0.25..=4.0;
+pub const SPEEDS: std::ops::RangeInclusive<f64> = 0.125..=4.0;
 /// Highest `concurrency`.
 pub const CONCURRENCY_MAX: usize = 64;
 /// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the

@@ -19,7 +19,7 @@ use super::{
     load::Preview,
     posters::{Fit, ScreenPictures},
     row::{Place, Row, shelf_title},
-    row_text::{RowText, day},
+    row_text::{RowText, recorded_day},
     shorten::shorten,
 };
 use crate::ui::theme::{Theme, truncate};
@@ -44,7 +44,8 @@ pub(super) fn draw(
     // The picture's place is kept while it loads, so that the text does not jump. On a small screen,
     // the videos of a folder and the extras of a film need the room.
     let picture_rows = (area.width * 9 / 32).min(PICTURE_ROWS_MAX);
-    let has_contents = matches!(row, Row::Folder(_) | Row::Playlist(_)) || !preview.rows.is_empty();
+    let has_contents = matches!(row, Row::Folder(_) | Row::Playlist(_) | Row::Group(_))
+        || !preview.rows.is_empty();
     let text_rows_min = if has_contents { 2 * TEXT_ROWS_MIN } else { TEXT_ROWS_MIN };
     let cover =
         row.cover().filter(|_| pictures.are_drawn() && area.height >= picture_rows + text_rows_min);
@@ -77,6 +78,7 @@ fn lines_of(
         Row::Heading(shelf, _) => {
             (shelf_title(*shelf), vec!["Enter opens the whole list.".to_owned()], "")
         }
+        Row::Group(group) => (group.title.as_str(), vec![counted(group.videos, "clip")], ""),
         Row::Folder(folder) => (folder.path.as_str(), folder_facts(folder), ""),
         Row::Playlist(playlist) => (playlist.name.as_str(), playlist_facts(playlist), ""),
         Row::Series(series) => (series.name.as_str(), series_facts(series), about.plot()),
@@ -183,7 +185,7 @@ fn series_facts(series: &v1::Series) -> Vec<String> {
 fn video_facts(video: &v1::Video) -> Vec<String> {
     let mut summary = vec![format_length(video.duration_ms)];
     summary.extend((video.width > 0).then(|| format!("{}×{}", video.width, video.height)));
-    let recorded = day(video.recorded_local_ms()).filter(|_| video.series.is_empty());
+    let recorded = recorded_day(video).filter(|_| video.series.is_empty());
     summary.extend(video.year.map(|year| year.to_string()).or(recorded));
     let mut facts = vec![summary.join(" · ")];
 

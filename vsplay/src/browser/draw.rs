@@ -118,7 +118,9 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
     let title = match &listing.place {
         Place::Home => "Library".to_owned(),
         Place::Shelf(Shelf::Search, words) => format!("Search: {words}{cursor}"),
-        Place::Shelf(shelf, name) if name.is_empty() => shelf_title(*shelf).to_owned(),
+        Place::Shelf(shelf, name) if name.is_empty() || *shelf == Shelf::Batch => {
+            shelf_title(*shelf).to_owned()
+        }
         Place::Shelf(shelf, name) => format!("{} › {name}", shelf_title(*shelf)),
         Place::Playlist { name, .. } => format!("{} › {name}", shelf_title(Shelf::Playlists)),
         Place::Related { name, .. } => format!("{name} › {}", shelf_title(Shelf::Related)),

@@ -55,6 +55,7 @@ pub(super) async fn rows(
     let request = v1::BrowseRequest {
         offset: wanted.start as u64,
         order: order.into(),
+        group_batches: true,
         ..v1::BrowseRequest::of(shelf, &name, limit)
     };
     let is_search = shelf == Shelf::Search && !name.trim().is_empty();
@@ -75,7 +76,10 @@ pub(super) async fn rows(
 }
 
 async fn home(library: &Library) -> Result<Rows, Failure> {
-    let requests = HOME_SHELVES.map(|shelf| v1::BrowseRequest::of(shelf, "", HOME_ROWS_PER_SHELF));
+    let requests = HOME_SHELVES.map(|shelf| v1::BrowseRequest {
+        group_batches: true,
+        ..v1::BrowseRequest::of(shelf, "", HOME_ROWS_PER_SHELF)
+    });
     let lists = try_join_all(requests.map(|request| library.browse(request))).await?;
 
     let mut sections = Vec::new();
@@ -89,6 +93,10 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
                 rows: Row::all_of(listed).collect(),
             });
         }
+    }
+    let years = library.browse(v1::BrowseRequest::of(Shelf::Years, "", 2)).await?;
+    if years.groups().count() > 1 {
+        sections.push(Section { shelf: Shelf::Years, total: None, rows: Vec::new() });
     }
     if !sections.is_empty() {
         sections.push(Section { shelf: Shelf::Clips, total: None, rows: Vec::new() });
@@ -118,6 +126,9 @@ pub(super) async fn preview(library: Library, row: Row, delay: Duration) -> Prev
     };
     if let Row::Folder(folder) = &row {
         return Preview { rows: list(Shelf::Folder, &folder.path).await, ..Preview::default() };
+    }
+    if let Row::Group(group) = &row {
+        return Preview { rows: list(group.shelf(), &group.name).await, ..Preview::default() };
     }
     if let Row::Playlist(playlist) = &row {
         return Preview { rows: list(Shelf::Playlist, &playlist.id).await, ..Preview::default() };

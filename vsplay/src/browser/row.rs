@@ -42,13 +42,15 @@ impl Place {
             Self::Home
             | Self::Related { .. }
             | Self::Playlist { .. }
-            | Self::Shelf(Shelf::FilledPlaylists, _) => &[Usual],
+            | Self::Shelf(Shelf::FilledPlaylists | Shelf::Years | Shelf::Months, _) => &[Usual],
             Self::Shelf(Shelf::Films | Shelf::AllSeries, _) => {
                 &[Usual, Added, Newest, Oldest, Rating, Longest]
             }
             Self::Shelf(Shelf::Folder, _) => &[Usual, Added, Newest, Oldest, Longest],
             Self::Shelf(Shelf::Series, _) => &[Usual, Added, Longest],
-            Self::Shelf(Shelf::Clips, _) => &[Usual, Oldest, Name, Added, Longest],
+            Self::Shelf(Shelf::Clips | Shelf::Period | Shelf::Batch, _) => {
+                &[Usual, Oldest, Name, Added, Longest]
+            }
             Self::Shelf(Shelf::Search, _) => &[Usual, Added],
             Self::Shelf(..) => &[Usual, Name, Longest],
         }
@@ -63,6 +65,7 @@ pub(super) enum Row {
     Series(v1::Series),
     Playlist(v1::Playlist),
     Video(Box<v1::Video>),
+    Group(v1::ClipGroup),
 }
 
 /// What stays the same of a row while the library changes.
@@ -73,6 +76,7 @@ pub(super) enum RowId {
     Series(String),
     Playlist(String),
     Video(String),
+    Group(String),
 }
 
 impl Row {
@@ -83,6 +87,7 @@ impl Row {
                 Item::Folder(v1::Folder { film: Some(film), .. }) => Self::Video(film),
                 Item::Series(series) => Self::Series(series),
                 Item::Playlist(playlist) => Self::Playlist(playlist),
+                Item::Group(group) => Self::Group(group),
                 Item::Folder(folder) => Self::Folder(folder),
                 Item::Video(video) => Self::Video(Box::new(video)),
             })
@@ -95,6 +100,7 @@ impl Row {
             Self::Folder(folder) => RowId::Folder(folder.path.clone()),
             Self::Series(series) => RowId::Series(series.name.clone()),
             Self::Playlist(playlist) => RowId::Playlist(playlist.id.clone()),
+            Self::Group(group) => RowId::Group(group.name.clone()),
             Self::Video(video) => RowId::Video(video.id.clone()),
         }
     }
@@ -110,6 +116,7 @@ impl Row {
             Self::Folder(folder) => &folder.cover,
             Self::Series(series) => &series.cover,
             Self::Playlist(playlist) => &playlist.cover,
+            Self::Group(group) => &group.cover,
             Self::Video(video) => &video.id,
         };
         Some(id.as_str()).filter(|id| !id.is_empty())
@@ -133,6 +140,8 @@ pub(super) fn shelf_title(shelf: Shelf) -> &'static str {
         Shelf::Folder | Shelf::Subfolders => "Folders",
         Shelf::RecentlyAdded | Shelf::NewTitles => "Recently added",
         Shelf::Recorded | Shelf::Clips => "Clips by date",
+        Shelf::Years | Shelf::Months | Shelf::Period => "Clips by year",
+        Shelf::Batch => "Added together",
         Shelf::Related => "Editions and extras",
         Shelf::Playlists | Shelf::FilledPlaylists | Shelf::Playlist => "Playlists",
         Shelf::Search => "Search",

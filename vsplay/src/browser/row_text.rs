@@ -4,7 +4,6 @@ use vs_core::{
     text::{counted, sanitize},
     unit::format_length,
 };
-use vs_json::values::timestamp;
 use vs_library::{
     folder::FolderPath,
     naming::{VideoKind, episode_label},
@@ -36,6 +35,7 @@ impl RowText {
             ),
             Row::Series(series) => (series.name.clone(), counted(series.episodes, "episode")),
             Row::Playlist(playlist) => (playlist.name.clone(), counted(playlist.videos, "video")),
+            Row::Group(group) => (group.title.clone(), counted(group.videos, "clip")),
             Row::Video(video) => (title_in(video, place), note_in(video, place)),
         };
         Self { mark: mark_of(row), name: sanitize(&name), note }
@@ -87,7 +87,9 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
         _ if video.status() != VideoStatus::Ready || video.damaged => {
             video.status_name().to_owned()
         }
-        Place::Shelf(Shelf::Clips, _) => day(video.recorded_local_ms()).unwrap_or_default(),
+        Place::Shelf(Shelf::Clips | Shelf::Period | Shelf::Batch, _) => {
+            recorded_day(video).unwrap_or_default()
+        }
         _ if let Some(moment) = &video.best_moment => {
             format!("at {}", format_length(moment.start_ms))
         }
@@ -100,9 +102,10 @@ fn note_in(video: &v1::Video, place: &Place) -> String {
     if video.private { format!("private {note}") } else { note }
 }
 
-/// Formats a wall-clock time as a UTC date, such as `2024-07-14`.
-pub(super) fn day(wall_ms: u64) -> Option<String> {
-    Some(timestamp(wall_ms)?.to_string().split_once('T')?.0.to_owned())
+/// Formats the day of a recording as far as it is known. A guess has a question mark.
+pub(super) fn recorded_day(video: &v1::Video) -> Option<String> {
+    let date = video.local_date()?;
+    Some(format!("{}{}", date.without_time(), if date.is_guess() { "?" } else { "" }))
 }
 
 /// What a message calls these videos.

@@ -249,6 +249,7 @@ impl State {
     fn open_marked(&mut self) -> Option<Request> {
         let place = match self.listing.marked()? {
             Row::Heading(shelf, _) => Place::Shelf(*shelf, String::new()),
+            Row::Group(group) => Place::Shelf(group.shelf(), group.name.clone()),
             Row::Folder(folder) => Place::Shelf(Shelf::Folder, folder.path.clone()),
             Row::Series(series) => Place::Shelf(Shelf::Series, series.name.clone()),
             Row::Playlist(playlist) => {

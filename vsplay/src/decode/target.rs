@@ -74,12 +74,13 @@ impl Target {
                 (start + Duration::from_secs_f64(skip / fps), options)
             }
             Self::Audio { speed } => {
-                // `atempo` keeps the pitch. It accepts nothing below 0.5, so slower speeds take two
+                // `atempo` keeps the pitch. It accepts nothing below 0.5, so slower speeds take more
                 // of them.
                 let tempo = match speed {
                     1.0 => "anull".to_owned(),
                     0.5.. => format!("atempo={speed}"),
-                    _ => format!("atempo=0.5,atempo={}", speed * 2.0),
+                    0.25.. => format!("atempo=0.5,atempo={}", speed * 2.0),
+                    _ => format!("atempo=0.5,atempo=0.5,atempo={}", speed * 4.0),
                 };
 
                 let options = format!(

@@ -54,7 +54,7 @@ use crate::{
 const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a message replaces the keys in the footer.
 const MESSAGE_TIME: Duration = Duration::from_secs(4);
-const SPEED_STEPS: [f64; 9] = [0.25, 0.5, 0.75, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0];
+const SPEED_STEPS: [f64; 10] = [0.125, 0.25, 0.5, 0.75, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0];
 
 /// What comes from the terminal.
 #[derive(Clone, Copy, Debug)]

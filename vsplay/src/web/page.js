@@ -2,7 +2,7 @@
 const $ = (id) => document.getElementById(id);
 const clock = (ms) => `${Math.floor(ms / 3_600_000)}:${new Date(ms).toISOString().slice(14, 19)}`;
 const CHART_SECONDS = 120;
-const SPEEDS = [0.25, 0.5, 0.75, 1, 1.25, 1.5, 2, 3, 4];
+const SPEEDS = [0.125, 0.25, 0.5, 0.75, 1, 1.25, 1.5, 2, 3, 4];
 // nothing is replaced under a finger
 let isPressed = false;
 

@@ -48,6 +48,10 @@ pub fn subtitles(
 ) -> Vec<SidecarFile> {
     let beside = list(video.parent().unwrap_or(Path::new("")));
     let mut found = named_after(stem, &beside);
+    if found.is_empty() {
+        found = transcripts_of_meeting(stem, &beside);
+    }
+
     for folder in SUBTITLE_FOLDERS.iter().filter_map(|name| beside.get(*name)) {
         found.extend(in_subtitle_folder(folder, stem, is_only_video(video, &beside), &mut list));
     }
@@ -100,6 +104,28 @@ fn named_after(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
     alike.into_iter().filter_map(read).collect()
 }
 
+/// Finds Zoom's `NAME.transcript.vtt` for `NAME_1920x1080.mp4`, and Teams' `NAME-en-US.vtt` for `NAME.mp4`.
+fn transcripts_of_meeting(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
+    const ZOOM: &str = "_recording";
+    let meeting = stem.rfind(ZOOM).map_or(stem, |at| &stem[..at + ZOOM.len()]);
+    let of_zoom = ["transcript.vtt", "cc.vtt"]
+        .into_iter()
+        .filter_map(|ending| listing.get(&format!("{meeting}.{ending}")));
+    let mut found =
+        Vec::from_iter(of_zoom.map(|path| SidecarFile::new(path, SubtitleName::default())));
+
+    let prefix = format!("{stem}-");
+    for (name, path) in listing.range(prefix.clone()..) {
+        let Some(ending) = name.strip_prefix(&prefix) else { break };
+        let locale =
+            ending.strip_suffix(".vtt").filter(|locale| locale.split('-').map(str::len).eq([2, 2]));
+        found.extend(
+            locale.and_then(SubtitleName::parse_ending).map(|name| SidecarFile::new(path, name)),
+        );
+    }
+    found
+}
+
 /// Whether the folder has no other video than this one, apart from samples and trailers.
 fn is_only_video(video: &Path, listing: &Listing) -> bool {
     // A word that the video's own name has is part of a title, as in `Trailer Park`.
@@ -144,4 +170,30 @@ pub fn first_picture(listing: &Listing, names: &[&str]) -> Option<PathBuf> {
 pub fn poster(stem: &str, beside: &Listing, takes_folders_poster: bool) -> Option<PathBuf> {
     first_picture(beside, &[&format!("{stem}-poster"), stem])
         .or_else(|| first_picture(beside, POSTER_NAMES).filter(|_| takes_folders_poster))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_transcript_of_a_meeting_finds_its_video() {
+        let names = [
+            "gmt1_recording.transcript.vtt",
+            "gmt2_recording.transcript.vtt",
+            "soil-en-us.vtt",
+            "soil-2-en-us.vtt",
+        ];
+        let listing = Rc::new(Listing::from(names.map(|name| (name.to_owned(), name.into()))));
+
+        for (stem, transcript) in
+            [("gmt1_recording_gallery_1920x1080", names[0]), ("soil", names[2])]
+        {
+            let found = subtitles(Path::new(stem), stem, |_| listing.clone());
+            assert_eq!(
+                Vec::from_iter(found.iter().map(|file| file.path.as_path())),
+                [Path::new(transcript)]
+            );
+        }
+    }
 }

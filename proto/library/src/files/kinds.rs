@@ -6,9 +6,9 @@ use vs_core::text::counted;
 
 /// Unknown content with one of these extensions is a damaged video, or one that only the server
 /// recognises.
-const MEDIA_EXTENSIONS: &str = "3g2 3gp aac ac3 asf avi divx dv eac3 f4v flac flv m2t m2ts m2v \
-                                m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg ogm \
-                                ogv opus qt rm rmvb tod ts vob vro wav webm wma wmv wtv";
+const MEDIA_EXTENSIONS: &str = "264 265 3g2 3gp aac ac3 asf avi cine dav divx dv eac3 f4v flac flv h264 h265 hevc ifv \
+                                insv lvf m2t m2ts m2v m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg \
+                                ogm ogv opus qt r3d rm rmvb sdr2 tod ts vob vro wav webm wma wmv wtv";
 
 /// Empty if the path has no extension.
 pub fn lowercase_extension(path: &Path) -> String {
@@ -132,3 +132,6 @@ pub fn is_text_subtitles(path: &Path) -> bool {
     let own = path.extension().unwrap_or_default();
     TEXT_SUBTITLE_EXTENSIONS.iter().any(|extension| own.eq_ignore_ascii_case(extension))
 }
+
+/// Other programs use this extension too. `vsctl` tells such files by their content.
+pub(super) const CAMCORDER_EXTENSION: &str = "mod";

@@ -13,11 +13,8 @@ use vs_core::{limit::SIDECARS_MAX, natural::NaturalKey, text::fold};
 
 use super::{
     companions::{self, FOLDER_POSTER_VIDEOS_MAX, Listing},
-    kinds::{SkippedKind, is_hidden, is_media_extension, lowercase_extension},
+    kinds::{CAMCORDER_EXTENSION, SkippedKind, is_hidden, is_media_extension, lowercase_extension},
 };
-
-/// Other programs use this extension too. `vsctl` tells such files by their content.
-const CAMCORDER_EXTENSION: &str = "mod";
 
 #[derive(Clone, Debug)]
 pub struct ListedFile {

@@ -9,6 +9,7 @@ use vs_core::{
 
 use crate::{
     about::About,
+    dates::{clues::DateClues, date::RecordedDate},
     folder::FolderPath,
     marks::{Mark, check_marks},
 };
@@ -108,6 +109,17 @@ pub struct VideoFacts {
     /// Explicit skip marks, which override those derived from the chapters. This needs command version 21.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Vec<Mark>>,
+
+    // These need command version 24.
+    /// A date that was set, and that `recorded_ms` cannot express. That wins, since earlier clients set only it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub date: Option<RecordedDate>,
+    /// The date in a file beside the video.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sidecar_date: Option<RecordedDate>,
+    /// A video without these is dated by the rules of earlier command versions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub date_clues: Option<DateClues>,
 }
 
 impl VideoFacts {
@@ -147,6 +159,7 @@ impl VideoFacts {
             renamed_to: self.renamed_to.clone(),
             replaced_ms: self.replaced_ms,
             peak_viewers: self.peak_viewers,
+            date: self.date,
             ..self.before_kinds()
         }
     }
@@ -160,6 +173,11 @@ impl VideoFacts {
     /// When a number, a text or a list is above its limit, or the name of the series is only spaces.
     pub fn check(&self) -> Result<(), Failure> {
         self.all_about().try_for_each(About::check)?;
+        let DateClues { in_path, in_file } = self.date_clues.unwrap_or_default();
+        [self.date, self.sidecar_date, in_path, in_file]
+            .iter()
+            .flatten()
+            .try_for_each(RecordedDate::check)?;
         check_marks(self.marks.as_deref().unwrap_or_default())?;
 
         let is_longer = |text: &String, chars_max| text.chars().nth(chars_max).is_some();
@@ -192,6 +210,18 @@ impl VideoFacts {
     #[must_use]
     pub fn before_channels(self) -> Self {
         Self { replaced_ms: None, peak_viewers: None, ..self }
+    }
+
+    /// Whether it has a fact that needs `Feature::RecordedDates`.
+    #[must_use]
+    pub fn needs_dates(&self) -> bool {
+        self.date.or(self.sidecar_date).is_some() || self.date_clues.is_some()
+    }
+
+    /// Removes the facts that need `Feature::RecordedDates`.
+    #[must_use]
+    pub fn before_dates(self) -> Self {
+        Self { date: None, sidecar_date: None, date_clues: None, ..self }
     }
 
     /// Keeps a video a clip that gets its first file name, which might look like that of an episode or
@@ -231,6 +261,9 @@ impl VideoFacts {
             replaced_ms: self.replaced_ms.or(others.replaced_ms),
             peak_viewers: self.peak_viewers.or(others.peak_viewers),
             marks: self.marks.or(others.marks),
+            date: self.date.or(others.date),
+            sidecar_date: self.sidecar_date.or(others.sidecar_date),
+            date_clues: self.date_clues.or(others.date_clues),
         }
     }
 }

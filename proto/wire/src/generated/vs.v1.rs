@@ -142,6 +142,9 @@ pub struct BeginRequest {
     /// For a restore: the keys of `VideoSettings.facts_json` that the client does not know.
     #[prost(string, tag = "20")]
     pub more_facts_json: ::prost::alloc::string::String,
+    /// Stores a file that ffmpeg cannot read as a failed video. Ignored before cluster version 24, and without an original.
+    #[prost(bool, tag = "21")]
+    pub keep_unplayable: bool,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -192,6 +195,13 @@ pub struct VideoFacts {
     /// Explicit skip marks, which override those derived from the chapters. An upload ignores them before cluster version 21.
     #[prost(message, optional, tag = "17")]
     pub marks: ::core::option::Option<Marks>,
+    /// A date that was set, and that `recorded_at_ms` cannot express. An upload ignores these three before cluster version 24.
+    #[prost(message, optional, tag = "18")]
+    pub date: ::core::option::Option<RecordedDate>,
+    #[prost(message, optional, tag = "19")]
+    pub sidecar_date: ::core::option::Option<RecordedDate>,
+    #[prost(message, optional, tag = "20")]
+    pub date_clues: ::core::option::Option<DateClues>,
 }
 /// A part of a video that players offer to skip.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -418,6 +428,9 @@ pub struct Session {
     /// The asset of a stored upload, for FindLostUploads.
     #[prost(uint64, tag = "35")]
     pub asset: u64,
+    /// Whether the upload has made a clip whose date of recording is only guessed.
+    #[prost(bool, tag = "36")]
+    pub date_is_guess: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {
@@ -441,6 +454,38 @@ pub struct StoredVerdict {
     /// Why it cannot be read. Empty if all of it was read, and matches its hashes.
     #[prost(string, tag = "1")]
     pub failure: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordedDate {
+    /// What the clock showed, counted from 1970. For a day, a month or a year, this is its start.
+    #[prost(sint64, tag = "1")]
+    pub ms: i64,
+    #[prost(enumeration = "DatePrecision", tag = "4")]
+    pub precision: i32,
+    #[prost(enumeration = "DateSource", tag = "5")]
+    pub source: i32,
+    /// Absent for a local clock with an unknown offset.
+    #[prost(oneof = "recorded_date::Clock", tags = "2, 3")]
+    pub clock: ::core::option::Option<recorded_date::Clock>,
+}
+/// Nested message and enum types in `RecordedDate`.
+pub mod recorded_date {
+    /// Absent for a local clock with an unknown offset.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Clock {
+        #[prost(sint32, tag = "2")]
+        OffsetMinutes(i32),
+        #[prost(bool, tag = "3")]
+        Utc(bool),
+    }
+}
+/// What the path and the content of a file said of its date.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DateClues {
+    #[prost(message, optional, tag = "1")]
+    pub in_path: ::core::option::Option<RecordedDate>,
+    #[prost(message, optional, tag = "2")]
+    pub in_file: ::core::option::Option<RecordedDate>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -594,6 +639,79 @@ impl SessionState {
             "SESSION_STATE_REJECTED" => Some(Self::Rejected),
             "SESSION_STATE_FAILED" => Some(Self::Failed),
             "SESSION_STATE_ABORTED" => Some(Self::Aborted),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DatePrecision {
+    Time = 0,
+    Day = 1,
+    Month = 2,
+    Year = 3,
+}
+impl DatePrecision {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Time => "DATE_PRECISION_TIME",
+            Self::Day => "DATE_PRECISION_DAY",
+            Self::Month => "DATE_PRECISION_MONTH",
+            Self::Year => "DATE_PRECISION_YEAR",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DATE_PRECISION_TIME" => Some(Self::Time),
+            "DATE_PRECISION_DAY" => Some(Self::Day),
+            "DATE_PRECISION_MONTH" => Some(Self::Month),
+            "DATE_PRECISION_YEAR" => Some(Self::Year),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DateSource {
+    Set = 0,
+    Takeout = 1,
+    Tag = 2,
+    Frames = 3,
+    Name = 4,
+    Folder = 5,
+    FileTime = 6,
+}
+impl DateSource {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Set => "DATE_SOURCE_SET",
+            Self::Takeout => "DATE_SOURCE_TAKEOUT",
+            Self::Tag => "DATE_SOURCE_TAG",
+            Self::Frames => "DATE_SOURCE_FRAMES",
+            Self::Name => "DATE_SOURCE_NAME",
+            Self::Folder => "DATE_SOURCE_FOLDER",
+            Self::FileTime => "DATE_SOURCE_FILE_TIME",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DATE_SOURCE_SET" => Some(Self::Set),
+            "DATE_SOURCE_TAKEOUT" => Some(Self::Takeout),
+            "DATE_SOURCE_TAG" => Some(Self::Tag),
+            "DATE_SOURCE_FRAMES" => Some(Self::Frames),
+            "DATE_SOURCE_NAME" => Some(Self::Name),
+            "DATE_SOURCE_FOLDER" => Some(Self::Folder),
+            "DATE_SOURCE_FILE_TIME" => Some(Self::FileTime),
             _ => None,
         }
     }
@@ -1619,6 +1737,9 @@ pub struct Video {
     /// Absent in the responses of earlier releases.
     #[prost(message, optional, tag = "48")]
     pub title_parts: ::core::option::Option<TitleParts>,
+    /// The date of recording, always with an offset. Unlike `recorded_at_ms`, it can be before 1970. Earlier releases send none.
+    #[prost(message, optional, tag = "49")]
+    pub recorded: ::core::option::Option<RecordedDate>,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4373,6 +4494,53 @@ pub struct VideosLinkGrant {
     #[prost(bool, tag = "3")]
     pub download: bool,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddPhoneRequest {
+    /// At most 100 characters.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub folder: ::prost::alloc::string::String,
+    /// Empty for the caller's. Only an admin names another.
+    #[prost(string, tag = "3")]
+    pub account: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Phone {
+    /// The id of its token.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub account: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub folder: ::prost::alloc::string::String,
+    /// 0 if it has sent nothing.
+    #[prost(uint64, tag = "5")]
+    pub last_sent_at_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NewPhone {
+    #[prost(message, optional, tag = "1")]
+    pub phone: ::core::option::Option<Phone>,
+    #[prost(string, tag = "2")]
+    pub url: ::prost::alloc::string::String,
+    /// Empty after a dry run.
+    #[prost(string, tag = "3")]
+    pub password: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "4")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPhonesRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Phones {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Phone>,
+}
 /// Generated client implementations.
 pub mod access_client {
     #![allow(
@@ -4859,6 +5027,44 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListAudit"));
             self.inner.unary(req, path, codec).await
         }
+        /// Makes the password with which a phone uploads over WebDAV. It replaces that of a phone with the same name.
+        pub async fn add_phone(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddPhoneRequest>,
+        ) -> std::result::Result<tonic::Response<super::NewPhone>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/AddPhone");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "AddPhone"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// The phones that the caller may revoke with RevokeToken.
+        pub async fn list_phones(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPhonesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Phones>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/ListPhones");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListPhones"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -4979,6 +5185,16 @@ pub mod access_server {
             tonic::Response<super::ListAuditResponse>,
             tonic::Status,
         >;
+        /// Makes the password with which a phone uploads over WebDAV. It replaces that of a phone with the same name.
+        async fn add_phone(
+            &self,
+            request: tonic::Request<super::AddPhoneRequest>,
+        ) -> std::result::Result<tonic::Response<super::NewPhone>, tonic::Status>;
+        /// The phones that the caller may revoke with RevokeToken.
+        async fn list_phones(
+            &self,
+            request: tonic::Request<super::ListPhonesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Phones>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct AccessServer<T> {
@@ -5915,6 +6131,92 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAuditSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/AddPhone" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddPhoneSvc<T: Access>(pub Arc<T>);
+                    impl<T: Access> tonic::server::UnaryService<super::AddPhoneRequest>
+                    for AddPhoneSvc<T> {
+                        type Response = super::NewPhone;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AddPhoneRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::add_phone(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddPhoneSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/ListPhones" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPhonesSvc<T: Access>(pub Arc<T>);
+                    impl<T: Access> tonic::server::UnaryService<super::ListPhonesRequest>
+                    for ListPhonesSvc<T> {
+                        type Response = super::Phones;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPhonesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::list_phones(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPhonesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -10867,6 +11169,9 @@ pub struct BrowseRequest {
     /// With a filter, even an empty one, the answer has `choices`.
     #[prost(message, optional, tag = "7")]
     pub filter: ::core::option::Option<TitleFilter>,
+    /// For SHELF_NEW_TITLES in its usual order: clips that were uploaded together are one entry.
+    #[prost(bool, tag = "8")]
+    pub group_batches: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BrowseResponse {
@@ -10894,10 +11199,13 @@ pub struct BrowseResponse {
     /// For the list of one playlist.
     #[prost(message, optional, tag = "9")]
     pub playlist: ::core::option::Option<Playlist>,
+    /// For a fuzzy search: nothing had the words, so these titles only have their letters.
+    #[prost(bool, tag = "10")]
+    pub is_by_letters: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Entry {
-    #[prost(oneof = "entry::Item", tags = "1, 2, 3, 4")]
+    #[prost(oneof = "entry::Item", tags = "1, 2, 3, 4, 5")]
     pub item: ::core::option::Option<entry::Item>,
 }
 /// Nested message and enum types in `Entry`.
@@ -10912,6 +11220,8 @@ pub mod entry {
         Video(super::Video),
         #[prost(message, tag = "4")]
         Playlist(super::Playlist),
+        #[prost(message, tag = "5")]
+        Group(super::ClipGroup),
     }
 }
 /// An ordered list of videos. All that it says of them is about those that the caller sees.
@@ -10943,6 +11253,14 @@ pub struct Playlist {
     pub may_change: bool,
     #[prost(bool, tag = "11")]
     pub is_own: bool,
+    /// The accounts and groups that may add to it besides its owner.
+    #[prost(string, repeated, tag = "12")]
+    pub contributors: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "13")]
+    pub may_add: bool,
+    /// Whether a link to it is open. Set only for those whom the owner lets add to it.
+    #[prost(bool, tag = "14")]
+    pub has_link: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Folder {
@@ -11300,6 +11618,22 @@ pub struct HealableVideo {
     #[prost(string, tag = "3")]
     pub sha256: ::prost::alloc::string::String,
 }
+/// A year, a month or a batch of clips.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClipGroup {
+    /// The list that it leads to.
+    #[prost(enumeration = "Shelf", tag = "1")]
+    pub shelf: i32,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub videos: u64,
+    /// As in Folder.
+    #[prost(string, tag = "5")]
+    pub cover: ::prost::alloc::string::String,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Shelf {
@@ -11334,6 +11668,14 @@ pub enum Shelf {
     FilledPlaylists = 15,
     /// The videos of the playlist `name`, as in ChangePlaylistRequest. The answer of an earlier release has no `playlist`.
     Playlist = 16,
+    /// The years that have clips, the latest first.
+    Years = 17,
+    /// The months that have clips, the latest first. With a `name`, only those of that year.
+    Months = 18,
+    /// The clips of the period `name`: `2019`, `2019-07`, `2019-07-14`, `--07-14` for that day of every year, or `undated`.
+    Period = 19,
+    /// The clips that were uploaded together with, and before, the one with the id `name`.
+    Batch = 20,
 }
 impl Shelf {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -11359,6 +11701,10 @@ impl Shelf {
             Self::Playlists => "SHELF_PLAYLISTS",
             Self::FilledPlaylists => "SHELF_FILLED_PLAYLISTS",
             Self::Playlist => "SHELF_PLAYLIST",
+            Self::Years => "SHELF_YEARS",
+            Self::Months => "SHELF_MONTHS",
+            Self::Period => "SHELF_PERIOD",
+            Self::Batch => "SHELF_BATCH",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -11381,6 +11727,10 @@ impl Shelf {
             "SHELF_PLAYLISTS" => Some(Self::Playlists),
             "SHELF_FILLED_PLAYLISTS" => Some(Self::FilledPlaylists),
             "SHELF_PLAYLIST" => Some(Self::Playlist),
+            "SHELF_YEARS" => Some(Self::Years),
+            "SHELF_MONTHS" => Some(Self::Months),
+            "SHELF_PERIOD" => Some(Self::Period),
+            "SHELF_BATCH" => Some(Self::Batch),
             _ => None,
         }
     }
@@ -12988,6 +13338,9 @@ pub struct SaveAccessRequest {
     pub with_channel_links: bool,
     #[prost(bool, tag = "4")]
     pub with_playlist_links: bool,
+    /// Without this, links to playlists that others have added to are left out, since they would come back wider.
+    #[prost(bool, tag = "5")]
+    pub keeps_more_json: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveAccessResponse {
@@ -13264,6 +13617,25 @@ pub struct CloseAgainResponse {
     /// Nothing was compared, because the backup is not known to be later than the recovered state.
     #[prost(bool, tag = "3")]
     pub is_unproved: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaveRowsRequest {
+    #[prost(string, tag = "1")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedRows {
+    /// At most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub rows_json: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreRowsResponse {
+    /// How many rows are of tables that this release does not have.
+    #[prost(uint64, tag = "1")]
+    pub unknown: u64,
 }
 /// Generated client implementations.
 pub mod backup_client {
@@ -13703,6 +14075,47 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "CheckBackupPosition"));
             self.inner.unary(req, path, codec).await
         }
+        /// A page of the rows of all further tables. A client stores them unread, so a new table needs no new client.
+        pub async fn save_rows(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveRowsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveRows");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveRows"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds the rows that are missing. To be called after accounts, videos and playlists are restored. It may be repeated.
+        pub async fn restore_rows(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SavedRows>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreRowsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/RestoreRows");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "RestoreRows"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -13824,6 +14237,19 @@ pub mod backup_server {
             &self,
             request: tonic::Request<super::CheckBackupPositionRequest>,
         ) -> std::result::Result<tonic::Response<super::LogPosition>, tonic::Status>;
+        /// A page of the rows of all further tables. A client stores them unread, so a new table needs no new client.
+        async fn save_rows(
+            &self,
+            request: tonic::Request<super::SaveRowsRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedRows>, tonic::Status>;
+        /// Adds the rows that are missing. To be called after accounts, videos and playlists are restored. It may be repeated.
+        async fn restore_rows(
+            &self,
+            request: tonic::Request<super::SavedRows>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreRowsResponse>,
+            tonic::Status,
+        >;
     }
     #[derive(Debug)]
     pub struct BackupServer<T> {
@@ -14568,6 +14994,92 @@ pub mod backup_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Backup/SaveRows" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveRowsSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::SaveRowsRequest>
+                    for SaveRowsSvc<T> {
+                        type Response = super::SavedRows;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveRowsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::save_rows(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveRowsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreRows" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreRowsSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::SavedRows>
+                    for RestoreRowsSvc<T> {
+                        type Response = super::RestoreRowsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SavedRows>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_rows(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreRowsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -14672,6 +15184,51 @@ pub struct Replacement {
     /// What became of the subtitles and the pictures.
     #[prost(string, repeated, tag = "3")]
     pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeDatesRequest {
+    /// As in VideoRef. At most 1,000, or 20 to read again.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "6")]
+    pub dry_run: bool,
+    #[prost(oneof = "change_dates_request::Change", tags = "2, 3, 4, 5")]
+    pub change: ::core::option::Option<change_dates_request::Change>,
+}
+/// Nested message and enum types in `ChangeDatesRequest`.
+pub mod change_dates_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Change {
+        /// A year, a month, a day or a time, as in `1987-06`.
+        #[prost(string, tag = "2")]
+        Set(::prost::alloc::string::String),
+        /// A span such as `-2h` or `8y 7mo`. Years and months are counted from the earliest video.
+        #[prost(string, tag = "3")]
+        Shift(::prost::alloc::string::String),
+        /// Shifts all so that the earliest is on this day, or at this time.
+        #[prost(string, tag = "4")]
+        Starting(::prost::alloc::string::String),
+        /// Reads the stored file and its path again. A date that was set stays.
+        #[prost(bool, tag = "5")]
+        ReadAgain(bool),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ChangedDates {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<ChangedDate>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangedDate {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    /// As in Video.
+    #[prost(message, optional, tag = "3")]
+    pub before: ::core::option::Option<RecordedDate>,
+    #[prost(message, optional, tag = "4")]
+    pub after: ::core::option::Option<RecordedDate>,
 }
 /// Generated client implementations.
 pub mod clips_client {
@@ -14806,6 +15363,25 @@ pub mod clips_client {
                 .insert(GrpcMethod::new("vs.v1.Clips", "ReplaceContent"));
             self.inner.unary(req, path, codec).await
         }
+        /// Changes the dates of recording of all these videos, or of none. Needs cluster version 24.
+        pub async fn change_dates(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeDatesRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChangedDates>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Clips/ChangeDates");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Clips", "ChangeDates"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -14832,6 +15408,11 @@ pub mod clips_server {
             &self,
             request: tonic::Request<super::ReplaceContentRequest>,
         ) -> std::result::Result<tonic::Response<super::Replacement>, tonic::Status>;
+        /// Changes the dates of recording of all these videos, or of none. Needs cluster version 24.
+        async fn change_dates(
+            &self,
+            request: tonic::Request<super::ChangeDatesRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChangedDates>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct ClipsServer<T> {
@@ -14997,6 +15578,49 @@ pub mod clips_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Clips/ChangeDates" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangeDatesSvc<T: Clips>(pub Arc<T>);
+                    impl<T: Clips> tonic::server::UnaryService<super::ChangeDatesRequest>
+                    for ChangeDatesSvc<T> {
+                        type Response = super::ChangedDates;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangeDatesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Clips>::change_dates(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangeDatesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -15109,6 +15733,9 @@ pub struct RemoveVideos {
 pub struct EditPlaylist {
     #[prost(string, optional, tag = "1")]
     pub name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Who may add to it besides its owner. They also see it. Needs cluster version 24.
+    #[prost(message, optional, tag = "4")]
+    pub contributors: ::core::option::Option<Viewers>,
     #[prost(oneof = "edit_playlist::Audience", tags = "2, 3")]
     pub audience: ::core::option::Option<edit_playlist::Audience>,
 }
@@ -15135,6 +15762,29 @@ pub struct ChangePlaylistResponse {
     /// How many links to it are open.
     #[prost(uint64, tag = "3")]
     pub links: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KeepAlbumsRequest {
+    /// At most 50,000 videos in all.
+    #[prost(message, repeated, tag = "1")]
+    pub folders: ::prost::alloc::vec::Vec<UploadedFolder>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadedFolder {
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    /// The ids of the videos that its files have become, or are duplicates of.
+    #[prost(string, repeated, tag = "2")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct KeptAlbums {
+    /// The playlists that are new, or have got more videos.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Playlist>,
+    /// One sentence for each folder that could not be kept.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Generated client implementations.
 pub mod playlists_client {
@@ -15272,6 +15922,28 @@ pub mod playlists_client {
                 .insert(GrpcMethod::new("vs.v1.Playlists", "ChangePlaylist"));
             self.inner.unary(req, path, codec).await
         }
+        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated. Needs cluster version 24.
+        pub async fn keep_albums(
+            &mut self,
+            request: impl tonic::IntoRequest<super::KeepAlbumsRequest>,
+        ) -> std::result::Result<tonic::Response<super::KeptAlbums>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Playlists/KeepAlbums",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Playlists", "KeepAlbums"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -15298,6 +15970,11 @@ pub mod playlists_server {
             tonic::Response<super::ChangePlaylistResponse>,
             tonic::Status,
         >;
+        /// Makes playlists of the folders of an upload whose clips went to other folders. It may be repeated. Needs cluster version 24.
+        async fn keep_albums(
+            &self,
+            request: tonic::Request<super::KeepAlbumsRequest>,
+        ) -> std::result::Result<tonic::Response<super::KeptAlbums>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct PlaylistsServer<T> {
@@ -15450,6 +16127,51 @@ pub mod playlists_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangePlaylistSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Playlists/KeepAlbums" => {
+                    #[allow(non_camel_case_types)]
+                    struct KeepAlbumsSvc<T: Playlists>(pub Arc<T>);
+                    impl<
+                        T: Playlists,
+                    > tonic::server::UnaryService<super::KeepAlbumsRequest>
+                    for KeepAlbumsSvc<T> {
+                        type Response = super::KeptAlbums;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::KeepAlbumsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Playlists>::keep_albums(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = KeepAlbumsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

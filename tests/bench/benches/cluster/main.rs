@@ -4,7 +4,7 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `mirror`, `people`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
+//! `mirror`, `people`, `timeline`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
 //! OpenSearch.
 //!
 //! # Compared operations
@@ -45,6 +45,7 @@ mod mirror;
 mod parts;
 mod people;
 mod search;
+mod timeline;
 mod videos;
 mod vsd;
 
@@ -87,8 +88,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 10] = [
-    "calls", "parts", "death", "library", "journal", "mirror", "people", "apps", "events", "search",
+const PARTS: [&str; 11] = [
+    "calls", "parts", "death", "library", "journal", "mirror", "people", "timeline", "apps",
+    "events", "search",
 ];
 
 fn main() -> ExitCode {
@@ -122,6 +124,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("people") {
         people::measure(&mut lab)?;
+    }
+    if options.wants("timeline") {
+        timeline::measure(&mut lab)?;
     }
     for videos in [effort.videos / 10, effort.videos] {
         if options.wants("library") {

@@ -21,7 +21,11 @@ use vs_core::{
     limit::{CHUNK_BYTES_MAX, SEGMENT_SECONDS},
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
-use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
+use vs_library::{
+    dates::clues::DateClues,
+    folder::{FOLDER_TAG, FolderPath},
+    naming::VideoFacts,
+};
 use vsd_core_cluster::cluster::track_builder::{EncodedPart, GroupData, StoredGroup, TrackBuilder};
 use vsd_core_state::meta::{
     Command, UploadBegin,
@@ -49,6 +53,8 @@ pub(crate) enum Content {
     Absent,
     /// Like [`Self::Absent`], but every tenth video is a film.
     AbsentWithFilms,
+    /// Like [`Self::Absent`], but all are clips of the years 2000 to 2024.
+    AbsentClips,
     Subtitles,
 }
 
@@ -136,6 +142,10 @@ async fn make(library: &VideoLibrary, nth: u64, content: Content) -> BenchResult
     let upload = if matches!(content, Content::AbsentWithFilms) && nth % 10 == 1 {
         let title = format!("Film No{nth} ({})", 1950 + nth % 73);
         Upload::begin_in(library, format!("Films/{title}"), title).await?
+    } else if matches!(content, Content::AbsentClips) {
+        let title =
+            format!("VID_{}{:02}{:02}_101502_{nth}", 2000 + nth % 25, 1 + nth % 12, 1 + nth % 28);
+        Upload::begin_in(library, "Family".to_owned(), title).await?
     } else {
         Upload::begin(library, nth).await?
     };
@@ -182,6 +192,7 @@ impl<'a> Upload<'a> {
         title: String,
     ) -> BenchResult<Self> {
         let id = UploadId::from_random(rand::random());
+        let date_clues = Some(DateClues::of_path(&FolderPath::of_tag(&folder), &title));
         let begin = UploadBegin {
             upload: id,
             video: VideoId::from_random(rand::random()),
@@ -198,7 +209,8 @@ impl<'a> Upload<'a> {
             file_modified_ms: None,
             tus_metadata: String::new(),
             repairs: None,
-            facts: VideoFacts::default(),
+            keeps_unplayable: false,
+            facts: VideoFacts { date_clues, ..VideoFacts::default() },
             access: Default::default(),
         };
 

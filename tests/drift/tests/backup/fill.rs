@@ -4,9 +4,9 @@ use std::fs;
 
 use vs_tests::{
     Tools,
-    line::{must, text},
+    line::{must, text, vsctl},
     media::{Clip, numbered},
-    secured::{Library, token_of, typing},
+    secured::{Library, log_in, token_of, typing},
     wait::poll_slowly,
 };
 
@@ -35,6 +35,8 @@ const COMMANDS: &[&str] = &[
     "chat mode Film accounts",
     "playlist create Trips Pilot Film --viewers group:adults",
     "playlist add favourites Film",
+    "playlist set Trips --contributors ana",
+    "video date Trailer --set 1966-08",
     "rename Pilot S01E01",
     "share Film --download --label grandma",
     "share --folder Shelf --download",
@@ -57,6 +59,8 @@ pub(super) fn fill(library: &Library) {
     for line in COMMANDS {
         must(admin, line);
     }
+
+    fill_albums_and_phones(library);
 
     // A backup leaves out the trash, which has the replaced file.
     must(admin, &format!("purge {} --yes", text(&admin.items(&["trash"])[0]["id"])));
@@ -91,4 +95,29 @@ fn upload_videos(admin: &Tools) {
         must(admin, &format!("rename @last {title}"));
     }
     let _replacement = numbered(Clip::Tiny, 4, admin.home());
+}
+
+fn fill_albums_and_phones(library: &Library) {
+    let admin = library.admin();
+    let ana = admin.other_user("ana");
+    log_in(&ana, vsctl(admin, "token create --user ana").ok().out().trim()).ok();
+    must(&ana, "playlist add Trips Trailer --yes");
+
+    let export = r#"mkdir -p Export/2016 Export/Best && cd Export/2016 &&
+        ffmpeg -f lavfi -i testsrc=s=64x36:d=0.2 -pix_fmt yuv420p -metadata creation_time=2016-05-21T18:00:00Z Cake.mp4 &&
+        cp Cake.mp4 ../Best && echo '{"photoTakenTime": {"timestamp": "1463853600"}}' > Cake.mp4.json"#;
+    admin.shell(export).ok();
+    must(admin, "upload -r Export");
+    must(admin, "video date Cake --read-again");
+
+    let phone = vsctl(admin, "phone add Pixel --folder Shelf -o json").ok().json();
+    let clip = numbered(Clip::Tiny, 5, admin.home());
+    admin
+        .shell(&format!(
+            "curl -fsS -u admin:{} -T {} http://{}/dav/",
+            text(&phone["password"]),
+            clip.display(),
+            library.tunnel.addr()
+        ))
+        .ok();
 }

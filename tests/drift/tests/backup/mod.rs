@@ -16,6 +16,8 @@ use vsd_core_state::meta::table::{
     VideoRecord,
     chats::{ChatRecord, MessageRecord},
     daily_views::DailyViews,
+    receipts::Receipt,
+    sent::{SenderTotals, SentRecord},
     sinks::SinkRecord,
 };
 use vsd_meta::raft::offline::OfflineMeta;
@@ -33,6 +35,9 @@ const COMPARED_TABLES: &[(&str, PrintRecord)] = &[
     ("PlaylistOrder", print::<VideoId>),
     ("Playlists", print::<PlaylistRecord>),
     ("Progresses", print::<Progress>),
+    ("Receipts", print::<Receipt>),
+    ("Senders", print::<SenderTotals>),
+    ("SentNames", print::<SentRecord>),
     ("Settings", print::<u64>),
     ("Sinks", print::<SinkRecord>),
     ("Tokens", print::<TokenRecord>),
@@ -137,8 +142,11 @@ fn stop_and_read(mut library: Library) -> Vec<Row> {
 
     let mut rows = meta.with_view(|view| rows::read(&view, COMPARED_TABLES));
 
-    // Of the tokens, only links are saved.
-    rows.retain(|row| !row.iter().any(|field| field.is_within("Tokens.grant.scopes")));
+    // Of the tokens, only links are saved, and not the password of the phone.
+    rows.retain(|row| {
+        !row.iter()
+            .any(|field| field.is_within("Tokens.grant.scopes") || field.value == "\"Pixel\"")
+    });
     for row in &mut rows {
         row.retain(|field| !exceptions().any(|path| field.is_within(path)));
         // Sets of viewers are in the order of ids, which a restore changes.

@@ -17,7 +17,9 @@ use vs_core::{
     media::rendition::Rendition,
     text::sanitize,
 };
-use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
+use vs_library::{
+    artwork::Artwork, dates::date::LocalDate, file_names::paths_beside, folder::FOLDER_TAG,
+};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{file::TrackSource, names::paths_by_title};
@@ -545,10 +547,13 @@ impl<'a> Copier<'a> {
 
 /// Adds to a record what a restore would otherwise take from the original.
 fn describe_without_original(record: &mut Record, manifest: &VideoManifest) {
+    // A restore would take a guess for a tag, and can guess again.
+    let is_guess = manifest.video.local_date().is_some_and(LocalDate::is_guess);
+    let recorded_at_ms = if is_guess { 0 } else { manifest.video.recorded_at_ms };
     record.source = Some(SavedSource {
         chapters: manifest.chapters.iter().map(Into::into).collect(),
-        recorded_at_ms: manifest.video.recorded_at_ms,
-        recorded_offset_minutes: (manifest.video.recorded_at_ms > 0)
+        recorded_at_ms,
+        recorded_offset_minutes: (recorded_at_ms > 0)
             .then_some(manifest.video.recorded_offset_minutes),
     });
 

@@ -33,7 +33,7 @@ use crate::{
         place::{BackupPlace, WriteLock},
     },
     report::{Outcome, Report, Status},
-    tables::{access, channels, playlists, sinks, sources, table::NewRun, watching},
+    tables::{access, channels, node_rows, playlists, sinks, sources, table::NewRun, watching},
     verify::unreadable_row_histories,
 };
 
@@ -332,6 +332,7 @@ impl<'a> Update<'a> {
             channels::save(&self.copier.backup, new_run, context).await?;
             playlists::save(&self.copier.backup, new_run, context).await?;
             sources::save(&self.copier.backup, context).await?;
+            node_rows::save(&self.copier.backup, context).await?;
         }
         self.note_run(&run).await?;
         if !self.has_quorum {

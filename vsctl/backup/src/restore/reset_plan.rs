@@ -131,7 +131,15 @@ fn other_facts(
         ..own.facts.known.clone().before_channels()
     };
 
+    if !Feature::RecordedDates.is_in(version) {
+        wanted = wanted.before_dates();
+    }
+
     let mut clear = Vec::new();
+    // A later date in the unsigned form would override the earlier one.
+    let is_date_overridden =
+        wanted.date.is_some() && wanted.recorded_ms.is_none() && present.recorded_ms.is_some();
+    clear.extend(is_date_overridden.then_some(Field::RecordedAt));
     if Feature::ClearedFacts.is_in(version) {
         clear.extend(
             Field::ALL
@@ -147,7 +155,11 @@ fn other_facts(
         wanted.edition =
             wanted.edition.or(present.edition.as_ref().map(|_| naming.edition.unwrap_or_default()));
     }
-    (Some(wanted).filter(|wanted| wanted.clone().or(present.clone()) != present), clear)
+    (
+        Some(wanted)
+            .filter(|wanted| is_date_overridden || wanted.clone().or(present.clone()) != present),
+        clear,
+    )
 }
 
 #[cfg(test)]

@@ -22,7 +22,7 @@ use crate::{
     known::BackupRegistration,
     report::Report,
     selection::Selection,
-    tables::{access, channels, playlists, sinks, sources, watching},
+    tables::{access, channels, node_rows, playlists, sinks, sources, watching},
 };
 
 /// Restores what is selected, and the removed `accounts`. Returns the failures that belong to no video.
@@ -142,6 +142,7 @@ async fn restore_tables(
             failures.extend(playlists::warn_of_conflicts(backup, context).await.err());
         }
         failures.extend(sources::restore(backup, context).await.err());
+        failures.extend(node_rows::restore(backup, context).await.err());
     }
 
     failures

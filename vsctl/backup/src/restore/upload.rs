@@ -162,6 +162,8 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
         title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
         facts: record.own.facts.known.clone(),
         is_watched: false,
+        is_favourite: false,
+        keep_unplayable: record.is_unplayable,
         base_folder: Default::default(),
         description: record.description.clone(),
         tags: record.tags_to_wire(),

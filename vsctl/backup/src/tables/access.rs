@@ -119,6 +119,7 @@ async fn fetch(cluster: &str, context: &Context) -> Result<Option<SavedAccess>, 
             with_folder_links: true,
             with_channel_links: true,
             with_playlist_links: true,
+            keeps_more_json: true,
         };
         let page = match context.query(request, rpc!(backup.save_access)).await {
             Err(failure)

@@ -4,6 +4,7 @@ pub mod access;
 pub(crate) mod access_file;
 pub mod channels;
 pub mod folders;
+pub(crate) mod node_rows;
 pub mod playlists;
 pub mod sinks;
 pub mod sources;

@@ -116,7 +116,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         };
         match context.query(request, rpc!(backup.restore_playlist)).await {
             Err(failure) if failure.code == ErrorCode::NotFound => {
-                drop(without_owner.insert(owner))
+                without_owner.insert(owner);
             }
             answer => restored += usize::from(answer?.is_changed),
         }

@@ -7,7 +7,7 @@ use vs_core::{
     limit::{PLAYLIST_NAME_CHARS_MAX, TAG_CHARS_MAX},
 };
 use vs_library::folder::FolderPath;
-use vsctl_transfer::scan::sidecars::{detail_files::one_line, info_json::is_plain_site};
+use vsctl_transfer::scan::sidecars::{info_json::is_plain_site, text::one_line};
 
 /// The fields that [`Entry`] needs, as a template of yt-dlp.
 pub(super) const FIELDS: &str = "%(.{id,extractor_key,ie_key,title,filepath,channel,channel_id,uploader,uploader_id,\

@@ -276,6 +276,8 @@ impl Importer<'_> {
             base_folder: pending.folder.clone(),
             facts: Default::default(),
             is_watched: false,
+            is_favourite: false,
+            keep_unplayable: false,
             restored: Default::default(),
         };
         TransferOptions {

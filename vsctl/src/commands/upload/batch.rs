@@ -16,9 +16,10 @@ use futures::{StreamExt, stream};
 use vs_client::cli::{OutputFormat, config_file, print_failure};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::sanitize,
+    text::{counted, sanitize},
     unit::human_bytes,
 };
+use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::{
     app::{App, exit_for_batch},
@@ -31,6 +32,7 @@ use vsctl_transfer::{
         skipped::SkippedFiles,
     },
     upload::{
+        albums::UploadedFolders,
         one_file::{DUPLICATE, TransferOptions, UploadOutcome, upload_file},
         options::{Redundancy, VideoOptions},
         resume::{delete_finished, records_of_other_clusters},
@@ -119,6 +121,8 @@ struct BatchResult {
     records: Vec<PathBuf>,
     /// Whether a file failed for a reason that may be temporary.
     is_worth_resuming: bool,
+    guessed_dates: usize,
+    folders: UploadedFolders,
 }
 
 impl Batch {
@@ -186,11 +190,20 @@ impl Batch {
         }
         if total > 1 || !self.skipped.is_empty() {
             app.ui.message(&self.summary(&result, total));
+            if result.guessed_dates > 0 {
+                app.ui.message(&format!(
+                    "note: guessed {} of recording; to correct them: vsctl video date --help",
+                    counted(result.guessed_dates, "date")
+                ));
+            }
         }
+        let albums = result.keep_albums(app).await;
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
         seen_by::print_for_videos(&ids, app).await;
 
-        self.exit_code(result, total)
+        let exit = self.exit_code(result, total)?;
+        albums?;
+        Ok(exit)
     }
 
     /// A turn for each file. With several jobs, no file waits for another.
@@ -347,6 +360,10 @@ impl Batch {
 
 impl BatchResult {
     fn add(&mut self, outcome: UploadOutcome) {
+        self.folders.add(&outcome);
+        self.guessed_dates +=
+            usize::from(outcome.session.as_ref().is_some_and(|session| session.date_is_guess));
+
         let row = UploadOutcomeRow::new(&outcome);
         let known = outcome
             .duplicate_note()
@@ -374,6 +391,34 @@ impl BatchResult {
             }
             None => self.done += 1,
         }
+    }
+
+    /// Fails if another run could keep the albums, so that a script does not delete their folders before that.
+    async fn keep_albums(&self, app: &App) -> Result<(), Failure> {
+        const NOT_KEPT: &str = "folders that repeat clips were not kept as playlists";
+
+        let kept = match self.folders.keep_albums(app).await {
+            Ok(kept) => kept,
+            Err(why) if why.code.is_retryable() => {
+                return Err(Failure::new(ErrorCode::Partial, NOT_KEPT)
+                    .because(why.what)
+                    .hint("run the same command again"));
+            }
+            Err(why) => {
+                v1::KeptAlbums { items: Vec::new(), warnings: vec![format!("{NOT_KEPT}: {why}")] }
+            }
+        };
+
+        for v1::Playlist { name, videos, .. } in kept.items {
+            let videos = counted(videos, "video");
+            app.ui.message(&sanitize(&format!(
+                "note: {name} repeats clips of other folders, and is a playlist of {videos}"
+            )));
+        }
+        for warning in kept.warnings {
+            app.ui.message(&format!("! {}", sanitize(&warning)));
+        }
+        Ok(())
     }
 }
 

@@ -16,7 +16,10 @@ use std::{
 
 use clap::{ArgAction, Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    feature::Feature,
+};
 use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
@@ -76,6 +79,9 @@ pub(crate) struct UploadArgs {
     #[arg(long, value_name = "BOOL", default_value_t = true)]
     #[arg(action = ArgAction::Set, hide_possible_values = true)]
     keep_original: bool,
+    /// Store files that cannot be played, too
+    #[arg(long)]
+    keep_unplayable: bool,
     /// auto, replicate[:N] or erasure
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
@@ -129,6 +135,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         base_folder: FolderPath::parse(args.folder.as_deref().unwrap_or_default())?,
         facts: Default::default(),
         is_watched: false,
+        is_favourite: false,
+        keep_unplayable: args.keep_unplayable,
         title: args.title,
         description: args.description,
         tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
@@ -179,6 +187,9 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     } else {
         String::new()
     };
+    if options.keep_unplayable {
+        app.require(Feature::UnplayableFiles, "files that cannot be played").await?;
+    }
     options.base_folder = existing_spelling(options.base_folder, app).await;
     if args.recursive && args.folder.is_none() && options.folder_tag().is_none() {
         options.base_folder =
@@ -233,6 +244,10 @@ impl UploadArgs {
             );
         }
 
+        if self.keep_unplayable && !self.keep_original {
+            return Err(invalid("a file that cannot be played is stored only as an original")
+                .hint("leave `--keep-original` out"));
+        }
         if self.watch && is_written_at_the_end(app) {
             return Err(invalid("this format is printed at the end, and --watch has none")
                 .hint("use `-o jsonl`"));

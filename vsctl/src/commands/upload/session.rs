@@ -167,6 +167,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         base_folder: Default::default(),
         facts: Default::default(),
         is_watched: false,
+        is_favourite: false,
+        keep_unplayable: false,
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
 

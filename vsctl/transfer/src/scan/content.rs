@@ -61,6 +61,10 @@ fn has_other_signature(head: &[u8]) -> bool {
         [_, _, _, _, b'f', b't', b'y', b'p', brand @ ..] => {
             ![b"crx", b"mif", b"msf", b"hei"].iter().any(|photo| brand.starts_with(*photo))
         }
+        // DV, and the recorders of surveillance cameras
+        [0x1f, 0x07, 0x00, 0x3f | 0xbf, ..]
+        | [b'D', b'H', b'A', b'V', ..]
+        | [b'l', b'u', b'o', b' ', ..] => true,
         // Matroska, MXF, AC-3, MPEG audio
         [0x1a, 0x45, 0xdf, 0xa3, ..]
         | [0x06, 0x0e, 0x2b, 0x34, ..]

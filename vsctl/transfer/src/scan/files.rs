@@ -28,7 +28,7 @@ use super::{
         dvd::{self, Dvd},
         piece::command_to_print,
     },
-    sidecars::{detail_files::DetailFiles, find::SidecarFinder},
+    sidecars::{detail_files::DetailFiles, find::SidecarFinder, takeout::is_year_folder},
     skipped::SkippedFiles,
 };
 
@@ -336,7 +336,7 @@ impl FoundFiles {
                 continue;
             }
 
-            let entries = match entries(&folder) {
+            let mut entries = match entries(&folder) {
                 Ok(entries) => entries,
                 Err(error) => {
                     self.add_unlistable(&folder, error);
@@ -357,6 +357,8 @@ impl FoundFiles {
                 }
             }
 
+            // A clip stays in the first folder that has it, which should be its year and not an album.
+            entries.folders.sort_by_key(|folder| !is_year_folder(folder));
             // Reversed, so that the stack yields them in the order of their names.
             folders.extend(entries.folders.into_iter().rev());
             links.extend(entries.other_links);

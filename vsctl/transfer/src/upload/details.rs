@@ -8,7 +8,8 @@ use vs_core::{
 };
 use vs_library::{
     LIVE_PHOTO_TAG,
-    about::About,
+    about::{About, Actor},
+    dates::clues::DateClues,
     folder::{FOLDER_TAG, FolderPath},
     naming::{
         Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder, year_in,
@@ -25,6 +26,7 @@ use crate::scan::{
         detail_files::DetailFiles,
         info_json::{Download, read_info_json},
         nfo::{Nfo, read_nfo},
+        takeout::{Takeout, read_takeout},
     },
 };
 
@@ -57,6 +59,16 @@ impl VideoOptions {
             Some(Err(warning)) => warnings.push(warning),
             None => {}
         }
+        match files.takeout.map(|path| read_takeout(&path)) {
+            Some(Ok(takeout)) => {
+                if takeout.was_hidden && !self.private {
+                    warnings.push("it was in the trash or the locked folder of Google Photos, so check who sees it".to_owned());
+                }
+                options.take_takeout(takeout);
+            }
+            Some(Err(warning)) => warnings.push(warning),
+            None => {}
+        }
         (options, warnings)
     }
 
@@ -70,6 +82,11 @@ impl VideoOptions {
         let absolute = std::path::absolute(path).unwrap_or_default();
         let on_disk = absolute.parent().map(folder_on_disk).unwrap_or_default();
         options.facts.source_folder = source_folder(&on_disk, &options.folder(), &file_name);
+
+        // The library does not learn the names of the folders above the uploaded one.
+        let around = FolderPath::of_tag(&absolute.to_string_lossy()).parent();
+        options.facts.date_clues =
+            Some(DateClues::of_path(&around, &file_name)).filter(|clues| clues.in_path.is_some());
         options.facts.is_title_set = self.title.is_some();
         options.title = self.title.clone().or_else(|| title_from_path(path).map(cut_to_fit));
 
@@ -215,6 +232,24 @@ impl VideoOptions {
         for (key, value) in &download.tags {
             self.add_tag(key, value);
         }
+    }
+
+    fn take_takeout(&mut self, takeout: Takeout) {
+        if self.description.is_empty() {
+            self.description = takeout.caption;
+        }
+        self.facts.sidecar_date = takeout.date;
+        self.is_favourite = takeout.is_favourite;
+
+        let cast =
+            takeout.people.into_iter().map(|name| Actor { name, role: String::new() }).collect();
+        self.facts.about = self
+            .facts
+            .about
+            .take()
+            .unwrap_or_default()
+            .or(About { cast, ..About::default() })
+            .unless_empty();
     }
 
     /// Sets the title, unless one was chosen before.

@@ -32,7 +32,7 @@ pub async fn fill_in(
     let found_plot = Some(found.description.clone()).filter(|plot| *plot != given.description);
     let mut found_tags = found.tags.clone();
     found_tags.retain(|tag| !given.tags.contains(tag));
-    let found_facts = VideoFacts { is_title_set: false, ..found.facts.clone() };
+    let found_facts = VideoFacts { is_title_set: false, date_clues: None, ..found.facts.clone() };
     if found_title.is_none()
         && found_plot.is_none()
         && found_tags.is_empty()
@@ -97,6 +97,8 @@ async fn more_facts(
 ) -> Result<Option<VideoFacts>, Failure> {
     // A kind would overrule the series that somebody has set.
     found.kind.take_if(|_| known.series.is_some());
+    // The date of a download would overrule the one that somebody has set.
+    found.recorded_ms.take_if(|_| known.date.is_some());
     let mut all = known.clone().or(found);
     if all == *known {
         return Ok(None);
@@ -104,6 +106,9 @@ async fn more_facts(
 
     let version = context.stale_status().await?.cluster_version;
     all.marks.take_if(|_| !Feature::Playlists.is_in(version));
+    if !Feature::RecordedDates.is_in(version) {
+        all = all.before_dates();
+    }
     if !Feature::Kinds.is_in(version) {
         all = all.before_kinds();
     }

@@ -5,6 +5,7 @@
 //! - An upload is not finished if its file has changed meanwhile.
 //! - The server always gets the length of a file to compare, and the SHA-256 whenever it is known.
 
+pub mod albums;
 pub mod append;
 pub mod beside;
 pub mod details;

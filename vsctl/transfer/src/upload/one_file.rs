@@ -11,7 +11,7 @@ use vs_core::{
     text::{sanitize, shell_quote_path},
 };
 use vs_json::{values::non_empty, video::is_stored};
-use vs_library::files::companions::SidecarFile;
+use vs_library::{files::companions::SidecarFile, folder::FolderPath};
 use vs_wire::v1::{self, SessionState};
 use vsctl_base::{
     context::Context,
@@ -78,6 +78,10 @@ pub struct UploadOutcome {
     pub is_new_video: bool,
     /// Whether a file beside the video says that it was watched.
     pub is_watched: bool,
+    /// Whether such a file says that it is a favourite.
+    pub is_favourite: bool,
+    /// The folder that the file was meant for, even if it is a duplicate of a video elsewhere.
+    pub folder: FolderPath,
 }
 
 /// Uploads one input with its subtitles and poster. If it is alone in its command, it also sets
@@ -114,6 +118,15 @@ pub async fn upload_file(
     };
 
     outcome.failure = session_failure(&session);
+    let is_kept = transfer.options.keep_unplayable
+        && transfer.options.restored.file_name.is_none()
+        && session.state() == SessionState::Failed;
+    if let Some(unplayable) =
+        outcome.failure.take_if(|failure| is_kept && failure.code == ErrorCode::MediaRejected)
+    {
+        outcome.warnings.push(unplayable.to_string());
+    }
+
     if session.size > 0 {
         outcome.bytes = session.size;
     }
@@ -200,17 +213,32 @@ async fn add_details(
     outcome: &mut UploadOutcome,
 ) {
     let Input::File(path, _) = input else { return };
-    if session.deduplicated && !outcome.is_new_video {
+    let mut has_new_details = !session.deduplicated || outcome.is_new_video;
+    if !has_new_details {
         let (found, _) = transfer.options.for_file(path, &transfer.roots);
         match fill_in(&session.video, &transfer.options, &found, context).await {
             Ok(added) if added.is_empty() => {}
             Ok(added) => {
-                outcome.notices.push(format!("{}: added {}", input.name(), added.join(", ")))
+                has_new_details = added.contains(&"details");
+                outcome.notices.push(format!("{}: added {}", input.name(), added.join(", ")));
             }
             Err(failure) => outcome
                 .warnings
                 .push(format!("its folder and details were not filled in: {failure}")),
         }
+    }
+
+    // A second run must not bring back a favourite that was removed.
+    if outcome.is_favourite && has_new_details && outcome.failure.is_none() {
+        let add = v1::ChangePlaylistRequest::setting(
+            v1::PlaylistKind::Favourites.name(),
+            vec![session.video.clone()],
+            true,
+        );
+        let failure = context.mutate(add, rpc!(playlists.change_playlist)).await.err();
+        outcome
+            .warnings
+            .extend(failure.map(|why| format!("it was not added to your favourites: {why}")));
     }
 
     if outcome.is_watched && outcome.failure.is_none() {
@@ -306,20 +334,7 @@ async fn upload_input(
     context: &Context,
     outcome: &mut UploadOutcome,
 ) -> Result<v1::Session, Failure> {
-    let (source, file_name) = match input {
-        Input::File(path, _) => {
-            let is_original = transfer.options.restored.file_name.is_some();
-            let file =
-                if is_original { FileSource::open_whole(path) } else { FileSource::open(path) }?;
-            file.wait_until_quiet().await?;
-            let file_name = file.file_name();
-            (Source::File(file), file_name)
-        }
-        Input::Stdin => (
-            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.block_bytes())),
-            STDIN_NAME.to_owned(),
-        ),
-    };
+    let (source, file_name) = open_source(input, transfer).await?;
 
     let mut known_hash = None;
     let mut options = transfer.options.for_stream();
@@ -337,6 +352,8 @@ async fn upload_input(
     if let Source::File(file) = &source {
         (options, outcome.warnings) = transfer.options.for_file(&file.path, &transfer.roots);
         outcome.is_watched = options.is_watched;
+        outcome.is_favourite = options.is_favourite;
+        outcome.folder = options.folder();
         new_record.path = file.path.canonicalize().unwrap_or_default();
 
         outcome.bytes = file.version.size;
@@ -414,6 +431,27 @@ async fn upload_input(
     result.map_err(|failure| with_resume_hint(failure, input, transfer, context))
 }
 
+/// Returns the bytes of an input, and the name of its file.
+async fn open_source(
+    input: &Input,
+    transfer: &TransferOptions,
+) -> Result<(Source, String), Failure> {
+    Ok(match input {
+        Input::File(path, _) => {
+            let is_original = transfer.options.restored.file_name.is_some();
+            let file =
+                if is_original { FileSource::open_whole(path) } else { FileSource::open(path) }?;
+            file.wait_until_quiet().await?;
+            let file_name = file.file_name();
+            (Source::File(file), file_name)
+        }
+        Input::Stdin => (
+            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.block_bytes())),
+            STDIN_NAME.to_owned(),
+        ),
+    })
+}
+
 /// Opens the resume record for this file, command and cluster.
 fn open_resume_file(
     file: &FileSource,
@@ -431,7 +469,7 @@ fn open_resume_file(
     let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
     let options = options.replace(r#", repairs: "", viewers: []"#, "");
-    let options = options.replace(r#", more_facts_json: """#, "");
+    let options = options.replace(r#", more_facts_json: "", keep_unplayable: false"#, "");
     let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {

@@ -112,6 +112,10 @@ pub struct VideoOptions {
     pub facts: VideoFacts,
     /// Whether a file beside the video says that the uploader has watched it.
     pub is_watched: bool,
+    /// Whether such a file says that it is one of the uploader's favourites.
+    pub is_favourite: bool,
+    /// Whether a file that cannot be played is stored all the same.
+    pub keep_unplayable: bool,
     /// Set only for a video that is restored from a backup.
     pub restored: RestoredVideo,
 }
@@ -199,6 +203,7 @@ impl VideoOptions {
             file_modified_ms: 0,
             renditions: self.renditions.clone(),
             drop_original: !self.keep_original,
+            keep_unplayable: self.keep_unplayable,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
         }
@@ -223,6 +228,8 @@ mod tests {
             base_folder: Default::default(),
             facts: Default::default(),
             is_watched: false,
+            is_favourite: false,
+            keep_unplayable: false,
         }
     }
 

@@ -5,6 +5,7 @@
 //! while, so it goes by dates: it has had all that its own backups hold, and all that was made
 //! before the last backup that it has restored.
 
+mod albums;
 pub(crate) mod channels;
 pub(crate) mod close_again;
 mod damage_watch;
@@ -15,6 +16,7 @@ pub mod nightly;
 mod nightly_child;
 mod people;
 pub(crate) mod playlists;
+pub(crate) mod rows;
 pub(crate) mod watching;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -68,6 +70,9 @@ fn save_access(
     tokens.truncate(PAGE_ITEMS_MAX as usize);
 
     let last = tokens.last().filter(|_| !is_last_page);
+    let contributed =
+        view.playlists()?.into_iter().filter(|playlist| !playlist.album.added_by.is_empty());
+    let contributed: BTreeSet<_> = contributed.map(|playlist| playlist.id.to_string()).collect();
     Ok(v1::SaveAccessResponse {
         open_tokens,
         accounts: if after.is_none() {
@@ -81,6 +86,7 @@ fn save_access(
             .filter(|link| link.folder.is_empty() || request.with_folder_links)
             .filter(|link| link.channel.is_empty() || request.with_channel_links)
             .filter(|link| link.playlist.is_empty() || request.with_playlist_links)
+            .filter(|link| request.keeps_more_json || !contributed.contains(&link.playlist))
             .collect(),
         next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
         saved_at_ms,

@@ -26,7 +26,7 @@ use vsd_library::videos::{
 };
 use vsd_meta::Meta;
 
-use super::{people::IdsByName, watching::viewer_named};
+use super::{albums, people::IdsByName, watching::viewer_named};
 
 /// A page ends with the playlist that has brought it to so many playlists and videos, which is below 3 MiB.
 const PAGE_ROWS: usize = 2_000;
@@ -60,6 +60,7 @@ pub(crate) async fn save(
 
 fn saved_playlist(view: &View<'_>, playlist: PlaylistRecord) -> Result<v1::SavedPlaylist, Failure> {
     let owner = view.account_of_viewer(playlist.owner)?;
+    let more_json = albums::save(view, &playlist.album)?;
     Ok(v1::SavedPlaylist {
         id: playlist.id.to_string(),
         kind: kind_to_wire(playlist.kind).into(),
@@ -70,7 +71,7 @@ fn saved_playlist(view: &View<'_>, playlist: PlaylistRecord) -> Result<v1::Saved
         created_at_ms: playlist.created_ms,
         changed_at_ms: playlist.changed_ms,
         videos: view.playlist_videos(playlist.id)?.iter().map(VideoId::to_string).collect(),
-        more_json: String::new(),
+        more_json,
     })
 }
 
@@ -132,6 +133,7 @@ fn record_of(view: &View<'_>, saved: v1::SavedPlaylist) -> Result<PlaylistRecord
                 source: saved.source,
                 created_ms: 0,
                 changed_ms: 0,
+                album: albums::restore(view, &saved.more_json, &ids)?,
             }
         }
     };

@@ -7,7 +7,9 @@ use vs_wire::v1::{
 };
 use vsd_base::rpc::{Reply, reply, split};
 
-use crate::backup::{BackupService, channels, close_again, folders, known, playlists, watching};
+use crate::backup::{
+    BackupService, channels, close_again, folders, known, playlists, rows, watching,
+};
 
 /// Adds the service to the routes of the node.
 pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
@@ -128,5 +130,17 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreVideoDetailsResponse> {
         let (call, request) = split(request)?;
         reply(self.restore_video(&call, request).await)
+    }
+
+    async fn restore_rows(
+        &self,
+        request: Request<v1::SavedRows>,
+    ) -> Reply<v1::RestoreRowsResponse> {
+        let (call, request) = split(request)?;
+        reply(rows::restore(&self.meta, &call, request).await)
+    }
+
+    async fn save_rows(&self, request: Request<v1::SaveRowsRequest>) -> Reply<v1::SavedRows> {
+        reply(rows::save(&self.meta, request.into_inner()).await)
     }
 }

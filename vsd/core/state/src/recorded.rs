@@ -1,89 +1,89 @@
-//! When a video was recorded, by what was set or by the name and the date of its file.
+//! When a video was recorded, by its record and by that of its asset.
+//!
+//! Invariant: a video without clues keeps the date that it had before command version 24. So the reading of names in
+//! this file must not change.
 
-use std::ops::Range;
-
-use vs_core::unit::DAY_MS;
+use vs_library::dates::{
+    clues::DateClues,
+    date::{Clock, DateSource, RecordedDate},
+};
 
 use crate::meta::table::{AssetRecord, VideoRecord};
 
 /// Other numbers of eight digits in a name are no dates.
 const YEARS_IN_NAMES: std::ops::RangeInclusive<u64> = 1971..=2099;
 
-/// The moment of a recording.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Recording {
-    /// Wall time.
-    pub at_ms: u64,
-    /// How far the clocks of its place were ahead of UTC. `None` if that is not known, and the time
-    /// zone of the library has to tell.
-    pub offset_minutes: Option<i16>,
+/// What the record of an asset says of its date of recording.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct AssetDates {
+    /// As probes read it before command version 24.
+    legacy: Option<RecordedDate>,
+    current: Option<RecordedDate>,
 }
 
-impl Recording {
-    /// What the tags of a container say.
+impl AssetDates {
     #[must_use]
-    pub fn of_container(asset: &AssetRecord) -> Option<Self> {
-        let source = asset.source.as_ref()?;
-        let at_ms = source.recorded_ms?;
-        Some(match source.recorded_offset_minutes {
-            None => Self::without_offset(at_ms),
-            offset_minutes => Self { at_ms, offset_minutes },
-        })
-    }
-
-    /// Midnight in UTC stands for a day without a time, which no zone may change.
-    fn without_offset(at_ms: u64) -> Self {
-        Self { at_ms, offset_minutes: at_ms.is_multiple_of(DAY_MS).then_some(0) }
-    }
-
-    /// A time that was read from a clock or a calendar. It counts as UTC, so it keeps its day.
-    fn as_written(at_ms: u64) -> Self {
-        Self { at_ms, offset_minutes: Some(0) }
-    }
-
-    /// Returns the recording's UTC offset in minutes. Falls back to the offset that `zone` gives
-    /// for the time of recording.
-    pub fn offset_in(self, zone: impl FnOnce(u64) -> i16) -> i16 {
-        self.offset_minutes.unwrap_or_else(|| zone(self.at_ms))
-    }
-
-    /// What the clocks showed, as if that were UTC.
-    pub fn local_ms(self, zone: impl FnOnce(u64) -> i16) -> u64 {
-        self.at_ms.saturating_add_signed(i64::from(self.offset_in(zone)) * 60_000)
+    pub fn of(asset: &AssetRecord) -> Self {
+        let Some(source) = &asset.source else { return Self::default() };
+        let legacy = source.recorded_ms.map(|ms| {
+            RecordedDate::of_unsigned(ms, source.recorded_offset_minutes, DateSource::Tag)
+        });
+        Self { legacy, current: source.date.or(legacy) }
     }
 }
 
 /// What the record of a video says of its date of recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RecordingDates {
-    set_ms: Option<u64>,
-    /// By the name of the file, or else by its date.
-    guessed: Option<Recording>,
+pub enum VideoDates {
+    Known(RecordedDate),
+    Clues { clues: DateClues, modified_ms: Option<u64>, uploaded_ms: u64 },
+    Legacy { fallback: Option<RecordedDate> },
 }
 
-impl RecordingDates {
+impl VideoDates {
     #[must_use]
     pub fn of(video: &VideoRecord) -> Self {
-        let modified =
-            video.file_modified_ms.map(|at_ms| Recording { at_ms, offset_minutes: None });
-        let guessed = from_file_name(&video.file_name).map(Recording::as_written).or(modified);
-        Self { set_ms: video.facts.recorded_ms, guessed }
+        let facts = &video.facts;
+        let set = facts.recorded_ms.map(|ms| RecordedDate::of_unsigned(ms, None, DateSource::Set));
+
+        // A trim keeps the date that the video had, which may be a guess.
+        let sure = facts.date.filter(|date| !date.is_guess());
+        if let Some(date) = set.or(sure).or(facts.sidecar_date).or(facts.date) {
+            return Self::Known(date);
+        }
+        if let Some(clues) = facts.date_clues {
+            return Self::Clues {
+                clues,
+                modified_ms: video.file_modified_ms,
+                uploaded_ms: video.created_ms,
+            };
+        }
+
+        let named = from_file_name(&video.file_name)
+            .map(|ms| RecordedDate::of_unsigned(ms, Some(0), DateSource::Name));
+        let modified_ms = video.file_modified_ms.and_then(|ms| ms.try_into().ok());
+        Self::Legacy {
+            fallback: named
+                .or(modified_ms.map(|ms| RecordedDate::time(ms, Clock::Utc, DateSource::FileTime))),
+        }
     }
 
-    /// The date that counts, given the one in the container's tags.
+    /// Returns the date that counts.
     #[must_use]
-    pub fn best(self, by_container: Option<Recording>) -> Option<Recording> {
-        self.set_ms.map(Recording::without_offset).or(by_container).or(self.guessed)
+    pub fn best(&self, asset: AssetDates) -> Option<RecordedDate> {
+        match *self {
+            Self::Known(date) => Some(date),
+            Self::Clues { clues, modified_ms, uploaded_ms } => {
+                clues.choose(asset.current, modified_ms, uploaded_ms)
+            }
+            Self::Legacy { fallback } => asset.legacy.or(fallback),
+        }
     }
 }
 
-/// The times of a month, which counts from 1. `None` for a year in which nothing was recorded.
 #[must_use]
-pub fn month_ms(year: u64, month: u64) -> Option<Range<u64>> {
-    let start_ms =
-        |year: u64, month: u64| Some(days_since_1970(year * 10_000 + month * 100 + 1)? * DAY_MS);
-    let end_ms = if month == 12 { start_ms(year + 1, 1)? } else { start_ms(year, month + 1)? };
-    Some(start_ms(year, month)?..end_ms)
+pub fn recorded_date(video: &VideoRecord, asset: &AssetRecord) -> Option<RecordedDate> {
+    VideoDates::of(video).best(AssetDates::of(asset))
 }
 
 /// The time in a name such as `VID_20240714_101502.mp4` or `2024-07-14 10.15.02.mkv`. A name has no

@@ -15,6 +15,7 @@ import { keepWithoutLeaving } from './keep.js';
 import { awaitApproval, keepLive, reloadSoon } from './live.js';
 import { keepPlace, listenToRemote } from './remote/pages.js';
 import { suggestWhileTyping } from './suggestions.js';
+import { joinShareSheet } from './upload/share-sheet.js';
 
 document.querySelectorAll('.menu').forEach(closeWhenLeft);
 document.querySelectorAll('#selection').forEach(countSelected);
@@ -33,3 +34,4 @@ keepWithoutLeaving();
 // The history and the arrows belong to the site around a frame.
 if (!IS_EMBEDDED) listenToRemote();
 if (document.querySelector('.cards, .hero')) keepPlace();
+if (document.querySelector('[rel=manifest]')) joinShareSheet();

@@ -31,10 +31,15 @@ export function hideIfBroken(image) {
 
 /** @param {Element} bar */
 export function countSelected(bar) {
-  const boxes = [...document.querySelectorAll('input')].filter((box) => box.matches('.pick > *'));
+  // The timeline gets more boxes while somebody scrolls.
+  const findBoxes = () =>
+    [...document.querySelectorAll('input')].filter((box) =>
+      box.matches('.pick > :not(#anniversary *)'),
+    );
   const all = need('[data-all]', HTMLButtonElement, bar);
 
   const update = () => {
+    const boxes = findBoxes();
     const count = boxes.filter((box) => box.checked).length;
     need('output', HTMLOutputElement, bar).value = `${count} selected`;
     all.textContent = count === boxes.length ? 'None' : 'All';
@@ -46,6 +51,7 @@ export function countSelected(bar) {
 
   all.hidden = false;
   all.addEventListener('click', () => {
+    const boxes = findBoxes();
     const isAnyLeft = boxes.some((box) => !box.checked);
     for (const box of boxes) box.checked = isAnyLeft;
     update();

@@ -1,17 +1,18 @@
-//! Read-only WebDAV (RFC 4918, class 1) at `/dav/`, for media centres, file managers and rclone.
+//! WebDAV (RFC 4918, class 1) at `/dav/`, for media centres, file managers, rclone and phones.
 //!
-//! Like playing, it goes by this node's state if there is no quorum.
+//! Like playing, reading goes by this node's state if there is no quorum.
 
 mod multistatus;
+mod tree;
+mod write;
 
 use axum::{
+    body::Body,
     extract::State,
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
     response::{Html, IntoResponse, Response},
 };
 use maud::{DOCTYPE, html};
-use percent_encoding::percent_decode_str;
-use vs_core::error::Failure;
 use vs_library::folder::FolderPath;
 use vsd_base::{
     call::Call,
@@ -21,6 +22,7 @@ use vsd_base::{
         response::typed,
     },
 };
+use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::files::{Directory, LibraryFile};
 
 use crate::{
@@ -28,23 +30,13 @@ use crate::{
     state::{Gateway, Shared},
 };
 use multistatus::{MultiStatus, file_url, folder_url, http_date};
+use tree::{ROOT, Resource, Tree, missing, path_of};
 
 /// The paths for the router. OpenAPI has no `PROPFIND`, so these are not among the other routes.
 pub(crate) const PATHS: [&str; 3] = ["/dav", "/dav/", "/dav/{*path}"];
-const ROOT: &str = "/dav";
-const METHODS: &str = "OPTIONS, PROPFIND, GET, HEAD";
+const METHODS: &str = "OPTIONS, PROPFIND, GET, HEAD, PUT, MKCOL, MOVE, DELETE";
 const XML: &str = "application/xml; charset=utf-8";
 const NO_INFINITE_DEPTH: &str = r#"<D:error xmlns:D="DAV:"><D:propfind-finite-depth/></D:error>"#;
-
-/// What a path names. macOS decomposes the accents in a path, and answers spell it as it was asked.
-enum Resource {
-    Folder {
-        asked: FolderPath,
-        stored: FolderPath,
-    },
-    /// A file, with the folder that it is in.
-    File(FolderPath, LibraryFile),
-}
 
 /// Whether a request with this path is for WebDAV.
 pub fn is_dav_path(path: &str) -> bool {
@@ -65,85 +57,75 @@ pub(crate) async fn answer(
     method: Method,
     uri: Uri,
     headers: HeaderMap,
+    body: Body,
 ) -> Reply {
     let allowed = [("allow", METHODS), ("dav", "1")];
-    match method.as_str() {
-        "OPTIONS" => Ok(allowed.into_response()),
-        "PROPFIND" => list(&gateway, &call, find(&gateway, &call, &uri).await?, &headers).await,
-        "GET" | "HEAD" => match find(&gateway, &call, &uri).await? {
-            Resource::Folder { stored, .. } => index_page(&gateway, &call, &stored).await,
-            Resource::File(_, file) => download(&gateway, &call, &file, &method, &headers).await,
-        },
-        _ => {
-            let failure = invalid("WebDAV is read-only here").hint("upload with `vsctl upload`");
-            Ok((allowed, Problem(StatusCode::METHOD_NOT_ALLOWED, failure)).into_response())
+    if method == Method::OPTIONS {
+        return Ok(allowed.into_response());
+    }
+
+    let tree = Tree::open(&gateway, &call).await?;
+    let path = path_of(&uri)?;
+    let found = tree.find(&path).await?;
+    match (method.as_str(), found) {
+        ("PUT", found @ (None | Some(Resource::File(..)))) => {
+            write::put(tree, path, found.is_some(), &headers, body).await
         }
+        ("MKCOL", None) => write::make_folder(tree, &path).await,
+        ("PROPFIND" | "GET" | "HEAD" | "MOVE" | "DELETE", None) => Err(missing().into()),
+        ("PROPFIND", Some(resource)) => list(&tree, resource, &headers).await,
+        ("GET" | "HEAD", Some(Resource::Folder { asked, stored })) => {
+            Ok(index_page(&stored, tree.list(&asked, &stored, None).await?))
+        }
+        ("GET", Some(Resource::File(_, file))) => {
+            download(&gateway, &call, &file, &method, &headers).await
+        }
+        // A name that was sent has its size, even if its bytes are not served.
+        ("HEAD", Some(Resource::File(_, file))) => {
+            match download(&gateway, &call, &file, &method, &headers).await {
+                Err(Problem(StatusCode::FORBIDDEN | StatusCode::NOT_FOUND, _)) => {
+                    Ok(headers_of(&file))
+                }
+                response => response,
+            }
+        }
+        ("MOVE", Some(_)) => write::rename(tree, &path, &headers).await,
+        ("DELETE", Some(_)) => write::forget(tree, &path).await,
+        _ => Ok((
+            allowed,
+            Problem(
+                StatusCode::METHOD_NOT_ALLOWED,
+                invalid(format!("{method} cannot be used on this path")),
+            ),
+        )
+            .into_response()),
     }
 }
 
-async fn find(gateway: &Gateway, call: &Call, uri: &Uri) -> Result<Resource, Failure> {
-    let missing = || not_found("such file or folder");
-    let encoded = uri.path().strip_prefix(ROOT).unwrap_or_default();
-    let decoded = percent_decode_str(encoded).decode_utf8().map_err(|_| missing())?;
-    if decoded.split('/').any(|name| name == "..") {
-        return Err(missing());
-    }
-
-    gateway.library().freshest().await;
-    let asked = FolderPath::of_tag(&decoded);
-    if asked.is_top() {
-        return Ok(Resource::Folder { stored: asked.clone(), asked });
-    }
-
-    let name = asked.name().to_owned();
-    let parent = stored_path(gateway, call, &asked.parent()).await?;
-    let named = gateway.library().directory(&call.caller, &parent, Some(&name)).await?;
-    let exact_at = named.files.iter().position(|file| file.name == name);
-    if let Some(file) = named.files.into_iter().nth(exact_at.unwrap_or(0)) {
-        return Ok(Resource::File(asked.parent(), LibraryFile { name, ..file }));
-    }
-    let folder = closest(&named.folders, &name).ok_or_else(missing)?;
-    Ok(Resource::Folder { asked, stored: parent.join(folder) })
-}
-
-/// The path with each name in the Unicode form that the library has.
-async fn stored_path(
-    gateway: &Gateway,
-    call: &Call,
-    asked: &FolderPath,
-) -> Result<FolderPath, Failure> {
-    let mut stored = FolderPath::default();
-    for name in asked.names() {
-        stored = if name.is_ascii() {
-            stored.join(name)
-        } else {
-            let named = gateway.library().directory(&call.caller, &stored, Some(name)).await?;
-            stored.join(closest(&named.folders, name).unwrap_or(name))
-        };
-    }
-    Ok(stored)
-}
-
-/// Returns the form of a name that equals `asked`, or else the first one.
-fn closest<'a>(forms: &'a [String], asked: &str) -> Option<&'a str> {
-    forms.iter().find(|form| *form == asked).or(forms.first()).map(String::as_str)
+fn headers_of(file: &LibraryFile) -> Response {
+    [
+        (header::CONTENT_LENGTH, file.bytes.to_string()),
+        (header::ETAG, format!("\"{}\"", file.sha256)),
+        (header::LAST_MODIFIED, http_date(file.modified_ms)),
+    ]
+    .into_response()
 }
 
 /// Answers with all properties, whichever were asked for. There are only a few.
-async fn list(gateway: &Gateway, call: &Call, resource: Resource, headers: &HeaderMap) -> Reply {
+async fn list(tree: &Tree<'_>, resource: Resource, headers: &HeaderMap) -> Reply {
     let lists_contents = match header_text(headers, "depth") {
         Some("0") => false,
         Some("1") | None => true,
         Some(_) => return Ok(typed(XML, (StatusCode::FORBIDDEN, NO_INFINITE_DEPTH))),
     };
 
-    let mut answer = MultiStatus::new(gateway.node.admin.started_ms);
+    let mut answer = MultiStatus::new(tree.gateway.node.admin.started_ms);
     match resource {
         Resource::File(folder, file) => answer.add_file(&folder, &file),
         Resource::Folder { asked: path, stored } => {
             answer.add_folder(&path);
             if lists_contents {
-                let contents = gateway.library().directory(&call.caller, &stored, None).await?;
+                let contents = tree.list(&path, &stored, None).await?;
                 contents.folders.iter().for_each(|name| answer.add_folder(&path.join(name)));
                 contents.files.iter().for_each(|file| answer.add_file(&path, file));
             }
@@ -153,10 +135,7 @@ async fn list(gateway: &Gateway, call: &Call, resource: Resource, headers: &Head
 }
 
 /// A plain list of links, for browsers and for players that read such pages.
-async fn index_page(gateway: &Gateway, call: &Call, path: &FolderPath) -> Reply {
-    let Directory { folders, files } =
-        gateway.library().directory(&call.caller, path, None).await?;
-
+fn index_page(path: &FolderPath, Directory { folders, files }: Directory) -> Response {
     let page = html! {
         (DOCTYPE)
         title { (path) }
@@ -165,7 +144,7 @@ async fn index_page(gateway: &Gateway, call: &Call, path: &FolderPath) -> Reply 
             @for file in &files { li { a href=(file_url(path, file)) { (file.name) } } }
         }
     };
-    Ok(Html(page.0).into_response())
+    Html(page.0).into_response()
 }
 
 async fn download(
@@ -175,10 +154,15 @@ async fn download(
     method: &Method,
     headers: &HeaderMap,
 ) -> Reply {
+    call.caller.require(Need::Scope(Scope::Read))?;
     let state = gateway.library().local();
     let media = gateway.open_in(state, &call.caller, &file.video.to_string()).await?;
     let recording = media.recording().map(|recording| recording.as_original());
-    let track = media.tracks.iter().chain(&recording).find(|track| track.name == file.track);
+    let track = media
+        .tracks
+        .iter()
+        .chain(&recording)
+        .find(|track| track.name == file.track && track.sha256 == file.sha256);
     let track = track.ok_or_else(|| not_found("such file"))?;
 
     let date = http_date(file.modified_ms);

@@ -9,10 +9,10 @@ use vsd_base::http::route::Route;
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{apps, device, groups, login, password, people, preview, register, sign_on},
+    account::{apps, device, groups, login, password, people, phones, preview, register, sign_on},
     browse::{self, film, library, lists, shared, suggestions},
     live,
-    manage::{edit, edit_form, folder, playlist, playlists, selection, share, trim},
+    manage::{dates, edit, edit_form, folder, playlist, playlists, selection, share, trim},
     parts::{assets, urls::ClipList},
     status, upload, watch,
 };
@@ -129,6 +129,11 @@ fn managing() -> Routes {
             .takes::<selection::Selection>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "To a list"),
+        Route::new("POST /selection/dates", UPLOAD, dates::change)
+            .summary("Change their dates of recording")
+            .takes::<dates::DatesForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the timeline"),
         Route::new("GET /share", UPLOAD, share::page)
             .summary("The page that shares videos, a folder, a playlist or a channel")
             .query::<share::ShareForm>()
@@ -297,6 +302,18 @@ fn devices() -> Routes {
             .summary("Log that device in")
             .takes::<device::Approval>(FORM)
             .gives(HTML),
+        Route::new("GET /phones", UPLOAD, phones::page)
+            .summary("The page of the phones that upload over WebDAV")
+            .gives(HTML),
+        Route::new("POST /phones", UPLOAD, phones::add)
+            .summary("Make the password of one")
+            .takes::<phones::PhoneForm>(FORM)
+            .gives(HTML),
+        Route::new("POST /phones/revoke", UPLOAD, phones::revoke)
+            .summary("Revoke it")
+            .takes::<phones::RevokedPhone>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /apps", Need::Account, apps::page)
             .summary("The page with the address for Jellyfin's apps, and those that are logged in")
             .gives(HTML),

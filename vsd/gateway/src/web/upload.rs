@@ -19,10 +19,7 @@ use vsd_base::{
     http::{problem::Reply, request::Params},
 };
 
-use super::{
-    manage::folder::folder_field,
-    parts::{assets::asset_url, frame::Frame},
-};
+use super::parts::{assets::asset_url, folder_field::folder_field, frame::Frame};
 use crate::state::Shared;
 
 /// The query string of the page.
@@ -86,6 +83,8 @@ fn form(call: &Call, folder: Markup) -> Markup {
     html! {
         form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
             data-account=[call.caller.holder().map(|holder| &holder.account.name)] {
+            // This has to come before the file.
+            input type="hidden" name="keep_unplayable" value="true";
             #drop data-system-folders=(SYSTEM_FOLDERS.join("/")) {
                 p #chosen role="status" {}
                 label { span { "Choose videos" } input #files type="file" name="file" required; }
@@ -121,6 +120,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
             .row { button.primary { "Upload" } a #uploaded.button hidden { "Open the folder" } }
         }
         p #tally role="status" {}
+        p #albums aria-live="polite" {}
         ul #transfers {}
         template {
             li.panel {

@@ -128,7 +128,7 @@ fn quick_connect_state(request: &AppRequest, ticket: &str) -> Reply {
         device_name: &client.device,
         app_name: &client.app,
         app_version: &client.version,
-        date_added: Date(wall_ms()),
+        date_added: Date(wall_ms().cast_signed()),
     })
 }
 

@@ -74,7 +74,7 @@ impl Session {
             device_name: app.client.device,
             has_custom_device_name: false,
             is_active: true,
-            last_activity_date: Date(wall_ms()),
+            last_activity_date: Date(wall_ms().cast_signed()),
             last_playback_check_in: Date(0),
             playable_media_types: ["Video"],
             supported_commands: [],

@@ -10,10 +10,7 @@ use vs_library::{
 use vs_wire::v1;
 use vsd_access::item_keys::{ItemKeys, Purpose};
 use vsd_core_catalog::videos::{FolderSummary, SeasonSummary, SeriesSummary};
-use vsd_core_state::{
-    access::caller::TokenHolder,
-    recorded::{Recording, RecordingDates},
-};
+use vsd_core_state::access::caller::TokenHolder;
 use vsd_library::videos::selection::{VisibleEntry, VisibleVideo};
 
 use super::{
@@ -98,13 +95,13 @@ impl<'a> Describer<'a> {
         };
 
         // The date in the file of a film or an episode is only that of its encoding.
-        let recording = RecordingDates::of(video).best(Recording::of_container(asset));
+        let recording = self.request.library().date_of(video, asset);
         let details = Details {
             overview: Some(video.description.clone()).filter(|text| !text.is_empty()),
             production_year: naming.year,
             premiere_date: recording
                 .filter(|_| naming.kind == VideoKind::Clip)
-                .map(|it| Date(it.at_ms)),
+                .map(|date| Date(date.utc_ms())),
             ..self.details(video.facts.about.as_deref())
         };
 
@@ -116,7 +113,7 @@ impl<'a> Describer<'a> {
             parent_id: Some(season.unwrap_or_else(|| self.folder_id(&video.folder()))),
             media_type: "Video",
             user_data: user_data_of(shown),
-            date_created: Some(Date(video.created_ms)),
+            date_created: Some(Date(video.created_ms.cast_signed())),
             run_time_ticks: Some(Ticks::of_ms(asset.duration_ms())),
             pictures: self.pictures(
                 id,
@@ -135,7 +132,7 @@ impl<'a> Describer<'a> {
         Item {
             parent_id: Some(View::Series.id()),
             user_data: user_data_of_episodes(id, series.episodes, series.watched),
-            date_created: cover.map(|cover| Date(cover.video.created_ms)),
+            date_created: cover.map(|cover| Date(cover.video.created_ms.cast_signed())),
             recursive_item_count: Some(series.episodes),
             details: self
                 .details(cover.and_then(|cover| cover.video.facts.about_series.as_deref())),
@@ -371,7 +368,7 @@ fn user_data_of(VisibleVideo { video, asset, progress, is_favourite }: &VisibleV
         played: progress.is_watched,
         play_count: progress.is_watched.into(),
         last_played_date: (progress.is_watched || position_ms.is_some())
-            .then_some(Date(progress.at_ms)),
+            .then_some(Date(progress.at_ms.cast_signed())),
         is_favorite: *is_favourite,
         ..unplayed(ItemId(video.id.0))
     }

@@ -39,11 +39,11 @@ impl FromStr for Ticks {
 
 /// A wall time in milliseconds. It is written with its zone, without which Swiftfin refuses an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Date(pub(crate) u64);
+pub(crate) struct Date(pub(crate) i64);
 
 impl Serialize for Date {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let time = i64::try_from(self.0).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
+        let time = Timestamp::from_millisecond(self.0);
         serializer.collect_str(&format_args!("{:.3}", time.unwrap_or_default()))
     }
 }

@@ -2,14 +2,15 @@
 
 use vs_core::{
     error::Failure,
+    feature::Feature,
     limit::TITLE_CHARS_MAX,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
     subtitles::webvtt,
-    unit::DAY_MS,
 };
 use vs_library::{
     artwork::Artwork,
+    dates::date::{Clock, Precision, RecordedDate},
     file_names::portable_name,
     folder::FOLDER_TAG,
     marks::kept_marks,
@@ -21,7 +22,7 @@ use vsd_core_state::{
         View,
         table::{AssetRecord, Directory, Principals, Redundancy, VideoRecord},
     },
-    recorded::{Recording, RecordingDates},
+    recorded::recorded_date,
 };
 
 use super::service::{ClipSource, Clipper};
@@ -40,7 +41,7 @@ impl ClipUpload {
         uncut: &ClipSource,
         asked: &v1::MakeClipRequest,
     ) -> Result<Self, Failure> {
-        let ClipSource { video, asset, media, plan } = uncut;
+        let ClipSource { video, asset, media, plan, .. } = uncut;
         let mut sidecars = Vec::new();
         for track in &media.tracks {
             if track.kind == TrackKind::Subtitle {
@@ -52,10 +53,10 @@ impl ClipUpload {
             }
         }
 
-        let facts = VideoFacts {
+        let mut facts = VideoFacts {
             is_title_set: true,
             kind: Some(VideoKind::Clip),
-            recorded_ms: date_to_keep(&clipper.library, video, asset),
+
             chapters: plan.kept.chapters(&media.chapters),
             marks: video.facts.marks.as_deref().map(|marks| kept_marks(plan.kept, marks)),
             ..VideoFacts::default()
@@ -65,6 +66,7 @@ impl ClipUpload {
 
         let state = clipper.uploader.meta().local();
         let view = state.view();
+        keep_date(&mut facts, &clipper.library, &view, video, asset)?;
         let viewers = viewers_of(&view, video, asked.replace)?;
         let request = v1::BeginRequest {
             upload: asked.upload.clone(),
@@ -74,6 +76,7 @@ impl ClipUpload {
             renditions: sizes_of(asset),
             redundancy: redundancy_of(&view, asset)?,
             facts: Some(facts.into()),
+            file_modified_ms: video.file_modified_ms.unwrap_or(0),
             owner: view.owner(&video.access)?.map(|owner| owner.name).unwrap_or_default(),
             private: viewers.is_some(),
             viewers: viewer_names(&view, &viewers.unwrap_or_default())?.names,
@@ -149,21 +152,27 @@ fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure
     })
 }
 
-/// The date of recording as a fact, since the new file does not have it. A fact has no offset and is
-/// shown in the library's time zone, so it is moved to show the same day and hour.
-pub(super) fn date_to_keep(
+/// Puts the date that a video has now into the facts for another file.
+pub(super) fn keep_date(
+    facts: &mut VideoFacts,
     library: &Library,
+    view: &View<'_>,
     video: &VideoRecord,
     asset: &AssetRecord,
-) -> Option<u64> {
-    let recording = RecordingDates::of(video).best(Recording::of_container(asset))?;
-    let is_only_a_day = recording.at_ms.is_multiple_of(DAY_MS);
-    if is_only_a_day {
-        return Some(recording.at_ms);
+) -> Result<(), Failure> {
+    if view.upgrade()?.supports(Feature::RecordedDates) {
+        facts.date = recorded_date(video, asset);
+        return Ok(());
     }
 
-    let zone = |at_ms| library.zone_offset_minutes(at_ms);
-    Some(recording.local_ms(zone).saturating_add_signed(-i64::from(zone(recording.at_ms)) * 60_000))
+    // The unsigned form has no offset, so a time is moved to show the same day and hour in the library's zone.
+    facts.recorded_ms = library.date_of(video, asset).and_then(|date| {
+        let here =
+            RecordedDate::time(date.local_ms, Clock::Local, date.source).in_zone(&library.zone);
+        let ms = if date.precision == Precision::Time { here.utc_ms() } else { date.local_ms };
+        ms.try_into().ok()
+    });
+    Ok(())
 }
 
 /// What the uploaded file has, and a clip of its tracks does not.

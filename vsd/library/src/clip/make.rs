@@ -12,12 +12,15 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
-use vsd_core_media::clip::plan::ClipPlan;
+use vsd_core_media::{
+    clip::{origin::Origin, plan::ClipPlan},
+    codec::camera::Camera,
+};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
         ChatCommand, Command,
-        table::{IngestStatus, Reason, Rejection},
+        table::{AssetRecord, IngestStatus, Reason, Rejection},
     },
 };
 
@@ -108,7 +111,43 @@ impl Clipper {
         let in_us = |ms: u64| ms.saturating_mul(1_000).min(u64::MAX / 2);
         let plan =
             ClipPlan::new(media.playable()?, in_us(request.from_ms), request.to_ms.map(in_us))?;
-        Ok(ClipSource { video: found.video, asset: found.asset, media, plan })
+
+        // In a tag, a guess would pass for a fact.
+        let date = self.library.date_of(&found.video, &found.asset).filter(|date| !date.is_guess());
+        let (camera, origin_notice) = self.camera_for(&found.asset, request.replace).await;
+        Ok(ClipSource {
+            video: found.video,
+            asset: found.asset,
+            media,
+            plan,
+            origin: Origin { date, camera },
+            origin_notice,
+        })
+    }
+
+    /// Returns what a clip's file is to say of its camera, and what the user should know of that. A trimmed file becomes
+    /// the only copy, and so keeps its place. A new clip is mostly made to be passed on.
+    async fn camera_for(&self, asset: &AssetRecord, replaces: bool) -> (Camera, Option<String>) {
+        let camera = match self.probe_original(asset).await {
+            Ok(plan) => plan.map(|plan| plan.camera).unwrap_or_default(),
+            Err(why) => {
+                return (
+                    Camera::default(),
+                    Some(format!("its file names neither camera nor place: {why}")),
+                );
+            }
+        };
+
+        match camera.place {
+            None => (camera, None),
+            Some(_) if replaces => {
+                (camera, Some("its file keeps the place where it was recorded".to_owned()))
+            }
+            Some(_) => (
+                Camera { place: None, ..camera },
+                Some("its file leaves out the place where it was recorded".to_owned()),
+            ),
+        }
     }
 
     #[boxed]
@@ -159,7 +198,7 @@ fn outline(uncut: &ClipSource, request: &v1::MakeClipRequest) -> v1::Clip {
         start_ms: kept.start_ms(),
         end_ms: kept.end_ms(),
         start_moved_ms: kept.start_ms().saturating_sub(request.from_ms),
-        warnings: losses(uncut),
+        warnings: losses(uncut).into_iter().chain(uncut.origin_notice.clone()).collect(),
         ..v1::Clip::default()
     }
 }

@@ -9,6 +9,7 @@
 //! - Until that one entry, the video is not changed. If the node stops before it, the clip may stay as a
 //!   private video of the same owner.
 
+mod dates;
 mod details;
 mod make;
 mod replace;

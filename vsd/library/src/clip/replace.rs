@@ -27,7 +27,7 @@ use vsd_core_state::{
 };
 
 use super::{
-    details::{as_sidecar, date_to_keep, sizes_of, with_suffix},
+    details::{as_sidecar, keep_date, sizes_of, with_suffix},
     service::{ClipSource, Clipper},
 };
 use crate::videos::{
@@ -113,7 +113,6 @@ impl Clipper {
         let whole =
             KeptRange { start_us: 0, end_us: asset_of(view, source)?.duration_ms() * 1_000 };
         let mut facts = VideoFacts {
-            recorded_ms: date_to_keep(&self.library, video, &asset),
             chapters: kept.unwrap_or(whole).chapters(video.chapters(asset.chapters())),
             marks: video
                 .facts
@@ -122,6 +121,7 @@ impl Clipper {
                 .map(|marks| kept_marks(kept.unwrap_or(whole), marks)),
             ..video.facts.clone()
         };
+        keep_date(&mut facts, &self.library, view, video, &asset)?;
 
         let stem = match video.file_names().next() {
             Some(stem) => stem.to_owned(),

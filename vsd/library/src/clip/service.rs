@@ -6,18 +6,26 @@ use std::sync::{
 };
 
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
 };
 use vs_wire::v1;
-use vsd_base::{concurrency_limit::ConcurrencyLimit, metrics::Metrics};
-use vsd_core_media::clip::plan::ClipPlan;
+use vsd_base::{boxed, concurrency_limit::ConcurrencyLimit, metrics::Metrics};
+use vsd_core_media::{
+    clip::{origin::Origin, plan::ClipPlan},
+    encode::reprocess::{Originals, StoredOriginal},
+    upload::{
+        host::{MediaHost, ProcessError},
+        track_plan::MediaPlan,
+    },
+};
 use vsd_core_state::{
     access::caller::Caller,
     meta::table::{AssetRecord, VideoRecord},
 };
 
 use crate::{
+    encode::original::WorkerTools,
     upload::sessions::Uploader,
     videos::{media::Media, reader::NodeReader, service::Library},
 };
@@ -44,6 +52,9 @@ pub(super) struct ClipSource {
     pub(super) asset: AssetRecord,
     pub(super) media: Arc<Media>,
     pub(super) plan: ClipPlan,
+    pub(super) origin: Origin,
+    /// What the user is told of the place and the camera.
+    pub(super) origin_notice: Option<String>,
 }
 
 impl Clipper {
@@ -65,6 +76,37 @@ impl Clipper {
         id: VideoId,
     ) -> Result<Option<v1::Video>, Failure> {
         Ok(self.library.detail(caller, &id.to_string(), v1::Consistency::Linearizable).await?.video)
+    }
+
+    /// Probes the stored file of an asset. Returns `None` if it has none, or ffprobe does not understand it.
+    #[boxed]
+    pub(super) async fn probe_original(
+        &self,
+        asset: &AssetRecord,
+    ) -> Result<Option<MediaPlan>, Failure> {
+        if asset.original().is_none() {
+            return Ok(None);
+        }
+
+        let tools = WorkerTools {
+            host: self.uploader.options().host.clone(),
+            ffmpeg: Arc::new(self.uploader.ffmpeg()),
+            library: self.library.clone(),
+            reader: self.reader.clone(),
+        };
+        let original = tools.open(asset, Arc::default()).await?;
+        let probed = original.probe().await;
+        if let Some(failure) = original.read_failure() {
+            return Err(failure);
+        }
+        match probed {
+            Ok(plan) => Ok(Some(plan)),
+            Err(ProcessError::Failed(_)) => Ok(None),
+            Err(ProcessError::NotRunnable(failure)) => Err(failure),
+            Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => {
+                Err(Failure::new(ErrorCode::Internal, why))
+            }
+        }
     }
 
     pub fn metrics(&self, to: &mut Metrics) {

@@ -32,6 +32,7 @@ impl Clipper {
     ) -> Result<VideoId, Failure> {
         // A video that cannot be read fails here, before anything is begun.
         let mut movie = Movie::new(&uncut.plan)?;
+        movie.origin = uncut.origin.clone();
         let mut reader = uncut.reader()?;
         while let Some(run) = reader.next_run().await? {
             movie.add(&run)?;

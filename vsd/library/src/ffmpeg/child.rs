@@ -33,15 +33,17 @@ use vsd_core_media::{
         host::ProcessError,
         probe::PROBE_ARGS,
         track_plan::{MediaPlan, plan_media},
+        unplayable::UnplayableCause,
     },
 };
 
 use super::recorded;
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
-/// files are not among them.
+/// files are not among them, and so neither is `mlv`. `mjpeg` would take photos.
 const FORMATS: &str = "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,\
-                       aac,flac,wav,ac3,eac3,asf,mxf";
+                       aac,flac,wav,ac3,eac3,asf,mxf,dv,h264,hevc,m4v,mpegvideo,\
+                       dhav,ifv,luodat,lvf,sdr2,cine,r3d,ser,rm,wtv";
 /// The first arguments of both programs. They look a minute into a recording for audio that begins
 /// late.
 pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
@@ -350,6 +352,9 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
 /// Longest standard output of a program.
 const ANSWER_BYTES_MAX: usize = 4 << 20;
 
+const HOW_TO_REPAIR: &str = "a camera or a copy stopped before the end. A program such as untrunc \
+                             can often repair it with a whole file from the same camera";
+
 /// Probes the file at this URL and plans its tracks.
 #[boxed]
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
@@ -360,12 +365,47 @@ pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan,
     let recording = recorded::from_tags(&plan.date_tags);
     plan.source.recorded_ms = recording.map(|it| it.at_ms);
     plan.source.recorded_offset_minutes = recording.and_then(|it| it.offset_minutes);
+
+    // The tag of a captured tape tells only when it was captured.
+    let in_frames = match plan.camera.dated_frames {
+        Some(format) => format.read(&first_frames(media, input).await?),
+        None => None,
+    };
+    plan.source.date = in_frames.or_else(|| recorded::date_in_tags(&plan.date_tags, &plan.camera));
     Ok(plan)
+}
+
+/// Returns about a second of video without its container, or nothing if that cannot be read.
+async fn first_frames(media: &MediaConfig, input: &str) -> Result<Vec<u8>, ProcessError> {
+    let copy = [
+        "-analyzeduration",
+        "1M",
+        "-i",
+        input,
+        "-map",
+        "0:v:0",
+        "-c",
+        "copy",
+        "-fs",
+        "3M",
+        "-frames:v",
+        "30",
+        "-f",
+        "rawvideo",
+        "pipe:1",
+    ];
+    match output_of(media, &media.ffmpeg, &[&common_args(input)[..], &copy].concat(), input).await {
+        Err(ProcessError::Failed(_)) => Ok(Vec::new()),
+        read => read,
+    }
 }
 
 /// Rewords the message with which ffprobe gives up on a file that it does not understand.
 fn in_plain_words(error: ProcessError) -> ProcessError {
     match error {
+        ProcessError::Failed(why) if why.contains("moov atom not found") => {
+            ProcessError::Failed(UnplayableCause::NoIndex.reason(HOW_TO_REPAIR))
+        }
         ProcessError::Failed(why) => ProcessError::Failed(why.replace(
             "the file: Invalid data found when processing input",
             "it is not a video, or it is damaged",

@@ -5,10 +5,50 @@ use jiff::{
     fmt::temporal::{Pieces, PiecesOffset},
     tz::TimeZone,
 };
-use vsd_core_state::recorded::Recording;
+use vs_json::dates::parse_date;
+use vs_library::dates::{
+    calendar::CalendarDay,
+    date::{Clock, DateSource, Precision, RecordedDate},
+};
+use vsd_core_media::codec::camera::Camera;
 
 /// 1971-01-01. A clock that was never set gives 1904 or 1970.
 const EARLIEST_MS: u64 = 365 * 86_400_000;
+
+/// The years that such a clock shows.
+const UNSET_YEARS: [i64; 3] = [1904, 1969, 1970];
+
+/// A date in the form of earlier command versions, by which their videos are still dated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Recording {
+    pub(super) at_ms: u64,
+    pub(super) offset_minutes: Option<i16>,
+}
+
+/// Returns the first of these tags that is a day or a time, with what the camera tells of its clock.
+pub(super) fn date_in_tags(tags: &[String], camera: &Camera) -> Option<RecordedDate> {
+    let mut dates = tags.iter().flat_map(|tag| parse_date(tag));
+    let date = dates.find(|date| {
+        date.precision >= Precision::Day && !UNSET_YEARS.contains(&CalendarDay::at(date.ms).year)
+    })?;
+    let date = RecordedDate { source: DateSource::Tag, ..date };
+    if date.clock != Clock::Utc {
+        return Some(date);
+    }
+
+    let offset = camera
+        .utc_offset
+        .as_ref()
+        .and_then(|offset| offset_minutes(&format!("2000-01-01T00:00{offset}")));
+    Some(match offset {
+        Some(minutes) => date.seen_from(minutes),
+        None if camera.writes_local_time => RecordedDate { clock: Clock::Local, ..date },
+        None => date
+            .ms
+            .try_into()
+            .map_or(date, |ms| RecordedDate::of_unsigned(ms, None, DateSource::Tag)),
+    })
+}
 
 /// The first of these tags that is a time. One without an offset counts as UTC.
 pub(super) fn from_tags(tags: &[String]) -> Option<Recording> {

@@ -34,4 +34,12 @@ impl Clips for Adapter {
         let (call, request) = split(request)?;
         reply(self.clipper.replace_content(&call, request).await)
     }
+
+    async fn change_dates(
+        &self,
+        request: Request<v1::ChangeDatesRequest>,
+    ) -> Reply<v1::ChangedDates> {
+        let (call, request) = split(request)?;
+        reply(self.clipper.change_dates(&call, request).await)
+    }
 }

@@ -38,4 +38,9 @@ impl Playlists for Adapter {
         let (call, request) = split(request)?;
         reply(self.library.change_playlist(&call, request).await)
     }
+
+    async fn keep_albums(&self, request: Request<v1::KeepAlbumsRequest>) -> Reply<v1::KeptAlbums> {
+        let (call, request) = split(request)?;
+        reply(self.library.keep_albums(&call, request).await)
+    }
 }

@@ -7,7 +7,7 @@ use vs_core::{
     limit::TITLE_CHARS_MAX,
     media::rendition::Rendition,
 };
-use vs_library::naming::VideoFacts;
+use vs_library::{dates::clues::DateClues, naming::VideoFacts};
 use vs_wire::v1;
 use vsd_base::rpc::find_account;
 use vsd_cluster::host::buckets::find_tier;
@@ -19,7 +19,7 @@ use vsd_core_state::{
         UploadAmendment, UploadBegin, View,
         table::{
             AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions,
-            UploadRecord, VideoAccess,
+            UploadRecord, VideoAccess, videos::folder_in,
         },
     },
 };
@@ -80,7 +80,20 @@ pub(super) fn begin_command(
         facts.marks = None;
     }
 
+    // A restored video keeps the date that it has shown.
+    let upgrade = state.view().upgrade()?;
+    if !upgrade.supports(Feature::RecordedDates) {
+        facts = facts.before_dates();
+    } else if request.video.is_empty() {
+        facts.date_clues.get_or_insert_with(|| {
+            DateClues::of_path(&folder_in(&described.tags), &base_name(&request.file_name))
+        });
+    }
+
     Ok(UploadBegin {
+        keeps_unplayable: request.keep_unplayable
+            && !request.drop_original
+            && upgrade.supports(Feature::UnplayableFiles),
         upload: described.upload,
         video,
         access,
@@ -305,7 +318,7 @@ fn base_name(name: &str) -> String {
 }
 
 /// The default title: the file's name without its extension.
-fn title_of(file_name: &str) -> String {
+pub(crate) fn title_of(file_name: &str) -> String {
     let name = base_name(file_name);
     let stem = name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem).trim();
     let title = if stem.is_empty() { name.trim() } else { stem };

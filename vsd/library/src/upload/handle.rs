@@ -12,7 +12,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::UploadId,
+    id::{UploadId, VideoId},
     limit::APPEND_BYTES_MAX,
 };
 use vs_wire::{failure_from_status, v1};
@@ -124,6 +124,20 @@ impl UploadHandle<'_> {
 
         // An upload that has ended has no spool to count any more.
         self.session.durable_offset = received_bytes;
+    }
+
+    /// Waits until the finished upload survives the loss of this node, and returns its video.
+    #[boxed]
+    pub(crate) async fn until_stored(&mut self) -> Result<VideoId, Failure> {
+        while !self.session.stored && !is_over(self.session.state()) {
+            tokio::time::sleep(OUTCOME_PAUSE).await;
+            self.refresh().await?;
+        }
+
+        let failure = self.session.failure.clone().map(vs_wire::failure_from_wire);
+        self.session.video.parse().map_err(|_| {
+            failure.unwrap_or_else(|| Failure::new(ErrorCode::Conflict, "the upload was cancelled"))
+        })
     }
 
     /// Replaces what was said of the video at the beginning.

@@ -21,6 +21,7 @@ use vs_core::{
     state::NodeState,
     sync::lock,
 };
+use vs_library::{dates::date::RecordedDate, naming::VideoKind};
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{
     boxed,
@@ -43,12 +44,15 @@ use vsd_core_media::{
         warnings::{single_copy_warning, source_warnings},
     },
 };
-use vsd_core_state::meta::{
-    View,
-    table::{
-        AssetRecord, Role, SettingName, UploadEnd, UploadPhase, UploadRecord,
-        uploads::RepairOutcome,
+use vsd_core_state::{
+    meta::{
+        View,
+        table::{
+            AssetRecord, Role, SettingName, UploadEnd, UploadPhase, UploadRecord, VideoRecord,
+            uploads::RepairOutcome,
+        },
     },
+    recorded::recorded_date,
 };
 use vsd_meta::Meta;
 
@@ -464,7 +468,9 @@ fn fill_outcome(
 
         let mut failure = Failure::new(code, what).because(reason);
         if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
-            failure = failure.hint("if it is a video that plays elsewhere, export it again as MP4");
+            failure = failure.hint(
+                "keep your file; `vsctl upload --keep-unplayable` stores its bytes all the same",
+            );
         } else if code == ErrorCode::NoSpace {
             failure = failure.hint("free some space, and upload it again; see `vsctl df`");
         }
@@ -492,6 +498,8 @@ fn fill_outcome(
         session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
         session.size = asset.bytes;
         session.missing_ms = asset.missing_ms();
+        session.date_is_guess = !session.deduplicated
+            && view.video(record.video)?.is_some_and(|video| has_guessed_date(&video, &asset));
         if state == SessionState::Ready {
             session.warnings = source_warnings(&asset);
             let presentation = Presentation::load(view, &asset)?;
@@ -510,6 +518,12 @@ fn fill_outcome(
     }
     session.durable_offset = session.size;
     Ok(())
+}
+
+/// Only clips are found by their dates.
+fn has_guessed_date(video: &VideoRecord, asset: &AssetRecord) -> bool {
+    video.naming().kind == VideoKind::Clip
+        && recorded_date(video, asset).is_none_or(RecordedDate::is_guess)
 }
 
 /// Says what has become of a stored copy that could not be read, or how sure a duplicate is.

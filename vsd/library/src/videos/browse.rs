@@ -9,11 +9,12 @@ use vs_core::{
     id::VideoId,
     limit::TITLE_CHARS_MAX,
 };
-use vs_library::folder::FolderPath;
+use vs_library::{dates::period::Period, folder::FolderPath};
 use vs_wire::v1::{self, entry::Item};
 use vsd_base::{boxed, rpc::check_limit};
 use vsd_core_catalog::videos::{
-    Entry, FolderSummary, Neighbours, Order, SeriesSummary, Shelf, TitleChoices, TitleFilter,
+    ClipGroup, Entry, FolderSummary, GroupKind, Neighbours, Order, SeriesSummary, Shelf,
+    TitleChoices, TitleFilter,
     listings::{History, Listings},
 };
 use vsd_core_state::{
@@ -249,7 +250,7 @@ impl Library {
         let (state, catalog) = self.meta.catalog().await?;
         let visibility = Visibility::new(&state.view(), caller)?;
         let found = block_in_place(|| {
-            read(Listings { catalog: &catalog, visibility: &visibility, history })
+            read(Listings { catalog: &catalog, visibility: &visibility, history, zone: &self.zone })
         })?;
         Ok((state, found))
     }
@@ -292,6 +293,7 @@ impl Library {
                     Item::Folder(self.describe_folder(view, folder, &context)?)
                 }
                 Entry::Series(series) => Item::Series(series_to_wire(series)),
+                Entry::Group(group) => Item::Group(group_to_wire(view, group)?),
                 Entry::Video(id) => Item::Video(self.describe_listed(view, id, &context)?),
             };
             let entry = v1::Entry { item: Some(item) };
@@ -365,17 +367,62 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Option<Shelf
         v1::Shelf::Recorded => Shelf::Recorded,
         v1::Shelf::Folder => Shelf::Folder(FolderPath::of_tag(&name)),
         v1::Shelf::Subfolders => Shelf::Subfolders(FolderPath::of_tag(&name)),
+        v1::Shelf::Years => Shelf::Years,
+        v1::Shelf::Months => {
+            Shelf::Months((!name.is_empty()).then(|| period_named(&name)).transpose()?)
+        }
+        v1::Shelf::Period => Shelf::Period(period_named(&name)?),
+        v1::Shelf::Batch => Shelf::Batch(whole_id(&name)?),
+        v1::Shelf::NewTitles if request.group_batches && request.order() == v1::Order::Usual => {
+            Shelf::NewBatches
+        }
         v1::Shelf::NewTitles => Shelf::NewTitles,
         v1::Shelf::Clips => Shelf::Clips,
         v1::Shelf::Films => Shelf::Films(filter),
-        v1::Shelf::Related => Shelf::Related(name.parse().map_err(|_| {
-            Failure::new(ErrorCode::Invalid, "this list needs the whole id of a video")
-        })?),
+        v1::Shelf::Related => Shelf::Related(whole_id(&name)?),
         v1::Shelf::AllSeries => Shelf::AllSeries(filter),
         v1::Shelf::Series => Shelf::Series(name),
         v1::Shelf::Search => Shelf::Search(name),
         v1::Shelf::Playlists | v1::Shelf::FilledPlaylists | v1::Shelf::Playlist => return Ok(None),
     }))
+}
+
+fn whole_id(name: &str) -> Result<VideoId, Failure> {
+    name.parse()
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "this list needs the whole id of a video"))
+}
+
+pub fn period_named(name: &str) -> Result<Period, Failure> {
+    Period::parse(name).ok_or_else(|| {
+        Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is no year, month or day"))
+            .hint("write it like 2019, 2019-07 or 2019-07-14")
+    })
+}
+
+fn group_to_wire(
+    view: &View<'_>,
+    ClipGroup { kind, videos, latest }: ClipGroup,
+) -> Result<v1::ClipGroup, Failure> {
+    let (shelf, name, title) = match kind {
+        GroupKind::Year(year) => (v1::Shelf::Months, year.to_string(), year.title()),
+        GroupKind::Section(period) => (v1::Shelf::Period, period.to_string(), period.title()),
+        GroupKind::Batch => {
+            let owner =
+                view.video(latest)?.map(|video| view.owner(&video.access)).transpose()?.flatten();
+            let title = owner.map_or_else(
+                || "New clips".to_owned(),
+                |owner| format!("Clips of {}", owner.shown_name()),
+            );
+            (v1::Shelf::Batch, latest.to_string(), title)
+        }
+    };
+    Ok(v1::ClipGroup {
+        shelf: shelf.into(),
+        name,
+        title,
+        videos: videos as u64,
+        cover: latest.to_string(),
+    })
 }
 
 fn order_of(order: v1::Order) -> Option<Order> {

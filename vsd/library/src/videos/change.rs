@@ -105,6 +105,8 @@ impl Edit {
         self.facts = patched.or(std::mem::take(&mut self.facts));
 
         let mut cleared = self.patch.clear.clone();
+        // A stored date in the unsigned form would override the new one.
+        cleared.extend(self.patch.recorded.and(self.facts.date).map(|_| Field::RecordedAt));
         cleared.retain(|field| field.is_set_in(&record.facts));
 
         // The kind that a series or an `extra_of` has implied goes with it.

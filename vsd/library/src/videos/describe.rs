@@ -26,7 +26,6 @@ use vsd_core_state::{
             tiers::LossCause,
         },
     },
-    recorded::{Recording, RecordingDates},
 };
 use vsd_meta::service::StateRead;
 
@@ -206,9 +205,7 @@ impl Library {
             .then(|| settings_of(view, record, &naming))
             .transpose()?;
         let stored_title = Some(&record.title).filter(|stored| **stored != naming.title);
-        let recording = RecordingDates::of(record).best(Recording::of_container(&asset));
-        let offset = recording.map(|it| it.offset_in(|at_ms| self.zone_offset_minutes(at_ms)));
-
+        let recorded = self.date_of(record, &asset);
         let favourites = view.favourites_of(record.id)?;
         let tags = record.tags.iter();
         let video = v1::Video {
@@ -242,8 +239,9 @@ impl Library {
             owner: owner.map(|account| account.name).unwrap_or_default(),
             private: viewers.is_some(),
             viewers: viewers.unwrap_or_default().names,
-            recorded_at_ms: recording.map_or(0, |recording| recording.at_ms),
-            recorded_offset_minutes: offset.unwrap_or(0).into(),
+            recorded_at_ms: recorded.and_then(|date| date.utc_ms().try_into().ok()).unwrap_or(0),
+            recorded_offset_minutes: recorded.map_or(0, |date| date.offset_minutes.into()),
+            recorded: recorded.map(Into::into),
             kind: Some(v1::VideoKind::from(naming.kind).into()),
             edition: naming.edition.unwrap_or_default(),
             extra_of: naming.extra_of.unwrap_or_default(),

@@ -3,14 +3,17 @@
 //! Invariant: names depend only on videos that the caller sees, so that none gives a private one
 //! away.
 
-use std::{collections::HashSet, path::Path};
+use std::{
+    collections::{HashMap, HashSet},
+    path::Path,
+};
 
 use tokio::task::block_in_place;
 use vs_core::{
     error::Failure,
     hash::Hash,
     id::VideoId,
-    manifest::{Track, TrackKind},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
     natural::NaturalKey,
     text::{fold, is_same_text},
 };
@@ -25,7 +28,10 @@ use vsd_core_catalog::videos::{
     listings::{History, Listings},
 };
 use vsd_core_media::live::joined::JoinedFile;
-use vsd_core_state::{access::caller::Caller, meta::View};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{View, table::sent::SentName},
+};
 
 use super::{find::asset_of, service::Library};
 
@@ -50,15 +56,40 @@ pub struct Directory {
     pub files: Vec<LibraryFile>,
 }
 
+impl Directory {
+    /// Lists names as they were sent.
+    #[must_use]
+    pub fn of_sent(names: &[SentName]) -> Self {
+        let mut directory = Self::default();
+        for SentName { path, file } in names {
+            let name = path.name().to_owned();
+            match file {
+                None => directory.folders.push(name),
+                Some(file) => directory.files.push(LibraryFile {
+                    name,
+                    video: file.video,
+                    track: ORIGINAL_TRACK.to_owned(),
+                    bytes: file.bytes,
+                    sha256: file.sha256,
+                    modified_ms: file.modified_ms,
+                    has_own_date: false,
+                }),
+            }
+        }
+        directory
+    }
+}
+
 impl Library {
     /// Lists a folder by this node's state. With `only`, it lists just what has that name, in
-    /// any Unicode form.
+    /// any Unicode form. `sent` are the names that the caller has sent there, which take precedence.
     #[boxed]
     pub async fn directory(
         &self,
         caller: &Caller,
         path: &FolderPath,
         only: Option<&str>,
+        sent: &[SentName],
     ) -> Result<Directory, Failure> {
         let read_names = |listings: Listings<'_>| {
             let (folders, videos) = listings.entries(path);
@@ -70,14 +101,28 @@ impl Library {
         let mut directory = Directory { folders, files: Vec::new() };
         let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
         let folded = only.map(fold);
+        let sent = Directory::of_sent(sent);
+        taken.extend(sent.files.iter().map(|file| file.name.clone()));
+        let sent_names: HashMap<_, _> =
+            sent.files.iter().map(|file| (file.name.as_str(), file.sha256)).collect();
         block_in_place(|| {
             for (video, stem) in stems {
                 if folded.as_ref().is_none_or(|name| name.starts_with(&fold(&stem))) {
-                    directory.files.extend(files_of(&state.view(), video, &stem, &mut taken)?);
+                    directory.files.extend(files_of(
+                        &state.view(),
+                        video,
+                        &stem,
+                        &sent_names,
+                        &mut taken,
+                    )?);
                 }
             }
             Ok::<_, Failure>(())
         })?;
+
+        directory.files.retain(|file| !sent_names.contains_key(file.name.as_str()));
+        directory.files.extend(sent.files);
+        directory.folders.extend(sent.folders.into_iter().filter(|name| !taken.contains(name)));
 
         if let Some(name) = only {
             directory.folders.retain(|folder| is_same_text(folder, name));
@@ -109,6 +154,7 @@ fn files_of(
     view: &View<'_>,
     id: VideoId,
     stem: &str,
+    sent: &HashMap<&str, Hash>,
     taken: &mut HashSet<String>,
 ) -> Result<Vec<LibraryFile>, Failure> {
     let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
@@ -135,7 +181,7 @@ fn files_of(
         split_name(&video.file_name, original).1
     };
     let mut name = format!("{stem}{extension}");
-    if !taken.insert(name.clone()) {
+    if !taken.insert(name.clone()) && sent.get(name.as_str()) != Some(&original.sha256) {
         name = format!("{stem} ({}){extension}", id.short());
     }
     let mut files = vec![file(name, original)];

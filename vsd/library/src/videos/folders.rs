@@ -263,7 +263,7 @@ fn plan_rename(
 }
 
 /// Refuses to move these videos if somebody new would see one.
-pub(super) fn check_move(
+pub(crate) fn check_move(
     view: &View<'_>,
     videos: &[VideoRecord],
     to: &FolderPath,

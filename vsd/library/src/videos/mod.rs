@@ -8,6 +8,7 @@
 //!   see as missing. Those that take a record trust whoever has found it.
 //! - Whether the caller may use an operation at all was checked before, by its route.
 
+mod albums;
 pub mod audience;
 pub mod browse;
 pub mod change;
@@ -16,7 +17,7 @@ pub mod describe;
 pub mod files;
 pub mod find;
 mod folder_viewers;
-mod folders;
+pub(crate) mod folders;
 mod healable;
 mod known_files;
 pub mod list;
@@ -48,3 +49,4 @@ pub mod view_history;
 mod views;
 pub(crate) mod watch_time;
 mod watching;
+pub mod zone;

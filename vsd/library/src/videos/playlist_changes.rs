@@ -17,22 +17,18 @@ use vsd_base::{
     boxed,
     call::{Call, CommandOrigin},
     rpc::{find_viewers, previous_response},
-    system::wall_ms,
 };
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         Command, PlaylistCommand, View,
-        table::{
-            Directory, Grant, PlaylistKind, PlaylistRecord, Reason, Rejection, TokenRecord,
-            VideoRecord,
-        },
+        table::{Directory, PlaylistKind, PlaylistRecord, Reason, Rejection, VideoRecord},
     },
 };
 
 use super::{
     find::{find_playable, find_video},
-    playlists::{OpenedPlaylist, free_name, personal_kind},
+    playlists::{OpenedPlaylist, free_name, open_links, personal_kind},
     service::Library,
 };
 
@@ -73,6 +69,7 @@ impl Library {
             source: Some(request.source).filter(|source| !source.is_empty()),
             created_ms: 0,
             changed_ms: 0,
+            album: Default::default(),
         };
 
         if playlist.source.is_some() {
@@ -115,7 +112,9 @@ impl Library {
 
         let playlist = found?;
         let record = &playlist.record;
-        if !playlist.described.may_change {
+        let is_contribution = call.caller.contributes_to(record)
+            && matches!(request.change, Some(Change::Add(_) | Change::Remove(_)));
+        if !playlist.described.may_change && !is_contribution {
             let of_another =
                 Failure::new(ErrorCode::Denied, "only its owner or an operator changes a playlist");
             return Err(if playlist.described.is_own { only_for_reading() } else { of_another });
@@ -123,7 +122,25 @@ impl Library {
         let change =
             request.change.ok_or_else(|| Failure::new(ErrorCode::Invalid, "no change is named"))?;
         let links = open_links(&view, record)?;
+        let contributors = match &change {
+            Change::Edit(v1::EditPlaylist { contributors: Some(named), .. }) => {
+                Some(find_viewers(&view, &named.names)?)
+            }
+            _ => None,
+        };
         let Planned { command, changed } = plan(&view, call, &playlist, change, links > 0)?;
+        if let Some(contributors) = contributors.filter(|new| *new != record.album.contributors) {
+            view.upgrade()?.require(Feature::Albums)?;
+            // An edit that is refused must not change who may add.
+            self.commit_to_playlist(&call.repeatable(), record.id, command.clone(), true).await?;
+            self.commit_to_playlist(
+                &call.repeatable(),
+                record.id,
+                PlaylistCommand::ContributorsSet { contributors },
+                request.dry_run,
+            )
+            .await?;
+        }
 
         // A personal playlist is stored when it is first used.
         let is_stored = view.playlist(record.id)?.is_some();
@@ -151,7 +168,7 @@ impl Library {
         })
     }
 
-    async fn commit_to_playlist(
+    pub(super) async fn commit_to_playlist(
         &self,
         call: &Call,
         id: PlaylistId,
@@ -180,6 +197,7 @@ fn plan(
     has_links: bool,
 ) -> Result<Planned, Failure> {
     let record = &playlist.record;
+    let contributor = call.caller.account().filter(|_| call.caller.contributes_to(record));
     match change {
         Change::Add(place) => {
             let mut new = Vec::new();
@@ -187,13 +205,21 @@ fn plan(
                 new.extend((!view.playlist_has(record.id, video.id)?).then_some(video));
             }
             if has_links && !new.is_empty() {
-                check_may_share(view, &call.caller, record, &new, place.may_widen)?;
+                match contributor {
+                    None => check_may_share(view, &call.caller, record, &new, place.may_widen)?,
+                    Some(_) if place.may_widen => {}
+                    Some(_) => return Err(link_notice(record)),
+                }
                 call.audit(format!("{} add {}", record.id, counted(new.len(), "video")));
             }
 
             let videos: Vec<_> = new.iter().map(|video| video.id).collect();
             let before = video_after(view, &call.caller, playlist, &place, &videos)?;
-            Ok(Planned { changed: videos.len(), command: PlaylistCommand::Add { videos, before } })
+            let command = match contributor {
+                Some(account) => PlaylistCommand::Contribute { account, videos, before },
+                None => PlaylistCommand::Add { videos, before },
+            };
+            Ok(Planned { changed: new.len(), command })
         }
         Change::Move(place) => {
             let videos = Vec::from_iter(
@@ -212,6 +238,17 @@ fn plan(
                     .or_else(|_| find_video(view, &call.caller, name).map(|video| video.id))?;
                 videos.extend(view.playlist_has(record.id, id)?.then_some(id));
             }
+            if !playlist.described.may_change
+                && videos
+                    .iter()
+                    .any(|video| record.album.added_by.get(video) != contributor.as_ref())
+            {
+                return Err(Failure::new(
+                    ErrorCode::Denied,
+                    "you can take out only what you have added",
+                ));
+            }
+
             Ok(Planned {
                 changed: videos.len(),
                 command: PlaylistCommand::Remove { videos: Vec::from_iter(videos) },
@@ -220,7 +257,7 @@ fn plan(
         Change::Edit(_) | Change::Delete(_) if record.is_personal() => {
             Err(Rejection::from(Reason::PersonalPlaylist).into())
         }
-        Change::Edit(v1::EditPlaylist { name, audience }) => {
+        Change::Edit(v1::EditPlaylist { name, audience, .. }) => {
             let name = name.map_or_else(|| record.name.clone(), |name| name.trim().to_owned());
             check_not_personal(&name)?;
             let viewers = match audience {
@@ -274,19 +311,6 @@ fn video_after(
     }
 }
 
-fn open_links(view: &View<'_>, of: &PlaylistRecord) -> Result<usize, Failure> {
-    if of.is_personal() {
-        return Ok(0);
-    }
-    let is_its_link = |token: &&TokenRecord| matches!(token.grant, Grant::PlaylistLink { playlist, .. } if playlist == of.id);
-    Ok(view
-        .tokens()?
-        .iter()
-        .filter(is_its_link)
-        .filter(|link| link.is_open_link(wall_ms()))
-        .count())
-}
-
 fn check_may_share(
     view: &View<'_>,
     caller: &Caller,
@@ -324,6 +348,15 @@ fn check_may_share(
         return Err(Failure::new(ErrorCode::NotConfirmed, what));
     }
     Ok(())
+}
+
+/// Tells a contributor of the link, which only the playlist's owner sees.
+fn link_notice(playlist: &PlaylistRecord) -> Failure {
+    let what = format!(
+        "{} is shared by a link, which plays what you add unless that is private or not yours to share",
+        playlist.name
+    );
+    Failure::new(ErrorCode::NotConfirmed, what)
 }
 
 fn check_count(videos: &[String]) -> Result<(), Failure> {

@@ -12,15 +12,19 @@ use vs_core::{
     limit::{ID_PREFIX_MIN, PLAYLIST_NAME_CHARS_MAX},
     natural::NaturalKey,
     text::{counted, fold},
+    words::{searchable_words, typed_words},
 };
 use vs_wire::v1;
-use vsd_base::{boxed, rpc::find_account};
+use vsd_base::{boxed, rpc::find_account, system::wall_ms};
 use vsd_core_catalog::videos::{Catalog, VideoSummary};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         View,
-        table::{Directory, PlaylistKind, PlaylistRecord, Reason, Rejection, ViewerId},
+        table::{
+            Directory, Grant, PlaylistKind, PlaylistRecord, Reason, Rejection, TokenRecord,
+            ViewerId,
+        },
     },
 };
 use vsd_meta::service::StateRead;
@@ -29,6 +33,9 @@ use super::{describe::viewer_names, service::Library};
 
 /// Nearly every playlist shows one of so many videos, which saves reading all of them.
 const FIRST_VIDEOS: usize = 8;
+
+/// The most playlists that a search finds.
+const FOUND_MAX: usize = 6;
 
 /// The playlists of one state, as one caller sees them.
 pub(super) struct VisiblePlaylists<'a> {
@@ -51,6 +58,37 @@ impl Library {
     #[boxed]
     pub async fn playlist(&self, caller: &Caller, name: &str) -> Result<OpenedPlaylist, Failure> {
         Ok(self.with_playlists(caller, |shown| shown.open(shown.find(name)?)).await?.1)
+    }
+
+    /// Finds the playlists in whose names a word begins with each of the typed words.
+    #[boxed]
+    pub async fn playlists_named(
+        &self,
+        caller: &Caller,
+        typed: &str,
+    ) -> Result<Vec<OpenedPlaylist>, Failure> {
+        let needles = Vec::from_iter(typed_words(typed).iter().map(|word| format!(" {word}")));
+        let (_, found) = self
+            .with_playlists(caller, |shown| {
+                let mut found = Vec::new();
+                for playlist in
+                    shown.view.playlists()?.into_iter().filter(|playlist| !playlist.is_personal())
+                {
+                    let words = searchable_words(&playlist.name);
+                    let is_named =
+                        !needles.is_empty() && needles.iter().all(|needle| words.contains(needle));
+                    if is_named
+                        && found.len() < FOUND_MAX
+                        && shown.is_shown(&playlist)?
+                        && shown.has_videos(&playlist)?
+                    {
+                        found.push(shown.open(playlist)?);
+                    }
+                }
+                Ok(found)
+            })
+            .await?;
+        Ok(found)
     }
 
     /// The title and the length of each video of a playlist that can be played.
@@ -220,9 +258,13 @@ impl VisiblePlaylists<'_> {
             changed_at_ms: record.changed_ms,
             may_change: self.caller.may_change_playlist(&record),
             is_own: self.is_own(&record),
+            may_add: self.caller.may_change_playlist(&record)
+                || self.caller.contributes_to(&record),
+            has_link: self.caller.contributes_to(&record) && open_links(&self.view, &record)? > 0,
             ..v1::Playlist::default()
         };
         if !self.caller.is_guest() {
+            described.contributors = viewer_names(&self.view, &record.album.contributors)?.names;
             described.owner =
                 self.view.account_of_viewer(record.owner)?.map(|it| it.name).unwrap_or_default();
             described.viewers =
@@ -247,7 +289,8 @@ impl VisiblePlaylists<'_> {
             playlist.id,
             videos.iter().map(|video| video.id).collect(),
             &rules,
-        );
+        )
+        .with_contributions(&self.view, &playlist.album.added_by, &rules)?;
 
         let mut left_out = 0;
         let mut private = 0;
@@ -285,7 +328,8 @@ impl VisiblePlaylists<'_> {
     fn is_shown(&self, playlist: &PlaylistRecord) -> Result<bool, Failure> {
         let may_be_empty = self.is_own(playlist)
             || self.caller.is_guest()
-            || self.caller.may_change_playlist(playlist);
+            || self.caller.may_change_playlist(playlist)
+            || self.caller.contributes_to(playlist);
         Ok(self.visibility.sees_playlist(self.caller, playlist)
             && (may_be_empty || self.has_videos(playlist)?))
     }
@@ -343,4 +387,17 @@ pub fn free_name(view: &View<'_>, playlist: &PlaylistRecord) -> Result<String, F
             + &suffix
     });
     Ok(std::iter::once(playlist.name.clone()).chain(numbered).find(is_free).unwrap_or_default())
+}
+
+pub(super) fn open_links(view: &View<'_>, of: &PlaylistRecord) -> Result<usize, Failure> {
+    if of.is_personal() {
+        return Ok(0);
+    }
+    let is_its_link = |token: &&TokenRecord| matches!(token.grant, Grant::PlaylistLink { playlist, .. } if playlist == of.id);
+    Ok(view
+        .tokens()?
+        .iter()
+        .filter(is_its_link)
+        .filter(|link| link.is_open_link(wall_ms()))
+        .count())
 }

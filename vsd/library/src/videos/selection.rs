@@ -79,6 +79,7 @@ impl Library {
                 let shown = video.map(|(id, copies)| self.read_shown(&view, caller, id, &copies));
                 let shown = shown.transpose()?.flatten();
                 entries.extend(match entry {
+                    Entry::Group(_) => None,
                     Entry::Video(_) => shown.map(VisibleEntry::Video),
                     Entry::Series(series) => Some(VisibleEntry::Series { series, cover: shown }),
                     Entry::Folder(folder) => Some(VisibleEntry::Folder { folder, cover: shown }),
@@ -143,6 +144,7 @@ impl Library {
 /// The video that an entry is, or its cover.
 pub fn video_of(entry: &Entry) -> Option<VideoId> {
     match entry {
+        Entry::Group(_) => None,
         Entry::Video(id) => Some(*id),
         Entry::Series(series) => series.cover,
         Entry::Folder(folder) => folder.cover,

@@ -5,15 +5,23 @@ use std::sync::{
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 
-use jiff::{Timestamp, tz::TimeZone};
+use jiff::tz::TimeZone;
 use vs_core::{error::Failure, id::VideoId};
-use vsd_base::{boxed, config::NodeConfig, metrics::Metrics};
+use vs_library::dates::{
+    calendar::CalendarDay,
+    date::{Clock, DateSource, LocalDate, RecordedDate},
+};
+use vsd_base::{boxed, config::NodeConfig, metrics::Metrics, system::wall_ms};
 use vsd_cluster::DaemonHost;
+use vsd_core_state::{
+    meta::table::{AssetRecord, VideoRecord},
+    recorded::recorded_date,
+};
 use vsd_meta::Meta;
 
 use super::{
     piece_waits::PieceWaits, playbacks::Playbacks, positions::Positions, views::ViewCounter,
-    watch_time::WatchTime,
+    watch_time::WatchTime, zone::LibraryZone,
 };
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
@@ -24,7 +32,7 @@ pub struct Library {
     /// Writes the chunks of subtitles and posters that are added later.
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,
-    time_zone: TimeZone,
+    pub zone: LibraryZone,
     pub positions: Arc<Positions>,
     pub watch_time: Arc<WatchTime>,
     pub playbacks: Arc<Playbacks>,
@@ -42,7 +50,7 @@ impl Library {
             playbacks: Arc::default(),
             playlist_changes: Arc::default(),
             views: ViewCounter::start(meta.clone()),
-            time_zone: config.time_zone().unwrap_or(TimeZone::UTC),
+            zone: LibraryZone(config.time_zone().unwrap_or(TimeZone::UTC)),
             meta,
             host,
         }
@@ -57,12 +65,17 @@ impl Library {
         );
     }
 
-    /// How far the clocks of the library's time zone were ahead of UTC at a wall time.
     #[must_use]
-    pub fn zone_offset_minutes(&self, at_ms: u64) -> i16 {
-        let at = i64::try_from(at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        let seconds = at.map_or(0, |at| self.time_zone.to_offset(at).seconds());
-        i16::try_from(seconds / 60).unwrap_or(0)
+    pub fn date_of(&self, video: &VideoRecord, asset: &AssetRecord) -> Option<LocalDate> {
+        Some(recorded_date(video, asset)?.in_zone(&self.zone))
+    }
+
+    /// Returns the day in the library's time zone.
+    #[must_use]
+    pub fn today(&self) -> CalendarDay {
+        RecordedDate::time(wall_ms().cast_signed(), Clock::Utc, DateSource::Set)
+            .in_zone(&self.zone)
+            .day()
     }
 
     /// Counts a view, and returns once that is committed. The answer is the same for an unknown

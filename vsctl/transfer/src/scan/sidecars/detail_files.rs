@@ -1,17 +1,13 @@
-//! Finds and reads the files that tell about a video.
+//! Finds the files that tell about a video.
 
-use std::{
-    fs::File,
-    io::Read,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
-use vs_client::sidecar::encoding::decode;
 use vs_library::naming::VideoKind;
 
 use super::{
     pictures::has_one_film,
     series::{SERIES_NFO, folder_named, series_folder},
+    takeout::find_takeout,
 };
 use crate::scan::{discs::bluray::place_of, naming::naming_on_disk};
 
@@ -23,6 +19,7 @@ pub struct DetailFiles {
     /// For an extra, that of its film or series.
     pub(crate) nfo_of_whole: Option<PathBuf>,
     pub info_json: Option<PathBuf>,
+    pub(crate) takeout: Option<PathBuf>,
 }
 
 impl DetailFiles {
@@ -47,37 +44,13 @@ impl DetailFiles {
             nfo_of_whole: naming.extra_of.as_ref().and_then(of_whole),
             series_nfo: series_folder(video, &naming).and_then(|it| existing(it.join(SERIES_NFO))),
             info_json: own(["info.json", "info.JSON"]),
+            takeout: find_takeout(video),
         }
     }
 
     pub fn into_paths(self) -> impl Iterator<Item = PathBuf> {
-        [self.nfo, self.series_nfo, self.nfo_of_whole, self.info_json].into_iter().flatten()
+        [self.nfo, self.series_nfo, self.nfo_of_whole, self.info_json, self.takeout]
+            .into_iter()
+            .flatten()
     }
-}
-
-/// Reads a text of at most so many MiB, and parses it. The error is a warning for the user.
-pub(crate) fn read_with<T>(
-    path: &Path,
-    mib_max: u64,
-    parse: impl FnOnce(&str) -> Result<T, String>,
-) -> Result<T, String> {
-    let bytes_max = mib_max << 20;
-    let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut bytes));
-    let parsed = match read {
-        Err(error) => Err(error.to_string()),
-        Ok(length) if length as u64 > bytes_max => Err(format!("it is longer than {mib_max} MiB")),
-        Ok(_) => parse(decode(&bytes, None, None).text.trim_start_matches('\u{feff}')),
-    };
-    parsed.map_err(|why| format!("{} was not read: {why}", path.display()))
-}
-
-/// Returns the words of a text as one line of at most so many characters, or `None` if it has none.
-pub fn one_line(text: &str, chars_max: usize) -> Option<String> {
-    let words: Vec<_> = text
-        .split(|c: char| c.is_whitespace() || c.is_control())
-        .filter(|word| !word.is_empty())
-        .collect();
-    let line: String = words.join(" ").chars().take(chars_max).collect();
-    (!line.is_empty()).then(|| line.trim_end().to_owned())
 }

@@ -17,7 +17,7 @@ use vs_library::{
     marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
 };
 
-use super::detail_files::{one_line, read_with};
+use super::text::{one_line, read_with};
 
 /// With comments, such a file has tens of megabytes.
 const FILE_MIB_MAX: u64 = 64;

@@ -9,3 +9,5 @@ pub mod nfo;
 mod pictures;
 pub mod read;
 mod series;
+pub(crate) mod takeout;
+pub mod text;

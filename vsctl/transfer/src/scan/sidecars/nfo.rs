@@ -9,7 +9,7 @@ use vs_library::{
     naming::{DATABASES, NUMBER_MAX},
 };
 
-use super::detail_files::{one_line, read_with};
+use super::text::{one_line, read_with};
 
 const FILE_MIB_MAX: u64 = 1;
 const EPISODES_MAX: usize = 10;

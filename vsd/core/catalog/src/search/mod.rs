@@ -3,6 +3,6 @@
 
 pub mod document;
 pub mod moments;
-pub mod month;
 pub mod query;
+pub mod typed_date;
 pub(crate) mod typo;

@@ -3,8 +3,9 @@
 //! Invariant: every text is a valid query, and an engine gets nothing of it but plain words.
 
 use vs_core::words::typed_words;
+use vs_library::dates::period::Period;
 
-use super::month::Month;
+use super::typed_date::TypedDate;
 
 /// Further words are ignored. Each character of Chinese or Japanese counts as one.
 const WORDS_MAX: usize = 32;
@@ -86,8 +87,10 @@ pub struct Clause {
 pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
-    /// The video was recorded in this month.
-    Recorded(Month),
+    /// The video was recorded on this day, or in this month.
+    Recorded(TypedDate),
+    /// The video is in a playlist that has the words in its name.
+    Playlists,
     Index(Clause),
     /// The words follow one another. Only if that finds nothing may the last be half typed.
     Phrase {
@@ -142,8 +145,13 @@ impl Query {
         }
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
-        let mut steps = vec![Step::Names];
-        steps.extend(Month::parse(&self.words()).filter(|_| !self.has_quotes).map(Step::Recorded));
+        let mut steps = vec![Step::Names, Step::Playlists];
+        if let Some(date) = TypedDate::parse(&self.words()).filter(|_| !self.has_quotes) {
+            // The numbers of a day are in the names of many other files.
+            let at = usize::from(!matches!(date.period, Period::Day(_)));
+            steps.insert(at, Step::Recorded(date));
+        }
+
         steps.extend([
             // The step of substrings finds the prefixes of the earlier words there.
             all_in(Field::Details, self.terms_with_prefixes(usize::MAX)),

@@ -5,11 +5,13 @@
 use std::collections::HashMap;
 
 use vs_core::id::VideoId;
-use vs_library::watching::is_begun;
+use vs_library::{
+    dates::date::{LocalDate, Zone},
+    watching::is_begun,
+};
 use vsd_core_state::{
     access::visibility::Visibility,
     meta::table::{IngestStatus, Progress},
-    recorded::Recording,
 };
 
 use super::{
@@ -27,6 +29,7 @@ pub struct Listings<'a> {
     pub visibility: &'a Visibility,
     /// The caller's watch history, which only some listings read.
     pub history: &'a History,
+    pub zone: &'a dyn Zone,
 }
 
 impl<'a> Listings<'a> {
@@ -85,7 +88,8 @@ impl<'a> Listings<'a> {
         self.catalog.asset(video.asset).map_or(0, |asset| asset.duration_ms)
     }
 
-    pub(super) fn recording(&self, video: &VideoSummary) -> Option<Recording> {
-        video.dates.best(self.catalog.asset(video.asset).and_then(|asset| asset.recorded))
+    pub(super) fn recording(&self, video: &VideoSummary) -> Option<LocalDate> {
+        let of_asset = self.catalog.asset(video.asset).map(|asset| asset.dates).unwrap_or_default();
+        Some(video.dates.best(of_asset)?.in_zone(self.zone))
     }
 }

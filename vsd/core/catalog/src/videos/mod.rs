@@ -1,6 +1,7 @@
 //! A summary of the library in memory, so that a search or a status decodes no records. It is not
 //! replicated.
 
+mod clip_groups;
 mod copies;
 mod copy_index;
 mod episode_query;
@@ -24,7 +25,7 @@ mod typed_search;
 mod video;
 
 pub use order::{Direction, Order};
-pub use pager::{Entry, FolderSummary, SeriesSummary, ShelfPage};
+pub use pager::{ClipGroup, Entry, FolderSummary, GroupKind, SeriesSummary, ShelfPage};
 pub use ranked_search::SeriesMatches;
 pub use series::{Neighbours, SeasonSummary};
 pub use shelves::Shelf;

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use vs_library::naming::VideoKind;
+use vs_library::{dates::date::Precision, naming::VideoKind};
 
 use super::{
     listings::Listings,
@@ -89,6 +89,9 @@ impl<'a> Listings<'a> {
         if video.kind == VideoKind::Film || video.sequence.is_some() {
             return video.year().map(|year| (i64::from(year) - 1970).saturating_mul(YEAR_MS));
         }
-        self.recording(video).and_then(|recording| recording.at_ms.try_into().ok())
+
+        // Local times keep the months of the timeline together. A year alone comes just before its January.
+        self.recording(video)
+            .map(|date| date.local_ms.saturating_add((date.precision > Precision::Year).into()))
     }
 }

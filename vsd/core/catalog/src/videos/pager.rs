@@ -3,7 +3,7 @@
 use std::{cmp::Ordering, ops::Range};
 
 use vs_core::id::VideoId;
-use vs_library::folder::FolderPath;
+use vs_library::{dates::period::Period, folder::FolderPath};
 
 use super::video::VideoSummary;
 
@@ -13,6 +13,24 @@ pub enum Entry {
     Folder(FolderSummary),
     Series(SeriesSummary),
     Video(VideoId),
+    Group(ClipGroup),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClipGroup {
+    pub kind: GroupKind,
+    pub videos: usize,
+    /// The clip of the group that was uploaded last.
+    pub latest: VideoId,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GroupKind {
+    /// A year, which leads to its months.
+    Year(Period),
+    /// A section of the timeline, which leads to its clips.
+    Section(Period),
+    Batch,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +78,7 @@ impl ShelfPage {
     pub(super) fn series(&self) -> impl Iterator<Item = &SeriesSummary> {
         self.entries.iter().filter_map(|entry| match entry {
             Entry::Series(series) => Some(series),
-            Entry::Folder(_) | Entry::Video(_) => None,
+            Entry::Folder(_) | Entry::Group(_) | Entry::Video(_) => None,
         })
     }
 }

@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use vs_core::{
     id::VideoId,
     text::fold,
-    unit::DAY_MS,
     words::{BOUNDARY, searchable_words},
 };
 use vs_library::naming::VideoKind;
@@ -18,8 +17,8 @@ use super::{
     video::VideoSummary,
 };
 use crate::search::{
-    month::Month,
     query::{Query, Term},
+    typed_date::TypedDate,
     typo::TypoMatcher,
 };
 
@@ -161,23 +160,17 @@ impl Listings<'_> {
         pager.page
     }
 
-    /// The videos of a month that have the other words, in the order of their recording. `zone` gives
-    /// the offset of the library's time zone at a wall time.
-    pub fn recorded_in(&self, month: &Month, zone: impl Fn(u64) -> i16) -> Vec<VideoId> {
-        let matcher = WordMatcher::new(month.other_words.clone());
-        let in_month = |video: &VideoSummary| {
-            // Few videos are near enough for their zone to matter.
-            let near = month.times_ms.start.saturating_sub(DAY_MS)..month.times_ms.end + DAY_MS;
-            let recording = self.recording(video).filter(|it| near.contains(&it.at_ms))?;
-            month
-                .times_ms
-                .contains(&recording.local_ms(&zone))
-                .then_some((recording.at_ms, video.id))
-        };
+    /// The videos of a date that have the other words, in the order of their recording.
+    pub fn recorded_in(&self, typed: &TypedDate) -> Vec<VideoId> {
+        let matcher = WordMatcher::new(typed.other_words.clone());
+        let mut found = Vec::new();
+        for video in
+            self.videos_where(|video| video.names.has(&matcher) || video.text.has(&matcher))
+        {
+            let date = self.recording(video).filter(|date| typed.period.contains(Some(*date)));
+            found.extend(date.map(|date| (date.local_ms, video.id)));
+        }
 
-        let with_words =
-            self.videos_where(|video| video.names.has(&matcher) || video.text.has(&matcher));
-        let mut found: Vec<_> = with_words.filter_map(in_month).collect();
         found.sort_unstable();
         found.into_iter().map(|(_, id)| id).collect()
     }

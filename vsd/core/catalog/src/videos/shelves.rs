@@ -9,7 +9,7 @@ use std::{
 };
 
 use vs_core::{id::VideoId, natural::NaturalKey};
-use vs_library::{folder::FolderPath, naming::VideoKind};
+use vs_library::{dates::period::Period, folder::FolderPath, naming::VideoKind};
 
 use super::{
     listings::Listings,
@@ -36,6 +36,16 @@ pub enum Shelf {
     RecentlyAdded,
     /// Recently added titles: each series and each film once, without extras.
     NewTitles,
+    /// Like [`Self::NewTitles`], with one entry for each batch of clips.
+    NewBatches,
+    /// The batch whose latest clip this is.
+    Batch(VideoId),
+    /// The years that have clips, the latest first.
+    Years,
+    /// The sections of the timeline, or of one of its years.
+    Months(Option<Period>),
+    /// The clips of a period, the latest first.
+    Period(Period),
     /// What is no episode and no extra, by date of recording, the latest first.
     Recorded,
     /// Videos that are not films, episodes or extras, by date of recording, latest first.
@@ -63,6 +73,10 @@ impl Shelf {
             | Self::RecentlyAdded
             | Self::Recorded
             | Self::Clips
+            | Self::Batch(_)
+            | Self::Years
+            | Self::Months(_)
+            | Self::Period(_)
             | Self::Related(_) => false,
             Self::Films(filter) => filter.is_unwatched,
             _ => true,
@@ -86,6 +100,15 @@ impl<'a> Listings<'a> {
                 None => pager.add_sorted(self.added(), |video| Entry::Video(video.id)),
             },
             Shelf::NewTitles => self.add_new_titles(&mut pager, order),
+            Shelf::NewBatches => self.add_in_batches(&mut pager, self.new_titles()),
+            Shelf::Batch(latest) => self.add_in_order(&mut pager, self.batch_of(*latest), by_date),
+            Shelf::Years => self.add_years(&mut pager),
+            Shelf::Months(year) => self.add_months(&mut pager, *year),
+            Shelf::Period(period) => self.add_in_order(
+                &mut pager,
+                self.clips().filter(|clip| period.contains(self.recording(clip))),
+                by_date,
+            ),
             Shelf::Live(ids) => {
                 self.add_in_order(&mut pager, ids.iter().filter_map(|id| self.video(*id)), by_name)
             }
@@ -170,7 +193,7 @@ impl<'a> Listings<'a> {
     }
 
     /// Lists the best copy of each visible video, newest first, without Live Photos.
-    fn added(self) -> impl Iterator<Item = &'a VideoSummary> {
+    pub(super) fn added(self) -> impl Iterator<Item = &'a VideoSummary> {
         self.videos().filter(move |video| !video.is_live_photo && self.is_best_copy(video))
     }
 
@@ -197,15 +220,19 @@ impl<'a> Listings<'a> {
     }
 
     /// The series of an episode, and any other video itself.
-    fn title_entry(self, video: &VideoSummary) -> Entry {
+    pub(super) fn title_entry(self, video: &VideoSummary) -> Entry {
         let series = video.series().and_then(|name| self.series(name));
         series.map_or(Entry::Video(video.id), Entry::Series)
     }
 
     /// A series or a film has the place of its latest upload.
-    fn add_new_titles(self, pager: &mut Pager, order: Option<Order>) {
+    fn new_titles(self) -> impl Iterator<Item = &'a VideoSummary> {
         let mut seen = SeenTitles::default();
-        let titles = self.added().filter_map(|video| seen.new_title(self, video));
+        self.added().filter_map(move |video| seen.new_title(self, video))
+    }
+
+    fn add_new_titles(self, pager: &mut Pager, order: Option<Order>) {
+        let titles = self.new_titles();
 
         let entry = |video: &VideoSummary| self.title_entry(video);
         match order {
@@ -221,14 +248,14 @@ impl<'a> Listings<'a> {
         let videos = self.videos().filter(|video| {
             video.sequence.is_none() && video.kind != VideoKind::Extra && self.is_best_copy(video)
         });
-        let at_ms = |video| self.recording(video).map_or(0, |recording| recording.at_ms);
+        let at_ms = |video| self.recording(video).map(|date| date.local_ms);
         match order {
             Some(order) => self.add_in_order(pager, videos, order),
             None => add_latest_first(pager, videos.map(|video| (at_ms(video), video.id))),
         }
     }
 
-    fn clips(self) -> impl Iterator<Item = &'a VideoSummary> {
+    pub(super) fn clips(self) -> impl Iterator<Item = &'a VideoSummary> {
         let clips = self.videos_where(|video| video.kind == VideoKind::Clip);
         clips.filter(move |video| self.is_best_copy(video))
     }
@@ -267,6 +294,6 @@ impl<'a> SeenTitles<'a> {
     }
 }
 
-fn add_latest_first(pager: &mut Pager, videos: impl Iterator<Item = (u64, VideoId)>) {
+fn add_latest_first<T: Ord>(pager: &mut Pager, videos: impl Iterator<Item = (T, VideoId)>) {
     pager.add(videos.map(Reverse).collect(), Ord::cmp, |Reverse((_, id))| Entry::Video(id));
 }

@@ -28,7 +28,7 @@ use vsd_core_state::{
         },
         table_def::{TableDef, id_of},
     },
-    recorded::Recording,
+    recorded::AssetDates,
 };
 
 use super::{
@@ -89,8 +89,7 @@ pub struct AssetSummary {
     /// The known languages of the asset's audio tracks.
     pub(super) languages: Box<[String]>,
     pub duration_ms: u64,
-    /// By the tags of its container.
-    pub(super) recorded: Option<Recording>,
+    pub(super) dates: AssetDates,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -397,7 +396,7 @@ impl Catalog {
                     pixels: video.map_or(0, |track| track.width.saturating_mul(track.height)),
                     languages: audio.filter_map(|track| track.language.clone()).collect(),
                     duration_ms: asset.duration_ms(),
-                    recorded: Recording::of_container(asset),
+                    dates: AssetDates::of(asset),
                 })
             }
             None => None,

@@ -10,12 +10,13 @@ use vs_core::{
 };
 use vs_library::{
     LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+    camera_names::sort_name,
     folder::FolderPath,
     naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count, year_in},
 };
 use vsd_core_state::{
     meta::table::{ClusterTime, Placed, VideoAccess, VideoRecord},
-    recorded::RecordingDates,
+    recorded::VideoDates,
 };
 
 use super::searchable::Searchable;
@@ -38,7 +39,7 @@ pub struct VideoSummary {
     pub(super) views: u64,
     /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
-    pub(super) dates: RecordingDates,
+    pub(super) dates: VideoDates,
     pub(super) kind: VideoKind,
     pub(super) film: Option<Box<Film>>,
     /// The details of the film, or of the series if the video is an episode.
@@ -168,7 +169,7 @@ impl VideoSummary {
             None => film.clone(),
         });
         let whole = series.as_ref().or(cut.as_ref());
-        let name_key = NaturalKey::of(whole.or(extra_of.as_ref()).unwrap_or(title));
+        let name_key = NaturalKey::of(&sort_name(whole.or(extra_of.as_ref()).unwrap_or(title)));
         let step = Step {
             is_special: *season == Some(0),
             season: *season,
@@ -193,7 +194,7 @@ impl VideoSummary {
             file_stem: if naming.is_title_set { title } else { stem_of(&record.file_name) }.into(),
             views: record.views,
             used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
-            dates: RecordingDates::of(record),
+            dates: VideoDates::of(record),
             kind: naming.kind,
             film: Film::of(&naming).map(Box::new),
             details: Details::of(record, &naming).map(Box::new),

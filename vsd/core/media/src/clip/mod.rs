@@ -9,6 +9,7 @@
 //! Invariant: the file has no frame that is shown outside the range that is kept, not even a hidden one.
 
 pub mod movie;
+pub mod origin;
 pub mod plan;
 pub mod reader;
 #[cfg(test)]

@@ -14,6 +14,7 @@ use vs_core::{
 };
 
 use super::{
+    origin::Origin,
     plan::ClipPlan,
     reader::{FrameRun, KeptFrame, unknown_form},
 };
@@ -35,6 +36,7 @@ pub struct Movie {
     tracks: Vec<MovieTrack>,
     frames: usize,
     data_bytes: u64,
+    pub origin: Origin,
 }
 
 #[derive(Debug)]
@@ -85,7 +87,7 @@ impl Movie {
     pub fn new(plan: &ClipPlan) -> Result<Self, Failure> {
         let tracks = plan.tracks.iter().map(|planned| MovieTrack::new(&planned.track));
         let tracks = tracks.collect::<Option<_>>().ok_or_else(unknown_form)?;
-        Ok(Self { kept: plan.kept, tracks, frames: 0, data_bytes: 0 })
+        Ok(Self { kept: plan.kept, tracks, frames: 0, data_bytes: 0, origin: Origin::default() })
     }
 
     /// Lists the frames that come next in the file.
@@ -153,9 +155,12 @@ impl Movie {
         }
 
         let duration_us = self.written_tracks().map(|track| track.span_us(self.kept).end).max()?;
-        let timing = timing(MOVIE_TIMESCALE, duration_us);
+        let timing = timing(self.origin.creation_time(), MOVIE_TIMESCALE, duration_us);
         let rest = [&[ONE, FULL_VOLUME, 0, 0][..], &IDENTITY_MATRIX, &[0; 6], &[next_id]].concat();
-        Some(boxed(b"moov", &[&boxed(b"mvhd", &[&timing, &words(&rest)]), &traks]))
+        Some(boxed(
+            b"moov",
+            &[&boxed(b"mvhd", &[&timing, &words(&rest)]), &traks, &self.origin.meta_box()],
+        ))
     }
 }
 
@@ -217,7 +222,7 @@ impl MovieTrack {
         }
         let length = to_ticks(span_us.end - span_us.start, self.timescale);
         let language = words(&[packed_language(self.source.language.as_deref()) << 16]);
-        let mdhd = boxed(b"mdhd", &[&timing(self.timescale, length), &language]);
+        let mdhd = boxed(b"mdhd", &[&timing(0, self.timescale, length), &language]);
         let hdlr = boxed(b"hdlr", &[find(mdia, b"hdlr")?]);
         let mdia = boxed(b"mdia", &[&mdhd, &hdlr, &boxed(b"minf", &[&minf])]);
 
@@ -274,9 +279,9 @@ fn counted(kind: &[u8; 4], fields: &[u32], count: usize, rows: &[u8]) -> Vec<u8>
     boxed(kind, &[&words(fields), &words(&[word(count)]), rows])
 }
 
-/// How `mvhd` and `mdhd` begin: without dates, and with a duration of 64 bits.
-fn timing(timescale: u32, duration: u64) -> Vec<u8> {
-    [&words(&[VERSION_1, 0, 0, 0, 0, timescale])[..], &duration.to_be_bytes()].concat()
+/// How `mvhd` and `mdhd` begin: with dates and a duration of 64 bits.
+fn timing(created: u32, timescale: u32, duration: u64) -> Vec<u8> {
+    [&words(&[VERSION_1, 0, created, 0, created, timescale])[..], &duration.to_be_bytes()].concat()
 }
 
 /// The edit list that delays a track until its span begins. It is empty for one that begins at once.

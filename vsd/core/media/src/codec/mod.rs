@@ -2,6 +2,8 @@
 
 pub mod audio;
 pub mod bits;
+pub mod camera;
+pub mod dated_frames;
 pub mod nal;
 pub mod picture_size;
 pub mod video;

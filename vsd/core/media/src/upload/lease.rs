@@ -207,6 +207,7 @@ mod tests {
         UploadRecord {
             facts: Default::default(),
             has_added_duplicate: false,
+            keeps_unplayable: false,
             tus_metadata: String::new(),
             repair: Default::default(),
             access: Default::default(),

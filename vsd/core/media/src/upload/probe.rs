@@ -9,6 +9,11 @@ use vs_core::{
 };
 use vsd_core_state::meta::table::SourceStream;
 
+use crate::codec::{
+    camera::{Camera, DATE_TAG, MAKE_TAG, MODEL_TAG, PLACE_TAG},
+    dated_frames::DatedFrames,
+};
+
 /// The arguments that make ffprobe print a [`Probe`].
 pub const PROBE_ARGS: [&str; 5] =
     ["-print_format", "json", "-show_format", "-show_streams", "-show_chapters"];
@@ -19,8 +24,7 @@ const DURATION_S_MAX: f64 = 7.0 * 86_400.0;
 pub(super) const IMAGE_CODECS: &[&str] = &["mjpeg", "png"];
 /// Tags with the time of the recording. Apple's is first, because it outlasts editing and export.
 /// The last two are those of MXF and AVI.
-const DATE_TAGS: [&str; 4] =
-    ["com.apple.quicktime.creationdate", "creation_time", "modification_date", "date"];
+const DATE_TAGS: [&str; 4] = [DATE_TAG, "creation_time", "modification_date", "date"];
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Probe {
@@ -48,6 +52,7 @@ pub struct Stream {
     pub(super) codec_type: String,
     pub(super) codec_name: String,
     pub(super) profile: String,
+    codec_tag_string: String,
     pub(super) width: u32,
     pub(super) height: u32,
     pub(super) pix_fmt: Option<String>,
@@ -140,6 +145,23 @@ impl Probe {
     /// What may be the time of the recording, the best first.
     pub(super) fn date_tags(&self) -> Vec<String> {
         DATE_TAGS.iter().filter_map(|key| self.format.tags.get(key)).map(str::to_owned).collect()
+    }
+
+    pub(super) fn camera(&self) -> Camera {
+        let tag =
+            |keys: &[&str]| keys.iter().find_map(|key| self.format.tags.get(key)).map(caption);
+        let video = self.streams.iter().find(|stream| stream.codec_type == "video");
+        let handler = video.and_then(|stream| stream.tags.get("handler_name")).unwrap_or_default();
+
+        Camera {
+            make: tag(&[MAKE_TAG, "com.android.manufacturer", "make"]),
+            model: tag(&[MODEL_TAG, "com.android.model", "model"]),
+            place: tag(&[PLACE_TAG, "location"]),
+            utc_offset: tag(&["com.samsung.android.utc_offset"]),
+            writes_local_time: ["GoPro", "Ambarella"].iter().any(|maker| handler.contains(maker)),
+            dated_frames: video
+                .and_then(|stream| DatedFrames::of(&stream.codec_name, &stream.codec_tag_string)),
+        }
     }
 }
 

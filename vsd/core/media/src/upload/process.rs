@@ -37,7 +37,7 @@ use vsd_core_state::meta::{
     Command, TableError,
     table::{
         Reason, Rejection, Response, SettingName, SourceInfo, UpgradeRecord, UploadPhase,
-        UploadRecord,
+        UploadRecord, assets::PROBE_REVISION,
     },
 };
 
@@ -51,7 +51,7 @@ use super::{
     rescue::{Rescue, rescue_tracks},
     sidecar::{Sidecar, empty_tracks},
     stored_part::StoredPart,
-    track_plan::MediaPlan,
+    track_plan::{MediaPlan, TrackPlan},
     truncation::check_end,
     unplayable::UnplayableCause,
     upload_host::UploadHost,
@@ -349,12 +349,13 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let mut plan = match probed {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
+            Err(why) if self.record.keeps_unplayable => return self.keep_unplayable(why).await,
             Err(why) => return Err(AttemptError::Rejected(rejected(why))),
         };
 
         check_end(self.host, &mut plan, self.bytes).await?;
 
-        let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan)).await??;
+        let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan.tracks)).await??;
         plan.fit(&self.upgrade, &sidecars);
 
         let mut recipes = None;
@@ -472,9 +473,21 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(())
     }
 
+    /// Stores a file that cannot be probed as the original of a failed video.
+    async fn keep_unplayable(&self, why: String) -> Result<(), AttemptError> {
+        let source = SourceInfo {
+            container: "unknown".to_owned(),
+            probe_revision: Some(PROBE_REVISION),
+            ..SourceInfo::default()
+        };
+        let sidecars = unless_cancelled(self.host, self.store_sidecars(&[])).await??;
+        self.list_with_original(source, &sidecars).await?;
+        self.commit(Vec::new(), None, Some(why)).await
+    }
+
     /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
     /// have committed them.
-    async fn store_sidecars(&self, plan: &MediaPlan) -> Result<Vec<Track>, AttemptError> {
+    async fn store_sidecars(&self, planned: &[TrackPlan]) -> Result<Vec<Track>, AttemptError> {
         if !self.upgrade.supports(Feature::MediaDetails) {
             return Ok(Vec::new());
         }
@@ -493,8 +506,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
         }
 
-        let embedded =
-            plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
+        let embedded = planned.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
         let tracks = empty_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
         let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
             let whole = ChunkedSegment::untimed(self.writer.chunks(sidecar.data));

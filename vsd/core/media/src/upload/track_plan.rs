@@ -21,6 +21,7 @@ use super::{
     probe::{IMAGE_CODECS, Probe, Stream, duration_us, fps_milli},
     trim::{joiner::Trim, opening::SourceCoding},
 };
+use crate::codec::camera::Camera;
 
 /// The longest accepted side of a picture, in pixels.
 pub const FRAME_SIDE_MAX: u32 = 16_384;
@@ -98,6 +99,7 @@ pub struct MediaPlan {
     /// What may be the time of the recording, the best first. The daemon reads them, because a core
     /// has no calendar.
     pub date_tags: Vec<String>,
+    pub camera: Camera,
 }
 
 impl MediaPlan {
@@ -139,9 +141,10 @@ impl MediaPlan {
         }
     }
 
-    /// Leaves out the offset of the recording before command version 19.
+    /// Leaves out what the cluster cannot store yet of the date of recording.
     pub(crate) fn fit_date(&mut self, upgrade: &UpgradeRecord) {
         self.source.recorded_offset_minutes.take_if(|_| !upgrade.supports(Feature::Kinds));
+        self.source.date.take_if(|_| !upgrade.supports(Feature::RecordedDates));
     }
 
     /// Leaves out what a cluster cannot store before command version 9. The video is probed again
@@ -274,6 +277,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         chapters: probe.chapters(),
         recorded_ms: None,
         recorded_offset_minutes: None,
+        date: None,
         probe_revision: Some(PROBE_REVISION),
     };
 
@@ -320,6 +324,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         keeps_gaps,
         is_cut_in_packet: false,
         date_tags: probe.date_tags(),
+        camera: probe.camera(),
     })
 }
 

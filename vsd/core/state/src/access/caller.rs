@@ -128,6 +128,7 @@ impl Caller {
                     | Grant::FolderLink { .. }
                     | Grant::ChannelLink { .. }
                     | Grant::PlaylistLink { .. }
+                    | Grant::Phone { .. }
                     | Grant::Invitation => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
@@ -178,6 +179,10 @@ impl Caller {
             (Grant::PlaylistLink { .. }, _) => {
                 return Err(denied("the link is only for watching its playlist".to_owned()));
             }
+            (Grant::Phone { .. }, Need::WebDav) => return Ok(()),
+            (Grant::Phone { .. }, _) => {
+                return Err(denied("the password of a phone only adds videos".to_owned()));
+            }
             (Grant::Join { .. }, _) => {
                 return Err(
                     denied("this token is for `vsd serve --join`".to_owned()).hint(LOGIN_HINT)
@@ -185,7 +190,7 @@ impl Caller {
             }
             (_, Need::Nothing | Need::Account) => return Ok(()),
             (_, Need::Node) => return Err(denied("only nodes of the cluster do this".to_owned())),
-            (_, Need::Play | Need::Download) => Scope::Read,
+            (_, Need::Play | Need::Download | Need::WebDav) => Scope::Read,
             (_, Need::Scope(scope)) => scope,
         };
         if self.has(scope) {
@@ -238,6 +243,15 @@ impl Caller {
         } else {
             self.has(Scope::Operate) || (is_owner && self.may_make_playlists())
         }
+    }
+
+    /// Whether the caller is among those whom the owner of a playlist lets add to it.
+    #[must_use]
+    pub fn contributes_to(&self, playlist: &PlaylistRecord) -> bool {
+        let is_named = self
+            .holder()
+            .is_some_and(|holder| holder.account.named_in(&playlist.album.contributors).is_some());
+        is_named && self.may_make_playlists() && self.viewer() != Some(playlist.owner)
     }
 
     /// Every account may, but not with a token that was narrowed to reading.

@@ -15,6 +15,8 @@ pub enum Need {
     Play,
     /// The scope `read`, or a link that allows downloads.
     Download,
+    /// The scope `read`, or the password of a phone.
+    WebDav,
     Scope(Scope),
     /// The certificate of a member.
     Node,
@@ -28,6 +30,7 @@ impl fmt::Display for Need {
             Self::Account => f.write_str("account"),
             Self::Play => f.write_str("play"),
             Self::Download => f.write_str("download"),
+            Self::WebDav => f.write_str("webdav"),
             Self::Scope(scope) => write!(f, "{scope}"),
             Self::Node => f.write_str("node"),
         }
@@ -100,6 +103,9 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Library/SetFolderViewers",
             "/vs.v1.Library/GetAudiences",
             "/vs.v1.Library/FindFiles",
+            "/vs.v1.Access/ListPhones",
+            "/vs.v1.Access/AddPhone",
+            "/vs.v1.Playlists/KeepAlbums",
             "/vs.v1.Library/FindLostUploads",
             "/vs.v1.Library/ListHealableVideos",
             "/vs.v1.Library/ListSources",
@@ -118,6 +124,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Live/ControlChannel",
             "/vs.v1.Clips/MakeClip",
             "/vs.v1.Clips/ReplaceContent",
+            "/vs.v1.Clips/ChangeDates",
             "/vs.v1.Live/ModerateChat",
             "/vs.v1.Admin/GetJob",
         ],
@@ -200,6 +207,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Backup/SavePlaylists",
             "/vs.v1.Backup/RestorePlaylist",
             "/vs.v1.Backup/RestoreSources",
+            "/vs.v1.Backup/SaveRows",
+            "/vs.v1.Backup/RestoreRows",
             "/vs.v1.Events/ListSinks",
             "/vs.v1.Events/AddSink",
             "/vs.v1.Events/AddNotifier",

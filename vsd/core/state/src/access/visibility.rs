@@ -7,8 +7,13 @@
 //!   video in another folder with viewers, and none that has viewers unless the channel has too.
 //! - A playlist opens no video to an account. A link to it reaches a video with viewers, or in a folder
 //!   with viewers, only if that is of the link's own account.
+//! - What another account has added to a playlist plays through its link only if that account may share it, and only
+//!   while neither the video nor its folder has viewers.
 
-use std::collections::HashSet;
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    sync::Arc,
+};
 
 use vs_core::id::{AccountId, ChannelId, PlaylistId, VideoId};
 use vs_library::folder::FolderPath;
@@ -32,6 +37,8 @@ pub struct Visibility {
     reach: Reach,
     /// The rules that keep this caller out.
     barriers: Barriers,
+    /// For a link to a playlist: the videos that contributors have added, with what each of those may share.
+    contributed: HashMap<VideoId, Option<Arc<Shareable>>>,
 }
 
 #[derive(Clone, Debug)]
@@ -104,7 +111,10 @@ impl Visibility {
             return Self::without_barriers(Reach::Everything);
         }
         let barriers = rules.rules.iter().filter(|rule| account.named_in(&rule.viewers).is_none());
-        Self { barriers: Barriers::new(barriers), reach: Reach::Account(Box::new(account)) }
+        Self {
+            barriers: Barriers::new(barriers),
+            ..Self::without_barriers(Reach::Account(Box::new(account)))
+        }
     }
 
     /// What a link reaches under these rules.
@@ -139,21 +149,20 @@ impl Visibility {
         Ok(match &token.grant {
             Grant::Link { video, .. } => Self::without_barriers(reach(LinkTarget::Video(*video))),
             Grant::FolderLink { folder, .. } => Self {
-                reach: reach(LinkTarget::Folder(folder.clone())),
                 barriers: barriers_beside(folder),
+                ..Self::without_barriers(reach(LinkTarget::Folder(folder.clone())))
             },
             Grant::ChannelLink { channel, .. } if let Some(channel) = view.channel(*channel)? => {
                 let videos =
                     channel.open_streams.iter().copied().chain(channel.last_recording).collect();
                 let is_private = channel.access.viewers.is_some();
                 let reach = reach(LinkTarget::Channel { id: channel.id, videos, is_private });
-                Self { reach, barriers: barriers_beside(&channel.folder) }
+                Self { barriers: barriers_beside(&channel.folder), ..Self::without_barriers(reach) }
             }
             // Whoever may add to a playlist chooses what its links show, so only its owner has any.
             &Grant::PlaylistLink { playlist: id, .. }
-                if view
-                    .playlist(id)?
-                    .is_some_and(|playlist| playlist.owner == ViewerId::of(account)) =>
+                if let Some(mut playlist) = view.playlist(id)?
+                    && playlist.owner == ViewerId::of(account) =>
             {
                 let videos = match only {
                     Some(video) => {
@@ -161,7 +170,12 @@ impl Visibility {
                     }
                     None => HashSet::from_iter(view.playlist_videos(id)?),
                 };
-                Self::of_playlist_link(account, id, videos, rules)
+                playlist.album.added_by.retain(|video, _| videos.contains(video));
+                Self::of_playlist_link(account, id, videos, rules).with_contributions(
+                    view,
+                    &playlist.album.added_by,
+                    rules,
+                )?
             }
             _ => nothing,
         })
@@ -185,11 +199,34 @@ impl Visibility {
         let target = LinkTarget::Playlist { id, maker: maker.id, videos };
         let reach = Shareable::by(maker, rules)
             .map_or(Reach::Nothing, |shareable| Reach::Link { target, shareable });
-        Self { reach, barriers: Barriers::new(rules.rules.iter()) }
+        Self { barriers: Barriers::new(rules.rules.iter()), ..Self::without_barriers(reach) }
+    }
+
+    /// Judges these videos of a playlist's link by the accounts that have added them.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn with_contributions(
+        mut self,
+        view: &View<'_>,
+        added_by: &BTreeMap<VideoId, AccountId>,
+        rules: &FolderRules,
+    ) -> Result<Self, TableError> {
+        let mut shareable = BTreeMap::new();
+        for id in BTreeSet::from_iter(added_by.values()) {
+            shareable.insert(
+                id,
+                view.account(*id)?.and_then(|account| Shareable::by(&account, rules)).map(Arc::new),
+            );
+        }
+
+        self.contributed =
+            added_by.iter().map(|(video, account)| (*video, shareable[account].clone())).collect();
+        Ok(self)
     }
 
     fn without_barriers(reach: Reach) -> Self {
-        Self { reach, barriers: Barriers::default() }
+        Self { reach, barriers: Barriers::default(), contributed: HashMap::new() }
     }
 
     #[must_use]
@@ -221,6 +258,12 @@ impl Visibility {
             Reach::Everything => true,
             Reach::Account(account) => {
                 account.verdict(video, self.barriers.around(video.folder)).is_ok()
+            }
+            Reach::Link { .. } if let Some(shareable) = self.contributed.get(&video.id) => {
+                shareable.as_ref().is_some_and(|shareable| shareable.includes(video))
+                    && video.access.viewers.is_none()
+                    && !video.is_trashed
+                    && !self.barriers.around(video.folder).any(|rule| video.is_covered_by(rule))
             }
             Reach::Link { target, shareable } => {
                 target.includes(video)
@@ -256,7 +299,15 @@ impl Visibility {
             Reach::Nothing => false,
             Reach::Everything => true,
             Reach::Account(account) => {
-                playlist.viewers.as_ref().is_none_or(|viewers| account.named_in(viewers).is_some())
+                let is_viewer = playlist
+                    .viewers
+                    .as_ref()
+                    .is_none_or(|viewers| account.named_in(viewers).is_some());
+                let reaches_folder = playlist.album.folder.as_ref().is_none_or(|folder| {
+                    account.reaches(folder) && self.barriers.around(folder).next().is_none()
+                });
+                (is_viewer && reaches_folder)
+                    || account.named_in(&playlist.album.contributors).is_some()
             }
             Reach::Link { target, .. } => {
                 matches!(target, LinkTarget::Playlist { id, .. } if *id == playlist.id)

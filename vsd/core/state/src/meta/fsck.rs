@@ -34,8 +34,10 @@ use super::{
         notes::Notes,
         parts::{IndexPages, MisplacedRows, PartBytes, Parts},
         playlists::{FavouriteCounts, PlaylistOrder, PlaylistRanks, Playlists},
+        receipts::Receipts,
         renditions::{Encodings, Workers},
         security::Security,
+        sent::{Senders, SentNames},
         settings::Settings,
         sinks::Sinks,
         sources::PurgedSources,
@@ -71,7 +73,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 58] = [
+const TABLES: [(u8, CheckRecord); 61] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -130,6 +132,9 @@ const TABLES: [(u8, CheckRecord); 58] = [
     table_check::<PlaylistRanks>(),
     table_check::<FavouriteCounts>(),
     table_check::<PurgedSources>(),
+    table_check::<Receipts>(),
+    table_check::<SentNames>(),
+    table_check::<Senders>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

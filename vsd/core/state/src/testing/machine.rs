@@ -213,6 +213,7 @@ pub fn begin(n: u8) -> UploadBegin {
         file_modified_ms: None,
         tus_metadata: String::new(),
         repairs: None,
+        keeps_unplayable: false,
     }
 }
 

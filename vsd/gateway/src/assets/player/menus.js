@@ -6,7 +6,7 @@ import { preferredLanguages, rememberLanguage } from './memory.js';
 /** @import { Level, MediaPlaylist } from 'hls.js' */
 /** @import { VideoInfo, Stream } from './stream.js' */
 
-const SPEEDS = [0.5, 0.75, 1, 1.25, 1.5, 2];
+const SPEEDS = [0.125, 0.25, 0.5, 0.75, 1, 1.25, 1.5, 2];
 const OFF = 'off';
 
 /** @param {string | null | undefined} tag Such as `pt-BR`. */

@@ -2,8 +2,10 @@
 
 import { counted, need, RETRY_MS, sleep } from '../dom.js';
 import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
-import { LOGGED_OUT, loginLink, Refusal, TOO_LARGE } from './requests.js';
+import { LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from './requests.js';
+import { takeSharedFiles } from './share-sheet.js';
 import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
+import { keepAwake } from './wake-lock.js';
 
 /** @import { Chosen, ChosenVideo } from './files.js' */
 
@@ -13,6 +15,7 @@ const form = need('#upload', HTMLFormElement);
 const dropZone = need('#drop', HTMLElement);
 const summary = need('#chosen', HTMLElement);
 const submit = need('button.primary', HTMLButtonElement, form);
+const FOLDER_KEY = `last-folder ${form.dataset.account ?? ''}`;
 
 /** @type {Map<string, Transfer>} */
 const transfers = new Map();
@@ -119,10 +122,13 @@ function enqueue(video, typed) {
   };
 
   const transfer = transferFor(keyOf(video));
+  if (below) transfer.row.dataset.folder = fields.folder;
   unsent += 1;
+  keepAwake(true);
   queue = queue.then(async () => {
     const isNew = await transfer.upload(video, fields);
     unsent -= 1;
+    keepAwake(unsent > 0);
     if (isNew) offerFolder(inLibrary(below.split('/')[0]));
   });
 }
@@ -138,6 +144,7 @@ function uploadBatch(event) {
   event.preventDefault();
   const texts = [...new FormData(form)].filter(([, value]) => typeof value === 'string');
   const typed = Object.fromEntries(texts.map(([name, value]) => [name, String(value)]));
+  localStorage.setItem(FOLDER_KEY, typed.folder);
   for (const video of batch) enqueue(video, typed);
 
   tally();
@@ -152,9 +159,53 @@ function uploadBatch(event) {
 function tally() {
   /** @param {string} selector */
   const count = (selector) => document.querySelectorAll(`#transfers > li${selector}`).length;
-  const failed = count('[data-outcome=failed]');
+  const failed = count('[data-outcome=failed]:not([data-video])');
+  const unplayable = count('[data-outcome=failed][data-video]');
   const ready = `${count('[data-outcome=ready]')} of ${counted(count(''), 'video')} ready`;
-  need('#tally', HTMLElement).textContent = failed > 0 ? `${ready}, ${failed} not uploaded` : ready;
+  need('#tally', HTMLElement).textContent = [
+    ready,
+    unplayable > 0 && `${unplayable} stored but not playable`,
+    failed > 0 && `${failed} not uploaded`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+  if (count('[data-folder]:not([data-outcome])') === 0) keepAlbums();
+}
+
+/** Tells the library which videos each folder had, so that one whose clips went elsewhere becomes a playlist. */
+async function keepAlbums() {
+  /** @type {Record<string, string[]>} */
+  const folders = Object.create(null);
+  for (const { row } of transfers.values()) {
+    const { folder, video } = row.dataset;
+    if (folder && video) folders[folder] = [...(folders[folder] ?? []), video];
+    delete row.dataset.folder;
+  }
+  if (Object.keys(folders).length < 2) return;
+
+  const line = need('#albums', HTMLElement);
+  try {
+    const response = await request('/upload/albums', {
+      method: 'POST',
+      body: JSON.stringify({ folders }),
+    });
+    /** @type {{items: {name: string}[]}} */
+    const { items } = await response.json();
+    if (items.length > 0)
+      line.textContent = `Kept as playlists: ${items.map(({ name }) => name).join(', ')}`;
+  } catch (error) {
+    const why = error instanceof Refusal ? error.message : 'upload them again';
+    line.textContent = `Not all folders that repeat clips are playlists now: ${why}.`;
+  }
+}
+
+async function chooseSharedFiles() {
+  history.replaceState(null, '', location.pathname);
+  const files = await takeSharedFiles();
+  if (files.length > 0) await choose(files.map((file) => ({ file, path: file.name })));
+  else
+    summary.textContent =
+      'The shared videos have not arrived. Share them again, or choose them here.';
 }
 
 function listenToFields() {
@@ -192,6 +243,8 @@ function listenToDrops() {
 }
 
 choose([]);
+need('[name=folder]', HTMLInputElement).value ||= localStorage.getItem(FOLDER_KEY) ?? '';
+if (location.hash === '#shared') chooseSharedFiles();
 listenToFields();
 listenToDrops();
 new MutationObserver(tally).observe(need('#transfers', HTMLElement), {

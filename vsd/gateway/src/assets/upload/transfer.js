@@ -302,6 +302,7 @@ export class Transfer {
     if (video) need('a', HTMLAnchorElement, this.row).href = `/watch/${video}`;
 
     if (ENDED_STATES.includes(state)) {
+      if (video) this.row.dataset.video = video;
       this.#remarks.push(...warnings, ...notices);
       this.#end(error ?? (video ? 'Ready' : 'Cancelled'), state === 'ready');
     } else {

@@ -9,9 +9,7 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{error::Failure, token::Secret};
-use vsd_access::{
-    cookie::Cookie, passwords::SESSION_LIFETIME, registration::registration_in, tokens::log_out,
-};
+use vsd_access::{cookie::Cookie, passwords::SESSION_LIFETIME, registration::registration_in};
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::Params},
@@ -75,7 +73,7 @@ pub(super) fn logged_in(call: &Call, session: Secret, next: &str) -> Response {
 }
 
 pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
-    log_out(&gateway.node.meta, &call).await?;
+    gateway.access.log_out(&call).await?;
 
     let cookie = Cookie::Session.set("", 0, call.uses_tls);
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())

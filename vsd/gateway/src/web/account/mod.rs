@@ -6,6 +6,7 @@ pub(super) mod groups;
 pub(super) mod login;
 pub(super) mod password;
 pub(super) mod people;
+pub(crate) mod phones;
 pub(super) mod preview;
 pub(super) mod register;
 pub(super) mod sign_on;

@@ -121,7 +121,6 @@ async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure>
     if call.caller.account().is_none() {
         return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
     }
-    let meta = &gateway.node.meta;
     let groups = gateway.access.list_groups(&call.caller).await?;
     Ok(Household { people: gateway.access.list_accounts().await?, groups })
 }

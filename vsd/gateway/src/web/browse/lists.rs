@@ -1,10 +1,10 @@
-//! The pages below `/browse`. Those of folders, of the timeline and of the plain lists are here.
+//! The pages below `/browse`. Those of folders and of the plain lists are here.
 
 use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_library::folder::FolderPath;
+use vs_library::{dates::period::Period, folder::FolderPath};
 use vs_wire::v1::{self, Shelf};
 use vsd_base::{
     call::Call,
@@ -17,8 +17,7 @@ use vsd_core_state::meta::table::Scope;
 
 use super::{
     read::read_list,
-    sections::sections,
-    series,
+    series, timeline,
     wall::{ORDERS, Wall, WallView},
 };
 use crate::{
@@ -29,19 +28,18 @@ use crate::{
         seen_by,
         selection_bar::selection_bar,
         urls::{self, with_query},
-        words::{MONTH, date},
     },
 };
 
 /// The lists that [`page`] knows.
-pub(crate) const NAMES: [&str; 7] =
-    ["films", "series", "folders", "timeline", "new", "continue", "next"];
+pub(crate) const NAMES: [&str; 9] =
+    ["films", "series", "folders", "timeline", "period", "batch", "new", "continue", "next"];
 
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct Place {
-    /// The path of a folder, or the name of a series.
+    /// The path of a folder, the name of a series, a date such as `2019-07`, or the last clip of a batch.
     name: String,
     /// How many cards to skip.
     from: u64,
@@ -68,6 +66,7 @@ pub(crate) async fn page(
 
     let Place { sort, genre, year, unwatched, from, .. } = &place;
     let view = || WallView::parse(sort, genre, year, *unwatched);
+    let period = Period::parse(&place.name).map(Period::title).unwrap_or_default();
     let (shelf, title, purpose) = match list.as_str() {
         "films" => return Wall::FILMS.page(&gateway, &call, &view()?, *from).await,
         "series" if place.name.is_empty() => {
@@ -77,7 +76,9 @@ pub(crate) async fn page(
         "continue" => (Shelf::Continue, "Continue watching", Purpose::Playing),
         "next" => (Shelf::NextEpisodes, "Next episodes", Purpose::Playing),
         "new" => (Shelf::NewTitles, "Recently added", Purpose::Browsing),
-        "timeline" => (Shelf::Clips, "Timeline", Purpose::Timeline),
+        "timeline" => return timeline::page(&gateway, &call, &place.name, *from).await,
+        "period" => (Shelf::Period, period.as_str(), Purpose::Timeline),
+        "batch" => (Shelf::Batch, "Added together", Purpose::Timeline),
         "folders" => (Shelf::Folder, "Folders", Purpose::Browsing),
         _ => return Err(not_found("such list").into()),
     };
@@ -86,14 +87,14 @@ pub(crate) async fn page(
 }
 
 /// A list without filters.
-struct List {
+struct List<'a> {
     shelf: Shelf,
-    title: &'static str,
+    title: &'a str,
     purpose: Purpose,
     path: String,
 }
 
-impl List {
+impl List<'_> {
     async fn page(&self, gateway: &Gateway, call: &Call, place: &Place) -> Reply {
         let Self { shelf, purpose, .. } = *self;
         let first_page = v1::BrowseRequest::of(shelf, &place.name, PAGE_CARDS);
@@ -119,18 +120,12 @@ impl List {
             @if !folder.is_top() { (way_to(&folder)) }
             .heading {
                 h1 dir="auto" { (title) }
-                @if matches!(shelf, Shelf::Folder | Shelf::Clips) {
-                    (play_all_button(call, &listed, shelf == Shelf::Clips))
-                }
+                @if shelf == Shelf::Folder { (play_all_button(call, &listed, false)) }
                 @if !folder.is_top() && call.caller.has(Scope::Upload) { (folder_buttons(&folder)) }
                 @if listed.videos().next().is_some() { (selection_bar(call, &url(place.from), false)) }
             }
             (seen_by::placements(&audiences))
-            @if shelf == Shelf::Clips {
-                (sections(cards, &listed, "Months", month_of))
-            } @else {
-                (cards.of_list(&listed))
-            }
+            (cards.of_list(&listed))
             @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
             (more_button(listed.next_offset(place.from).map(url)))
         };
@@ -163,8 +158,4 @@ fn folder_buttons(folder: &FolderPath) -> Markup {
             a.button href=(with_query(path, &[("folder", folder.as_str())])) { (label) }
         }
     }
-}
-
-fn month_of(video: &v1::Video) -> String {
-    date(video.recorded_local_ms(), MONTH).unwrap_or_else(|| "Without a date".to_owned())
 }

@@ -11,4 +11,5 @@ mod sections;
 mod series;
 pub(super) mod shared;
 pub(super) mod suggestions;
+mod timeline;
 mod wall;

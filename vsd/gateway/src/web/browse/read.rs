@@ -13,5 +13,6 @@ pub(super) async fn read_list(
     mut request: v1::BrowseRequest,
 ) -> Result<v1::BrowseResponse, Failure> {
     request.set_consistency(Consistency::Stale);
+    request.group_batches = true;
     gateway.library().browse(&call.caller, request).await
 }

@@ -21,14 +21,21 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
         limit: PAGE_CARDS,
         consistency: Consistency::Stale.into(),
         with_series: true,
+        fuzzy: true,
         ..Default::default()
     };
-    let mut found = gateway.node.search.find(&call.caller, request.clone()).await?;
-    let has_no_match = found.total == 0;
-    if has_no_match {
-        let by_letters = v1::FindRequest { fuzzy: true, ..request };
-        found = gateway.node.search.find(&call.caller, by_letters).await?;
+    let mut found = gateway.node.search.find(&call.caller, request).await?;
+    let next_offset = found.next_offset(offset);
+    if offset == 0 {
+        let playlists = gateway.library().playlists_named(&call.caller, text).await?.into_iter();
+        found.entries.splice(
+            ..0,
+            playlists.map(|playlist| v1::Entry {
+                item: Some(v1::entry::Item::Playlist(playlist.described)),
+            }),
+        );
     }
+
     let url_from = |offset: u64| with_query("/", &[("q", text), ("from", &offset.to_string())]);
 
     let content = html! {
@@ -37,12 +44,12 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
             @if found.total > 0 { (selection_bar(call, &url_from(offset), false)) }
         }
         @if !found.notice.is_empty() { p.note role="status" { (found.notice) } }
-        @if has_no_match && found.total > 0 {
+        @if found.is_by_letters && found.total > 0 {
             p.muted { "No video has all these words. These titles have their letters:" }
         }
         (Cards::new(call, Purpose::Browsing).of_list(&found))
         @if found.total == 0 { .empty { p { "No video has all these words." } } }
-        (more_button(found.next_offset(offset).map(url_from)))
+        (more_button(next_offset.map(url_from)))
     };
     Ok(Frame { search: text, ..Frame::titled("Search") }.around(call, content))
 }

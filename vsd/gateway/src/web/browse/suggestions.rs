@@ -53,7 +53,7 @@ pub(crate) async fn links(
             @match item {
                 Item::Series(series) => (series_link(&call, series)),
                 Item::Video(video) => (video_link(&call, video)),
-                Item::Folder(_) | Item::Playlist(_) => {}
+                Item::Folder(_) | Item::Group(_) | Item::Playlist(_) => {}
             }
         }
     };

@@ -25,13 +25,13 @@ use vsd_library::videos::change::Change;
 use super::{
     audience::{Audience, audience_fields},
     edit_form::{VideoForm, fact_fields},
-    folder::folder_field,
     view_chart::view_chart,
 };
 use crate::{
     state::{Gateway, Shared},
     web::parts::{
         errors::form_again,
+        folder_field::folder_field,
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         seen_by, urls,

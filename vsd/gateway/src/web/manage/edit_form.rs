@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::error::Failure;
-use vs_json::{filter::parse_time_ms, video::tag_text};
+use vs_json::{dates::parse_date, video::tag_text};
 use vs_library::{
     about::{Actor, parse_rating},
     field::Field,
@@ -19,7 +19,6 @@ use vsd_access::video_edit::NewViewers;
 use vsd_library::videos::change::Edit;
 
 use super::audience::Audience;
-use crate::web::parts::words::{ISO_DAY, date};
 
 /// The details of a video, as the page shows and sends them.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -31,7 +30,7 @@ pub(crate) struct VideoForm {
     /// One on each line.
     pub(super) tags: String,
     pub(super) folder: String,
-    /// A day such as `2024-07-14`.
+    /// A year, a month, a day or a time, such as `1987-06`.
     pub(super) recorded: String,
     pub(super) series: String,
     pub(super) season: Option<u32>,
@@ -85,7 +84,10 @@ impl VideoForm {
             description: video.description.clone(),
             tags: tags.map(|tag| tag_text(&tag.key, &tag.value)).collect::<Vec<_>>().join("\n"),
             folder: video.folder().as_str().to_owned(),
-            recorded: date(video.recorded_local_ms(), ISO_DAY).unwrap_or_default(),
+            recorded: video
+                .local_date()
+                .map(|date| date.without_time().to_string())
+                .unwrap_or_default(),
             series: video.series.clone(),
             season: video.season,
             episode: video.episode,
@@ -156,9 +158,9 @@ impl VideoForm {
             season: self.season.filter(|_| self.season != before.season),
             episode: self.episode.filter(|_| self.episode != before.episode),
             year: self.year.filter(|_| self.year != before.year),
-            recorded_ms: new_lines(&self.recorded, &before.recorded)
+            recorded: new_lines(&self.recorded, &before.recorded)
                 .first()
-                .map(|day| parse_time_ms(day))
+                .map(|day| parse_date(day))
                 .transpose()?,
             genres: new_lines(&details.genres, &before.genres),
             directors: new_lines(&details.directors, &before.directors),
@@ -252,8 +254,8 @@ pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
         .columns {
             label {
                 "Date of recording"
-                input type="date" name="recorded" value=(form.recorded)
-                    required[video.recorded_at_ms > 0 && stored.recorded_ms.is_none()];
+                input name="recorded" placeholder="1987, 1987-06 or 1987-06-21" value=(form.recorded)
+                    required[video.recorded.is_some() && !Field::RecordedAt.is_set_in(&stored)];
             }
             (number_field("Year", "year", form.year, stored.year.is_none() && video.year.is_some()))
             (kind_field(form.kind.as_deref()))

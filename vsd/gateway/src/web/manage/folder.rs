@@ -26,7 +26,6 @@ use crate::{
 };
 
 const TITLE: &str = "Edit folder";
-const SUGGESTED_FOLDERS_MAX: usize = 200;
 
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
@@ -38,24 +37,6 @@ pub(crate) struct FolderForm {
     viewer: Vec<String>,
     /// Whether the consequences that a question has named are meant.
     confirmed: bool,
-}
-
-/// A field for a path, which suggests the folders that were added to last.
-pub(crate) async fn folder_field(
-    gateway: &Gateway,
-    call: &Call,
-    name: &str,
-    value: &str,
-) -> Result<Markup, Failure> {
-    let known = gateway.library().suggested_folders(&call.caller, SUGGESTED_FOLDERS_MAX).await?;
-    Ok(html! {
-        label {
-            "Folder"
-            input name=(name) value=(value) list="folders" autocomplete="off"
-                placeholder="None, or such as Holidays/2024";
-        }
-        datalist #folders { @for folder in known { option value=(folder) {} } }
-    })
 }
 
 pub(crate) async fn page(

@@ -1,6 +1,7 @@
 //! The pages that change, trim and share videos.
 
 mod audience;
+pub(crate) mod dates;
 pub(super) mod edit;
 pub(super) mod edit_form;
 pub(super) mod folder;

@@ -20,7 +20,7 @@ use vsd_base::{
         request::{InPath, Params},
     },
 };
-use vsd_core_state::meta::table::Scope;
+use vsd_core_state::meta::table::{Scope, groups::GROUP_PREFIX};
 
 use super::audience::{Audience, audience_fields};
 use crate::{
@@ -65,6 +65,11 @@ pub(crate) struct PlaylistForm {
     audience: Option<Audience>,
     #[serde(default)]
     viewer: Vec<String>,
+    /// Whether the form has the boxes for `contributor`.
+    #[serde(default)]
+    with_contributors: bool,
+    #[serde(default)]
+    contributor: Vec<String>,
     #[serde(default)]
     confirmed: bool,
     /// The page to return to; that of the playlist by default.
@@ -164,14 +169,46 @@ async fn details_form(
         }
     };
 
+    let contributors = contributor_fields(gateway, call, playlist).await?;
     Ok(html! {
         form.fields method="post" action=(path) {
             input type="hidden" name="action" value="save";
             label { "Name" input name="name" value=(playlist.name) required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             (viewers)
+            (contributors)
             (buttons("Save", path))
         }
         form method="post" action=(path) { p { button name="action" value="delete" { "Delete the playlist" } } }
+    })
+}
+
+async fn contributor_fields(
+    gateway: &Gateway,
+    call: &Call,
+    playlist: &v1::Playlist,
+) -> Result<Markup, Failure> {
+    if call.caller.account().is_none() || !call.caller.has(Scope::Upload) {
+        return Ok(Markup::default());
+    }
+
+    let groups = gateway
+        .access
+        .list_groups(&call.caller)
+        .await?
+        .into_iter()
+        .map(|group| format!("{GROUP_PREFIX}{}", group.name));
+    let accounts = gateway.access.list_accounts().await?.into_iter().map(|account| account.name);
+    Ok(html! {
+        details open[!playlist.contributors.is_empty()] {
+            summary { "Let others add to it" }
+            input type="hidden" name="with_contributors" value="true";
+            @for name in groups.chain(accounts).filter(|name| *name != playlist.owner) {
+                label.row {
+                    input type="checkbox" name="contributor" value=(name) checked[playlist.contributors.contains(&name)];
+                    (name.replace(GROUP_PREFIX, "The group ")) " may add"
+                }
+            }
+        }
     })
 }
 
@@ -233,9 +270,13 @@ impl PlaylistForm {
             Action::Add => Change::Add(place(videos)),
             Action::Move => Change::Move(place(videos)),
             Action::Remove => Change::Remove(v1::RemoveVideos { videos }),
-            Action::Save => {
-                Change::Edit(v1::EditPlaylist { name, audience: audience.map(audience_of) })
-            }
+            Action::Save => Change::Edit(v1::EditPlaylist {
+                name,
+                audience: audience.map(audience_of),
+                contributors: self
+                    .with_contributors
+                    .then_some(v1::Viewers { names: self.contributor }),
+            }),
             Action::Delete => Change::Delete(v1::DeletePlaylist {}),
         }
     }

@@ -83,12 +83,16 @@ pub(super) async fn ask_about(
 ) -> Reply {
     let owner = call.caller.holder().map_or("", |holder| &holder.account.name);
     let listed = read(gateway, call, owner, 0, PAGE_ITEMS_MAX).await?;
+    let all = read(gateway, call, "", 0, PAGE_ITEMS_MAX).await?;
+    let of_others = all.playlists().filter(|playlist| {
+        !playlist.is_own && playlist.may_add && !playlist.contributors.is_empty()
+    });
 
     let content = html! {
         form method="post" {
             (hidden_fields(&AddVideosFields { video, back }))
             ul.lines {
-                @for playlist in listed.playlists() {
+                @for playlist in listed.playlists().chain(of_others) {
                     li {
                         div { strong dir="auto" { (playlist.name) } p.muted { (counted(playlist.videos, "video")) } }
                         button name="action" value="add" formaction=(urls::playlist_page(call, &playlist.id))

@@ -21,11 +21,12 @@ use vsd_base::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::change::{Change, Edit};
 
-use super::{edit::own_video, folder::folder_field, playlists, share};
+use super::{dates, edit::own_video, playlists, share};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
     web::parts::{
+        folder_field::folder_field,
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         urls::{changed_folder_page, on_this_site},
@@ -33,6 +34,9 @@ use crate::{
 };
 
 const TRASH_PAGE: &str = "/?tab=trash";
+
+/// These lists have the latest clip first, so an album of them would play backwards.
+const LISTS_BY_DATE: [&str; 3] = ["/browse/timeline", "/browse/period", "/browse/batch"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -43,6 +47,7 @@ enum Action {
     Playlist,
     Move,
     Tag,
+    Date,
     Share,
     Trash,
     Restore,
@@ -92,6 +97,16 @@ pub(crate) async fn act(
 
     if matches!(selection.action, Action::Watched | Action::Unwatched) {
         return mark(&gateway, &call, selection).await;
+    }
+    if matches!(selection.action, Action::Playlist | Action::Share)
+        && LISTS_BY_DATE.iter().any(|list| selection.back.starts_with(list))
+    {
+        selection.video = gateway
+            .library()
+            .oldest_first(&call.caller, &selection.video)?
+            .iter()
+            .map(ToString::to_string)
+            .collect();
     }
     if selection.action == Action::Playlist {
         return playlists::ask_about(&gateway, &call, &selection.video, &selection.back).await;
@@ -219,6 +234,7 @@ async fn check_one(
 async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
     let back = selection.back.as_str();
     let (change, next_page) = match (selection.action, &selection.value) {
+        (Action::Date, _) => return Ok(dates::ask_about(call, &selection.video, back)),
         (Action::Share, _) => return share::ask_about(gateway, call, &selection.video).await,
         (Action::Move | Action::Tag, None) => return ask_for_value(gateway, call, selection).await,
         (Action::Move, Some(folder)) => {

@@ -30,6 +30,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "keep.js",
     "live.js",
     "suggestions.js",
+    "timeline.js",
     "remote/focus.js",
     "remote/keys.js",
     "remote/pages.js",
@@ -60,7 +61,10 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "upload/files.js",
     "upload/page.js",
     "upload/requests.js",
+    "upload/share-sheet.js",
+    "upload/share-worker.js",
     "upload/transfer.js",
+    "upload/wake-lock.js",
     "vendor/hls.min.js",
     "vendor/hls.LICENSE",
     "vendor/media-chrome.js",
@@ -87,7 +91,9 @@ pub(crate) async fn asset(InPath(segments): InPath<Vec<String>>) -> Reply {
 
     // The page may be of a node with another release.
     let caching = if *version == *VERSION { CACHE_FOR_EVER } else { "no-store" };
-    Ok(typed(media_type(&path), ([(header::CACHE_CONTROL, caching)], *content)))
+    let scope = (path == "upload/share-worker.js")
+        .then_some([("service-worker-allowed", "/upload/shared")]);
+    Ok(typed(media_type(&path), ([(header::CACHE_CONTROL, caching)], scope, *content)))
 }
 
 fn media_type(path: &str) -> &'static str {

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use vs_core::{id::PlaylistId, text::counted, unit::format_length};
 use vs_library::{
     artwork::PictureRole,
+    camera_names::is_camera_name,
     folder::FolderPath,
     naming::{TitleParts, VideoKind},
     watching::is_begun,
@@ -52,6 +53,7 @@ enum Subject<'a> {
     Series(&'a v1::Series, Option<&'a v1::Folder>),
     Folder(&'a v1::Folder),
     Playlist(&'a v1::Playlist),
+    Group(&'a v1::ClipGroup),
 }
 
 /// The shape of a picture. The policy allows no styles in the markup, so each has a class.
@@ -88,7 +90,7 @@ impl Subject<'_> {
                     Some(155..) | None => Shape::Wide,
                 }
             }
-            Self::Video(_) | Self::Folder(_) | Self::Playlist(_) => Shape::Wide,
+            Self::Video(_) | Self::Folder(_) | Self::Playlist(_) | Self::Group(_) => Shape::Wide,
         }
     }
 
@@ -100,7 +102,7 @@ impl Subject<'_> {
             Self::Playlist(playlist) if playlist.kind() == v1::PlaylistKind::Named => {
                 Some(playlist.viewers.is_some())
             }
-            Self::Series(_, None) | Self::Playlist(_) => None,
+            Self::Series(_, None) | Self::Playlist(_) | Self::Group(_) => None,
         }
     }
 }
@@ -149,6 +151,7 @@ impl<'a> Cards<'a> {
     fn grid(self, subjects: &[Subject<'_>]) -> Markup {
         let are_all = |shape| subjects.iter().all(|subject| subject.shape() == shape);
         let layout = match (are_all(Shape::Wide), are_all(Shape::Upright)) {
+            _ if self.purpose == Purpose::Timeline => "gallery",
             (true, _) => "grid",
             (_, true) => "wall",
             _ => "mosaic",
@@ -161,6 +164,7 @@ impl<'a> Cards<'a> {
             Item::Video(video) => self.subject_of_video(video),
             Item::Series(series) => Subject::Series(series, None),
             Item::Playlist(playlist) => Subject::Playlist(playlist),
+            Item::Group(group) => Subject::Group(group),
             // A visitor has no page of a film or a series, and would miss what else the folder has.
             Item::Folder(folder) if self.call.link.is_some() => Subject::Folder(folder),
             Item::Folder(folder) => match (&folder.film, &folder.series) {
@@ -200,15 +204,18 @@ impl<'a> Cards<'a> {
             Subject::Series(series, _) => self.series_card(series),
             Subject::Folder(folder) => self.folder_card(folder),
             Subject::Playlist(playlist) => self.playlist_card(playlist),
+            Subject::Group(group) => self.group_card(group),
         };
+
+        let is_untitled = self.purpose == Purpose::Timeline && is_camera_name(&card.title);
 
         // The text comes first, so that the name of the link begins with the title.
         html! {
             li class=(subject.shape().class()) {
                 a href=(card.url) {
-                    strong dir="auto" { (card.title) }
+                    strong.unseen[is_untitled] dir="auto" { (card.title) }
                     span.muted dir="auto" { (card.second_line) }
-                    .poster.stack[matches!(subject, Subject::Folder(_) | Subject::Playlist(_))] {
+                    .poster.stack[matches!(subject, Subject::Folder(_) | Subject::Playlist(_) | Subject::Group(_))] {
                         @if let Some(picture) = card.picture { img src=(picture) alt="" loading="lazy"; }
                         .marks {
                             @if card.is_watched { span.watched { "Watched" } }
@@ -325,6 +332,19 @@ impl<'a> Cards<'a> {
             title: playlist.name.clone(),
             second_line: dotted([&counted(playlist.videos, "video"), owner]),
             picture: self.picture(&playlist.cover, PictureRole::Still),
+            overlay: Markup::default(),
+            is_watched: false,
+        }
+    }
+
+    fn group_card(self, group: &v1::ClipGroup) -> Card {
+        let path =
+            if group.shelf() == v1::Shelf::Batch { "/browse/batch" } else { "/browse/period" };
+        Card {
+            url: urls::with_query(path, &[("name", &group.name)]),
+            title: group.title.clone(),
+            second_line: counted(group.videos, "clip"),
+            picture: self.picture(&group.cover, PictureRole::Still),
             overlay: Markup::default(),
             is_watched: false,
         }

@@ -38,9 +38,10 @@ const MENU_PAGES: [Destination; 5] = [
     ("Status", "/status", Scope::Operate),
 ];
 /// The pages that only a library with accounts has.
-const ACCOUNT_PAGES: [Destination; 5] = [
+const ACCOUNT_PAGES: [Destination; 6] = [
     ("Log a TV in", "/code", Scope::Read),
     ("Apps", "/apps", Scope::Read),
+    ("Phones", "/phones", Scope::Upload),
     ("Shared links", "/links", Scope::Upload),
     ("People", "/people", Scope::Admin),
     ("Change password", "/password", Scope::Read),

@@ -4,6 +4,7 @@ pub(super) mod assets;
 pub(super) mod cards;
 pub(crate) mod chat;
 pub(crate) mod errors;
+pub(crate) mod folder_field;
 pub(super) mod forms;
 pub(super) mod frame;
 pub(super) mod keep_buttons;

@@ -15,6 +15,7 @@ pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Markup {
             actions.extend([
                 ("move", "Move"),
                 ("tag", "Tag"),
+                ("date", "Date"),
                 ("share", "Share"),
                 ("trash", "Trash"),
             ]);

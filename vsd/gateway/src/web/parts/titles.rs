@@ -31,9 +31,12 @@ pub(crate) fn season_name(season: Option<u32>) -> String {
     }
 }
 
-/// The year of a film, or else the day of the recording or of the upload.
+/// The year of a film, or else the day of the recording or of the upload. A guess has a question mark.
 pub(crate) fn when_made(video: &v1::Video) -> String {
-    let day = date(video.recorded_local_ms(), DAY).or_else(|| date(video.created_at_ms, DAY));
+    let recorded = video
+        .local_date()
+        .map(|date| if date.is_guess() { date.in_words() + "?" } else { date.in_words() });
+    let day = recorded.or_else(|| date(video.created_at_ms, DAY));
     video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
 }
 

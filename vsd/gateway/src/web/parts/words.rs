@@ -7,9 +7,6 @@ use maud::{Markup, html};
 use vs_core::text::counted;
 
 pub(crate) const DAY: &str = "%-d %b %Y";
-pub(crate) const MONTH: &str = "%B %Y";
-/// The value of a date field.
-pub(crate) const ISO_DAY: &str = "%Y-%m-%d";
 
 /// A wall time in UTC. `None` for 0, which stands for an unknown one.
 pub(crate) fn date(wall_ms: u64, format: &str) -> Option<String> {

@@ -1,5 +1,6 @@
 //! The rules of the library, on one node in a temporary folder.
 
+mod albums;
 mod audience;
 mod changes;
 mod collections;
@@ -12,6 +13,7 @@ mod lists;
 mod names;
 mod playlists;
 mod support;
+mod timeline;
 mod titles;
 mod tracks;
 mod watching;

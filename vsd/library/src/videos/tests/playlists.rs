@@ -9,14 +9,19 @@ use super::support::refused;
 use crate::testing::TempLibrary;
 
 impl TempLibrary {
-    async fn make_playlist(&self, owner: &Call, name: &str, videos: &[&str]) -> v1::Playlist {
+    pub(super) async fn make_playlist(
+        &self,
+        owner: &Call,
+        name: &str,
+        videos: &[&str],
+    ) -> v1::Playlist {
         let request = v1::CreatePlaylistRequest { name: name.to_owned(), ..Default::default() };
         let playlist = self.create_playlist(owner, request).await.expect("it is made");
         self.put(owner, name, videos, false).await.expect("they are added");
         playlist
     }
 
-    async fn put(
+    pub(super) async fn put(
         &self,
         call: &Call,
         playlist: &str,
@@ -29,7 +34,7 @@ impl TempLibrary {
     }
 
     /// The playlists with videos that the caller sees, as `NAME VIDEOS`.
-    async fn filled_playlists(&self, call: &Call) -> Vec<String> {
+    pub(super) async fn filled_playlists(&self, call: &Call) -> Vec<String> {
         let line = |item| {
             if let Item::Playlist(playlist) = item {
                 Some(format!("{} {}", playlist.name, playlist.videos))

@@ -44,6 +44,7 @@ async fn add_recorded(library: &TempLibrary, path: &str, day: u64) {
 /// A folder ends with a slash, unless it stands for a film or a series.
 async fn names(library: &TempLibrary, call: &Call, request: v1::BrowseRequest) -> Vec<String> {
     let name = |item: &Item| match item {
+        Item::Group(group) => group.title.clone(),
         Item::Playlist(playlist) => playlist.name.clone(),
         Item::Video(video) => video.title.clone(),
         Item::Folder(v1::Folder { film: Some(film), .. }) => film.title.clone(),

@@ -7,7 +7,7 @@ use vs_core::{
     id::{AssetId, VideoId},
     limit::TAGS_MAX,
 };
-use vs_library::folder::FOLDER_TAG;
+use vs_library::{folder::FOLDER_TAG, naming::VideoFacts};
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
@@ -247,7 +247,9 @@ impl ApplyContext<'_, '_> {
                 video.title.clone_from(&upload.title);
             }
             video.file_modified_ms = video.file_modified_ms.or(upload.file_modified_ms);
-            video.facts = video.facts.or(upload.facts.clone());
+
+            // New clues would change the date that the video has shown.
+            video.facts = video.facts.or(VideoFacts { date_clues: None, ..upload.facts.clone() });
 
             videos::put(self.txn, &video)?;
         }

@@ -63,6 +63,9 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::SkipsSet { viewer, skips } => self.skips_set(*viewer, skips)?,
             LibraryCommand::PurgedSourcesAdd { sources } => self.purged_sources_add(sources)?,
+            LibraryCommand::DatesSet { changes } => self.dates_set(changes)?,
+            LibraryCommand::Sent { sender, change } => self.change_sent(sender, change)?,
+            LibraryCommand::ReceiptsAdd { receipts } => self.add_receipts(receipts)?,
             LibraryCommand::LanguagesSet { viewer, languages } => {
                 self.languages_set(*viewer, languages)?;
             }
@@ -83,7 +86,11 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    fn move_video(&mut self, mut video: VideoRecord, to: &FolderPath) -> Result<(), ApplyError> {
+    pub(super) fn move_video(
+        &mut self,
+        mut video: VideoRecord,
+        to: &FolderPath,
+    ) -> Result<(), ApplyError> {
         let from = video.folder();
         if from == *to {
             return Ok(());
@@ -143,6 +150,7 @@ impl ApplyContext<'_, '_> {
 
         if is_last {
             self.move_channels(rename)?;
+            self.move_albums(rename)?;
             for mut token in self.view().tokens()? {
                 if rename.move_link(&mut token) {
                     self.txn.put::<Tokens>(&token.hash, &token);

@@ -42,6 +42,7 @@ pub(crate) mod rejoin;
 mod replacement;
 mod reprocess;
 mod restore;
+mod sent;
 mod sinks;
 mod sources;
 mod stream_times;

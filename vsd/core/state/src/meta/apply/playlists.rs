@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     feature::Feature,
-    id::{PlaylistId, VideoId},
+    id::{AccountId, PlaylistId, VideoId},
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX, PLAYLIST_VIDEOS_MAX},
 };
 
@@ -16,7 +16,7 @@ use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_t
 use crate::meta::{
     command::playlist::PlaylistCommand,
     table::{
-        Grant, PlaylistKind, PlaylistRecord, Reason, Response, Subject, ViewerId,
+        FolderRename, Grant, PlaylistKind, PlaylistRecord, Reason, Response, Subject, ViewerId,
         playlists::{
             FavouriteCounts, OWN_PLAYLISTS_MAX, PLAYLIST_SOURCE_CHARS_MAX, PLAYLISTS_MAX,
             PlaylistOrder, PlaylistRanks, Playlists,
@@ -46,14 +46,29 @@ impl ApplyContext<'_, '_> {
             }
             PlaylistCommand::Edit { name, viewers } => {
                 let old = self.require_named_playlist(id)?;
-                let new =
+                let mut new =
                     PlaylistRecord { name: name.clone(), viewers: viewers.clone(), ..old.clone() };
+                let names_somebody_new = match (viewers, &old.viewers) {
+                    (Some(new), Some(old)) => !new.is_subset(old),
+                    (new, old) => new != old,
+                };
+                new.album.folder.take_if(|_| names_somebody_new);
                 if new != old {
                     self.check_playlist(&new)?;
                     self.store_playlist_change(new);
                 }
             }
-            PlaylistCommand::Add { videos, before } => self.playlist_add(id, videos, *before)?,
+            PlaylistCommand::Add { videos, before } => {
+                self.playlist_add(id, videos, *before, None)?
+            }
+            PlaylistCommand::Contribute { account, videos, before } => {
+                self.playlist_add(id, videos, *before, Some(*account))?
+            }
+            PlaylistCommand::ContributorsSet { contributors } => {
+                let mut playlist = self.require_named_playlist(id)?;
+                playlist.album.contributors.clone_from(contributors);
+                self.store_playlist_change(playlist);
+            }
             PlaylistCommand::Move { videos, before } => self.playlist_move(id, videos, *before)?,
             PlaylistCommand::Remove { videos } => self.playlist_remove(id, videos)?,
             PlaylistCommand::Delete => self.playlist_delete(id)?,
@@ -69,9 +84,10 @@ impl ApplyContext<'_, '_> {
         id: PlaylistId,
         videos: &[VideoId],
         before: Option<VideoId>,
+        contributor: Option<AccountId>,
     ) -> Result<(), ApplyError> {
         check_count(Subject::Videos, videos.len(), PAGE_ITEMS_MAX as usize)?;
-        let playlist = self.require_playlist(id)?;
+        let mut playlist = self.require_playlist(id)?;
 
         let mut new = Vec::new();
         for video in without_repeats(videos) {
@@ -90,11 +106,13 @@ impl ApplyContext<'_, '_> {
             for video in present {
                 if self.view().video(video)?.is_none() {
                     self.take_out(&playlist, video)?;
+                    playlist.album.added_by.remove(&video);
                 }
             }
         }
 
         self.put_in(&playlist, &new, before)?;
+        playlist.album.added_by.extend(new.iter().filter_map(|video| Some((*video, contributor?))));
         self.store_playlist_change(playlist);
         Ok(())
     }
@@ -121,11 +139,12 @@ impl ApplyContext<'_, '_> {
 
     fn playlist_remove(&mut self, id: PlaylistId, videos: &[VideoId]) -> Result<(), ApplyError> {
         check_count(Subject::Videos, videos.len(), PAGE_ITEMS_MAX as usize)?;
-        let playlist = self.require_playlist(id)?;
+        let mut playlist = self.require_playlist(id)?;
 
         let mut has_changed = false;
         for video in videos {
             has_changed |= self.take_out(&playlist, *video)?;
+            playlist.album.added_by.remove(video);
         }
         if has_changed {
             self.store_playlist_change(playlist);
@@ -158,6 +177,21 @@ impl ApplyContext<'_, '_> {
         self.delete_playlist_rows(playlist.id)?;
         self.txn.put::<Playlists>(&playlist.id, playlist);
         self.put_in(playlist, &without_repeats(videos), None)
+    }
+
+    /// Lets the albums that were made of a folder follow it to its new path.
+    pub(super) fn move_albums(&mut self, rename: &FolderRename) -> Result<(), ApplyError> {
+        for mut playlist in self.view().playlists()? {
+            if let Some(folder) =
+                playlist.album.folder.as_ref().and_then(|folder| rename.new_path(folder))
+                && rename
+                    .includes(self.view().account_of_viewer(playlist.owner)?.map(|owner| owner.id))
+            {
+                playlist.album.folder = Some(folder);
+                self.store_playlist_change(playlist);
+            }
+        }
+        Ok(())
     }
 
     /// The named playlists of an account that is removed stay, since others may be using them.

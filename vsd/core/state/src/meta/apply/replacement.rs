@@ -100,6 +100,7 @@ fn keep_description(old: &AssetRecord, new: &mut AssetRecord) {
     if let Some((source, old)) = new.source.as_mut().zip(old.source.as_ref()) {
         source.chapters.clone_from(&old.chapters);
         source.recorded_ms = old.recorded_ms;
+        source.date = old.date;
         source.recorded_offset_minutes = old.recorded_offset_minutes;
     }
 

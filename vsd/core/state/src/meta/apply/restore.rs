@@ -119,6 +119,7 @@ impl ApplyContext<'_, '_> {
             source.chapters.clone_from(&media.chapters);
             source.chapters.sort_by_key(|chapter| chapter.start_us);
             source.recorded_ms = media.recorded_ms;
+            source.date = None;
             source.recorded_offset_minutes =
                 media.recorded_offset_minutes.or(source.recorded_offset_minutes);
             check_source(source)?;

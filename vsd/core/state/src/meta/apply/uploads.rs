@@ -117,6 +117,7 @@ impl ApplyContext<'_, '_> {
             facts: begin.facts.clone(),
             repair: UploadRepair { target: begin.repairs, ..UploadRepair::default() },
             has_added_duplicate: false,
+            keeps_unplayable: begin.keeps_unplayable,
         })
     }
 

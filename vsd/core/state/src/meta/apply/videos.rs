@@ -13,17 +13,20 @@ use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
     uploads::{check_facts, check_redundancy, check_tags, check_title},
 };
-use crate::meta::table::{
-    SettingName,
-    accounts::Principals,
-    aging::{self, ExpiryKind},
-    assets::Assets,
-    daily_views::DailyViews,
-    events::EventKind,
-    rejection::{Reason, Subject},
-    response::Response,
-    uploads::Redundancy,
-    videos::{self, TrashTime, VideoRecord, Videos},
+use crate::meta::{
+    command::library::DateChange,
+    table::{
+        SettingName,
+        accounts::Principals,
+        aging::{self, ExpiryKind},
+        assets::Assets,
+        daily_views::DailyViews,
+        events::EventKind,
+        rejection::{Reason, Subject},
+        response::Response,
+        uploads::Redundancy,
+        videos::{self, TrashTime, VideoRecord, Videos},
+    },
 };
 
 /// What an edit changes.
@@ -73,6 +76,23 @@ impl ApplyContext<'_, '_> {
             return Ok(unchanged(&before));
         }
         self.store_video_change(video, EventKind::VideoEdited { video: id })
+    }
+
+    pub(super) fn dates_set(&mut self, changes: &[DateChange]) -> Result<(), ApplyError> {
+        check_count(Subject::Videos, changes.len(), PAGE_ITEMS_MAX as usize)?;
+        for change in changes {
+            let mut video = self.require_video(change.video)?;
+            if video.revision != change.expected_revision {
+                return reject(Reason::OtherRevision {
+                    revision: video.revision,
+                    expected: change.expected_revision,
+                });
+            }
+
+            change.new.apply_to(&mut video.facts);
+            self.store_video_change(video, EventKind::VideoEdited { video: change.video })?;
+        }
+        Ok(())
     }
 
     pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&Principals>) -> ApplyResult {
@@ -156,6 +176,7 @@ impl ApplyContext<'_, '_> {
         self.forget_stream(video.id)?;
         self.forget_chat(video.id)?;
         self.remember_source(&video)?;
+        self.forget_receipt_if_damaged(&video)?;
         self.keep_last_days(video.id, 0)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
         self.update_usage(&video.access, |owner| {

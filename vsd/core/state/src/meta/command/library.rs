@@ -8,13 +8,23 @@ use vs_core::{
     media::kept_range::KeptRange,
 };
 use vs_library::{
-    field::Field, folder::FolderPath, marks::Skips, naming::VideoFacts, watching::Languages,
+    dates::{
+        clues::DateClues,
+        date::{DateSource, RecordedDate},
+    },
+    field::Field,
+    folder::FolderPath,
+    marks::Skips,
+    naming::VideoFacts,
+    watching::Languages,
 };
 
 use crate::meta::table::{
     accounts::Principals,
     edit_basis::EditBasis,
     folders::FolderRename,
+    receipts::Receipt,
+    sent::{Sender, SentFile, SentName},
     sources::PurgedSource,
     watching::{Progress, ViewerId},
 };
@@ -85,6 +95,79 @@ pub enum LibraryCommand {
     PurgedSourcesAdd {
         sources: Vec<PurgedSource>,
     },
+    /// Changes the dates of at most a page of videos: of all, or of none.
+    DatesSet {
+        changes: Vec<DateChange>,
+    },
+    Sent {
+        sender: Sender,
+        change: Box<SentChange>,
+    },
+    /// Adds at most a page of receipts. Those that the library has stay as they are.
+    ReceiptsAdd {
+        receipts: Vec<Receipt>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DateChange {
+    pub video: VideoId,
+    /// The revision that the date was worked out from.
+    pub expected_revision: u64,
+    pub new: NewDate,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NewDate {
+    Set(RecordedDate),
+    Clues(DateClues),
+}
+
+impl NewDate {
+    pub fn apply_to(self, facts: &mut VideoFacts) {
+        match self {
+            Self::Set(date) => {
+                facts.recorded_ms = None;
+                facts.date = Some(date);
+            }
+            Self::Clues(clues) => {
+                facts.date.take_if(|date| date.source == DateSource::FileTime);
+                facts.date_clues = Some(clues);
+            }
+        }
+    }
+}
+
+/// A change of the names that a client of WebDAV has sent. None of them deletes a video.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SentChange {
+    /// Notes a file, or without one a folder, and the folders around it.
+    Put {
+        path: FolderPath,
+        file: Option<SentFile>,
+    },
+    /// Gives a file another path.
+    Move {
+        from: FolderPath,
+        to: FolderPath,
+        video: Option<FinalName>,
+    },
+    Forget {
+        path: FolderPath,
+    },
+    /// Adds at most a page of names from a backup. Those that the library has stay as they are.
+    Restore {
+        names: Vec<SentName>,
+    },
+}
+
+/// What a video is called that was sent under a temporary name. It applies only if the video has not been changed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FinalName {
+    pub file_name: String,
+    pub title: String,
+    pub folder: FolderPath,
+    pub clues: DateClues,
 }
 
 /// Gives a video the content of another one. It keeps its id, and so its links.
@@ -113,6 +196,9 @@ impl LibraryCommand {
     pub fn version(&self) -> u32 {
         match self {
             Self::VideoEdit { cleared, .. } if !cleared.is_empty() => 24,
+            Self::DatesSet { .. } | Self::Sent { .. } | Self::ReceiptsAdd { .. } => 24,
+            Self::VideoEdit { facts, .. } if facts.needs_dates() => 24,
+            Self::ContentReplace(new) if new.facts.needs_dates() => 24,
             Self::SkipsSet { .. } | Self::PurgedSourcesAdd { .. } => 21,
             Self::ContentReplace(new) if new.facts.marks.is_some() => 21,
             Self::VideoEdit { facts, .. } if facts.marks.is_some() => 21,

@@ -8,7 +8,7 @@
 pub(crate) mod access;
 pub(crate) mod channel;
 pub(crate) mod events;
-pub(crate) mod library;
+pub mod library;
 pub(crate) mod live;
 pub(crate) mod piece;
 pub(crate) mod playlist;
@@ -516,7 +516,9 @@ impl Command {
         match self {
             Self::ClusterSizeAccept => 24,
             Self::BackupNote(backup) if backup.is_on_own_disk => 24,
-            Self::Playlist { .. } => 21,
+            Self::UploadBegin(begin) if begin.keeps_unplayable || begin.facts.needs_dates() => 24,
+            _ if self.source().is_some_and(|source| source.date.is_some()) => 24,
+            Self::Playlist { command, .. } => command.version(),
             Self::UploadBegin(begin) if begin.facts.marks.is_some() => 21,
             Self::Channel { .. } => 20,
             Self::UploadBegin(begin) if begin.facts.needs_channels() => 20,
@@ -646,6 +648,18 @@ impl Command {
         }
     }
 
+    /// Returns what the command says of an uploaded file.
+    fn source(&self) -> Option<&SourceInfo> {
+        match self {
+            Self::OriginalStored { source, .. } | Self::CommitDerived { source, .. } => {
+                Some(source)
+            }
+            Self::Commit { source, .. } => source.as_ref(),
+            Self::TracksReplace(new) => Some(&new.source),
+            _ => None,
+        }
+    }
+
     /// Whether the command requests or carries generated subtitles.
     fn has_transcript(&self) -> bool {
         let is_generated = |track: &Track| track.has_flag(TrackFlag::Generated);
@@ -751,6 +765,9 @@ pub struct UploadBegin {
     /// The damaged asset that it replaces, whatever its hash is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repairs: Option<AssetId>,
+    /// Whether a file that ffmpeg cannot read becomes a failed video, and is not rejected.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_unplayable: bool,
 }
 
 /// The parameters of an upload that may still change while its bytes arrive.

@@ -1,7 +1,7 @@
-//! The commands about playlists, which all need command version 21.
+//! The commands about playlists.
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::VideoId;
+use vs_core::id::{AccountId, VideoId};
 
 use crate::meta::table::{PlaylistRecord, Principals};
 
@@ -35,4 +35,35 @@ pub enum PlaylistCommand {
         playlist: PlaylistRecord,
         videos: Vec<VideoId>,
     },
+    /// Sets who may add to it besides its owner. What they have added stays.
+    ContributorsSet {
+        contributors: Principals,
+    },
+    /// Adds videos as [`Self::Add`] does, for one of those.
+    Contribute {
+        account: AccountId,
+        videos: Vec<VideoId>,
+        before: Option<VideoId>,
+    },
+}
+
+impl PlaylistCommand {
+    /// See [`Command::version`](super::Command::version).
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::ContributorsSet { .. } | Self::Contribute { .. } => 24,
+            Self::Create(playlist) | Self::Restore { playlist, .. }
+                if !playlist.album.is_default() =>
+            {
+                24
+            }
+            Self::Create(_)
+            | Self::Edit { .. }
+            | Self::Add { .. }
+            | Self::Move { .. }
+            | Self::Remove { .. }
+            | Self::Delete
+            | Self::Restore { .. } => 21,
+        }
+    }
 }

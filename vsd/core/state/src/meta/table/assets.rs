@@ -20,6 +20,7 @@ use vs_core::{
     manifest::{LEFT_OUT, ManifestHead, ObjectId, Track, TrackKind},
     media::{details::Chapter, rendition::Rendition},
 };
+use vs_library::dates::date::RecordedDate;
 
 use super::{
     clock::ClusterTime,
@@ -125,6 +126,9 @@ pub struct SourceInfo {
     /// no date and no details of tracks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub probe_revision: Option<u32>,
+    /// The date in the tags or the frames. None before command version 24.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub date: Option<RecordedDate>,
 }
 
 /// One stream of the uploaded file.
@@ -689,6 +693,7 @@ mod tests {
                 chapters: vec![Chapter { title: text.to_owned(), start_us: number }],
                 recorded_ms: Some(number),
                 recorded_offset_minutes: Some(-90),
+                date: None,
                 probe_revision: Some(PROBE_REVISION),
                 duration_us: number,
                 streams: vec![SourceStream {

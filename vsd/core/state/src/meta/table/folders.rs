@@ -197,10 +197,10 @@ impl FolderRename {
         *only != before
     }
 
-    /// Points a link to the new path. Returns whether it is a link that moves.
+    /// Points a link or a phone to the new path. Returns whether the token has changed.
     pub(crate) fn move_link(&self, token: &mut TokenRecord) -> bool {
         if self.includes(token.account)
-            && let Grant::FolderLink { folder, .. } = &mut token.grant
+            && let Grant::FolderLink { folder, .. } | Grant::Phone { folder } = &mut token.grant
             && let Some(new_path) = self.new_path(folder)
         {
             *folder = new_path;

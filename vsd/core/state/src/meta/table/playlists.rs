@@ -4,12 +4,15 @@
 //! two rows, however long the list is. A purged video keeps its place, where nobody sees it, and is
 //! there again once it is restored from a backup.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{PlaylistId, VideoId},
+    id::{AccountId, PlaylistId, VideoId},
     limit::PLAYLIST_VIDEOS_MAX,
 };
+use vs_library::folder::FolderPath;
 
 use super::{
     accounts::{ACCOUNTS_MAX, Principals},
@@ -57,6 +60,27 @@ pub struct PlaylistRecord {
     /// The wall time of the last change. It grows with every change, and tells a restore whether
     /// its backup is newer.
     pub changed_ms: u64,
+    #[serde(default, skip_serializing_if = "Album::is_default")]
+    pub album: Album,
+}
+
+/// What makes a playlist a family's album. It needs command version 24.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Album {
+    /// The folder that it was made of. Only those who reach that folder see it, until it gets new viewers.
+    pub folder: Option<FolderPath>,
+    /// Who may add to it besides its owner.
+    pub contributors: Principals,
+    /// The videos that they have added.
+    pub added_by: BTreeMap<VideoId, AccountId>,
+}
+
+impl Album {
+    #[must_use]
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 impl PlaylistRecord {
@@ -73,6 +97,7 @@ impl PlaylistRecord {
             source: None,
             created_ms: 0,
             changed_ms: 0,
+            album: Default::default(),
         }
     }
 

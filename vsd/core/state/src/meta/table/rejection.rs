@@ -456,6 +456,7 @@ subjects! {
     OwnPlaylists = "playlists of one account";
     PlaylistName = "name of the playlist";
     PlaylistVideos = "videos in one playlist";
+    SentNames = "names that one client has sent";
     Source = "name of the source";
     Message = "message";
     Messages = "messages beside one video";

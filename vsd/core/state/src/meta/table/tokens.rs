@@ -46,6 +46,8 @@ pub enum Grant {
     Invitation,
     /// The log-in of an app, which works only at `gateway.jellyfin_listen`. It has the scope `read`.
     App,
+    /// Lets a phone add videos to a folder over WebDAV. It has no scope. The label is the name of the phone.
+    Phone { folder: FolderPath },
 }
 
 impl Grant {
@@ -86,6 +88,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::Phone { .. } => 24,
             Self::App => 22,
             Self::PlaylistLink { .. } => 21,
             Self::ChannelLink { .. } => 20,

@@ -167,6 +167,9 @@ pub struct UploadRecord {
     /// Whether the upload ended as a duplicate that became a new video. Not set before version 16.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_added_duplicate: bool,
+    /// Whether a file that ffmpeg cannot read becomes a failed video, and is not rejected.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_unplayable: bool,
 }
 
 /// How an upload takes the place of an asset that cannot be read.
@@ -276,6 +279,7 @@ mod tests {
 
         UploadRecord {
             has_added_duplicate: false,
+            keeps_unplayable: false,
             facts: Default::default(),
             tus_metadata: text.to_owned(),
             repair: UploadRepair { renditions: vec![text.to_owned()], ..UploadRepair::default() },

@@ -23,8 +23,8 @@ use vs_core::{
 
 use super::{
     access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
-    events, groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery, restore,
-    tiers,
+    events, family, groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery,
+    restore, tiers,
 };
 use crate::{
     meta::{
@@ -392,6 +392,7 @@ fn commands_of_all_releases_still_decode() {
         &cleared_facts::entries(),
         include_bytes!("../golden/commands-v24-cleared-facts.bin"),
     );
+    assert_written_as(&family::entries(), include_bytes!("../golden/commands-v24-family.bin"));
 }
 
 #[test]

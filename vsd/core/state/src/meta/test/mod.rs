@@ -11,6 +11,7 @@ mod daily_views;
 mod derived;
 mod edit_basis;
 mod events;
+mod family;
 mod golden;
 mod groups;
 mod jobs;

@@ -40,6 +40,7 @@ fn course() -> PlaylistRecord {
         source: Some("web 1".to_owned()),
         created_ms: 1,
         changed_ms: 2,
+        album: Default::default(),
     }
 }
 

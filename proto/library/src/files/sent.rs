@@ -1,0 +1,62 @@
+//! What the name of a file says that is sent over WebDAV, where it may be a temporary one.
+
+use std::path::Path;
+
+use super::kinds::{CAMCORDER_EXTENSION, SkippedKind, is_media_extension};
+
+/// macOS sends the attributes of a file under the first, and Android keeps its trash under the second.
+const UNWANTED_PREFIXES: [&str; 2] = ["._", ".trashed-"];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SentKind<'a> {
+    /// A video, with its name without what makes that temporary.
+    Video(&'a str),
+    Photo,
+    Unwanted,
+    /// Only the content can tell.
+    Unknown,
+}
+
+impl<'a> SentKind<'a> {
+    #[must_use]
+    pub fn of(name: &'a str) -> Self {
+        if UNWANTED_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
+            return Self::Unwanted;
+        }
+
+        let mut name = name.trim_start_matches('.');
+        while let Some((stem, extension)) = name.rsplit_once('.') {
+            let extension = extension.to_ascii_lowercase();
+            match SkippedKind::of(Path::new(name)) {
+                SkippedKind::Picture => return Self::Photo,
+                SkippedKind::Subtitles | SkippedKind::Preview => return Self::Unwanted,
+                _ if ["aae", "json", "md5", "nfo", "sha256", "txt", "xml", "xmp"]
+                    .contains(&extension.as_str()) =>
+                {
+                    return Self::Unwanted;
+                }
+                _ if is_media_extension(&extension) || extension == CAMCORDER_EXTENSION => {
+                    return Self::Video(name);
+                }
+                _ => name = stem,
+            }
+        }
+        Self::Unknown
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_temporary_name_is_seen_through() {
+        for name in ["a.MOV", ".a.MOV.tmp", "a.MOV.1f3c.partial", "a.MOV.tacitpart"] {
+            assert_eq!(SentKind::of(name), SentKind::Video("a.MOV"));
+        }
+        assert_eq!(
+            ["a.HEIC.part", "._a.MOV", "a.MOV.json", "7f3a.tmp"].map(SentKind::of),
+            [SentKind::Photo, SentKind::Unwanted, SentKind::Unwanted, SentKind::Unknown]
+        );
+    }
+}

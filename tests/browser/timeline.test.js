@@ -1,0 +1,84 @@
+// Old clips on a phone: the timeline, a corrected date, and a video that comes through the share sheet.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+
+import { PHONE, accept, press } from './household.js';
+import { Node, clip, until } from './nodes.js';
+import { scenario, visit } from './players.js';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const CLIPS = 96;
+
+/** @param {Page} page */
+async function scrollAndComeBack(page) {
+  const tiles = page.locator('#timeline li');
+  assert((await tiles.first().boundingBox()).width > 110, 'three tiles fill a row');
+  await tiles.last().scrollIntoViewIfNeeded();
+  await until('the next page', async () => (await tiles.count()) === CLIPS);
+
+  const tile = page.locator('#timeline [data-position="70"] a');
+  await tile.scrollIntoViewIfNeeded();
+  const { y } = await tile.boundingBox();
+  await Promise.all([page.waitForEvent('load'), tile.tap()]);
+  await page.goBack();
+  await until('the same place', async () => Math.abs((await tile.boundingBox()).y - y) < 3);
+}
+
+/** @param {Page} page */
+async function correctADate(page) {
+  await page.locator('#years summary', { hasText: '2019' }).tap();
+  await press(page, /^July/);
+  await page.getByLabel('Select', { exact: true }).check();
+  await page.locator('[data-period="2019-07"] .pick input').first().check();
+  await press(page, 'Date');
+  await page.getByLabel('Date or shift').fill('1966-08');
+  await press(page, 'Change');
+  await page.getByRole('heading', { name: 'August 1966' }).waitFor();
+}
+
+/**
+ * Posts a file as the share sheet does.
+ *
+ * @param {Page} page
+ * @param {string} clip
+ */
+async function share(page, clip) {
+  await page.evaluate(() => dispatchEvent(new Event('appinstalled')));
+  const hasWorker = async () => Boolean((await navigator.serviceWorker.getRegistration('/upload/shared'))?.active);
+  await until('the worker', () => page.evaluate(hasWorker));
+
+  await page.evaluate((bytes) => {
+    document.body.innerHTML = `<form method=post action=/upload/shared enctype=multipart/form-data>
+      <input type=file name=file></form>`;
+    const transfer = new DataTransfer();
+    transfer.items.add(new File([Uint8Array.from(bytes)], 'shared.mp4'));
+    document.forms[0].file.files = transfer.files;
+    document.forms[0].submit();
+  }, [...readFileSync(clip)]);
+  await page.getByText('1 video to upload: shared.mp4').waitFor();
+
+  await page.locator('[name=folder]').fill('Family');
+  await page.getByRole('button', { name: 'Upload' }).tap();
+  await page.getByText('1 of 1 video ready').waitFor();
+  await page.goto(page.url());
+  assert.equal(await page.locator('[name=folder]').inputValue(), 'Family');
+}
+
+scenario('a phone finds an old clip, corrects its date, and shares a new one', {}, async () => {
+  const node = await Node.withAccounts();
+  const source = await clip('IMG_20190714.mp4', 'testsrc2=s=36x64:r=5:d=1', 'sine=d=1');
+  // Duplicates need no processing.
+  await node.vsctl('upload', '--on-duplicate', 'new', ...Array(CLIPS).fill(source));
+  await node.vsctl('video', 'date', '@last', '--set', '2024');
+
+  await visit(PHONE, async (page) => {
+    await accept(page, await node.vsctl('user', 'invite', 'admin'));
+    await page.getByRole('link', { name: `Clips of admin ${CLIPS} clips` }).waitFor();
+    await press(page, 'Timeline');
+    await scrollAndComeBack(page);
+    await correctADate(page);
+    await share(page, source);
+  });
+});

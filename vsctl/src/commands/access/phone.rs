@@ -1,0 +1,138 @@
+//! `vsctl phone`.
+
+use clap::Subcommand;
+use clap_complete::ArgValueCompleter;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    feature::Feature,
+    text::{fold, sanitize},
+};
+use vs_library::folder::FolderPath;
+use vs_wire::v1;
+use vsctl_terminal::{app::App, output};
+
+use crate::{
+    completion,
+    tables::access::{NEW_PHONES, NewPhoneRow, PHONES, PhoneRow},
+};
+
+/// Let phones send their videos over WebDAV
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl phone add Pixel --folder Family\n  vsctl phone ls")]
+pub(crate) enum PhoneCommand {
+    /// Print a password that only adds to one folder
+    #[command(alias = "create", after_help = ADD_AFTER_HELP)]
+    Add {
+        /// What the phone is called
+        name: String,
+        /// The folder for its videos
+        #[arg(long, value_name = "PATH", add = ArgValueCompleter::new(completion::folders))]
+        folder: String,
+        /// The account that owns them [default: yours]
+        #[arg(long, value_name = "NAME")]
+        user: Option<String>,
+    },
+    /// List phones, and when each has last sent a video
+    #[command(alias = "list", after_help = "Examples:\n  vsctl phone ls\n  vsctl phone ls -o json")]
+    Ls,
+    /// End the password of a phone; its videos stay
+    #[command(aliases = ["rm", "remove", "delete"])]
+    #[command(
+        after_help = "Examples:\n  vsctl phone revoke Pixel\n  vsctl phone revoke 3f2a9c01 --dry-run"
+    )]
+    Revoke {
+        /// The phone's name or id
+        name: String,
+    },
+}
+
+const ADD_AFTER_HELP: &str = "\
+Examples:
+  vsctl phone add Pixel --folder Family
+  vsctl phone add iPhone --folder Family/Ben --user ben
+
+The same name replaces a password, and keeps the list of what was sent.";
+
+pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit> {
+    let schema = if matches!(command, PhoneCommand::Add { .. }) { &NEW_PHONES } else { &PHONES };
+    schema.check(&app.style)?;
+    app.require(Feature::Phones, "phones").await?;
+
+    match command {
+        PhoneCommand::Add { name, folder, user } => {
+            add(
+                v1::AddPhoneRequest {
+                    name,
+                    folder,
+                    account: user.unwrap_or_default(),
+                    dry_run: app.dry_run,
+                },
+                app,
+            )
+            .await?
+        }
+        PhoneCommand::Ls => output::list(
+            &app.style,
+            &PHONES,
+            &Vec::from_iter(list(app).await?.iter().map(PhoneRow::new)),
+            None,
+        )?,
+        PhoneCommand::Revoke { name } => revoke(&name, app).await?,
+    }
+    Ok(Exit::Ok)
+}
+
+async fn list(app: &App) -> Result<Vec<v1::Phone>, Failure> {
+    Ok(app.query(v1::ListPhonesRequest {}, rpc!(access.list_phones)).await?.items)
+}
+
+async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
+    let new = app.query(request, rpc!(access.add_phone)).await?;
+    let phone = new.phone.clone().unwrap_or_default();
+    let what = sanitize(&format!(
+        "the phone {}, which sends to {}",
+        phone.name,
+        FolderPath::of_tag(&phone.folder)
+    ));
+    app.report_change(
+        &format!("add {what}"),
+        &format!("added {what}; type this into its WebDAV app"),
+    );
+    for warning in &new.warnings {
+        app.ui.message(&format!("! {}", sanitize(warning)));
+    }
+
+    if app.style.is_plain() && !app.dry_run {
+        let lines = format!(
+            "address   {}\nuser      {}\npassword  {}\n",
+            sanitize(&new.url),
+            sanitize(&phone.account),
+            new.password
+        );
+        return output::write_sentences(&app.style, &lines);
+    }
+    output::data(&app.style, &NEW_PHONES, &NewPhoneRow::new(&new))
+}
+
+async fn revoke(name: &str, app: &App) -> anyhow::Result<()> {
+    let mut named = list(app).await?;
+    named.retain(|phone| phone.id == name || fold(&phone.name) == fold(name));
+    let [phone] = &named[..] else {
+        let (code, count) = if named.is_empty() {
+            (ErrorCode::NotFound, "no")
+        } else {
+            (ErrorCode::Ambiguous, "more than one")
+        };
+        return Err(Failure::new(code, format!("{count} phone is called `{name}`"))
+            .hint("`vsctl phone ls` shows their ids")
+            .into());
+    };
+
+    let request =
+        v1::RevokeTokenRequest { id: phone.id.clone(), dry_run: app.dry_run, ends_links: None };
+    app.mutate(request, rpc!(access.revoke_token)).await?;
+    let what = format!("the password of {}", sanitize(&phone.name));
+    app.report_change(&format!("revoke {what}"), &format!("revoked {what}"));
+    output::data(&app.style, &PHONES, &PhoneRow::new(phone))
+}

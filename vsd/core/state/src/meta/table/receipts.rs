@@ -1,0 +1,85 @@
+//! What routine uploads have brought once, so that they do not bring it back after somebody has removed it.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    codec,
+    hash::Hash,
+    id::{PlaylistId, VideoId},
+};
+use vs_library::folder::FolderPath;
+
+use super::watching::ViewerId;
+use crate::meta::{
+    table_def::{TableDef, load},
+    view::{Read, View},
+};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Receipt {
+    pub owner: ViewerId,
+    pub item: Received,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Received {
+    /// A file that has come over WebDAV.
+    File {
+        sha256: Hash,
+        video: VideoId,
+    },
+    /// A folder of an upload that has become a playlist.
+    Album {
+        folder: FolderPath,
+        playlist: PlaylistId,
+    },
+    AlbumVideo {
+        playlist: PlaylistId,
+        video: VideoId,
+    },
+}
+
+/// What a receipt is looked up by. Keys are hashes of its encoding, which therefore must not change.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub enum ReceiptKey<'a> {
+    File(Hash),
+    Album(&'a FolderPath),
+    AlbumVideo(PlaylistId, VideoId),
+}
+
+impl ReceiptKey<'_> {
+    fn of(self, owner: ViewerId) -> Hash {
+        Hash::of(&codec::encode(&(owner, self)))
+    }
+}
+
+impl Receipt {
+    #[must_use]
+    pub fn key(&self) -> Hash {
+        let key = match &self.item {
+            Received::File { sha256, .. } => ReceiptKey::File(*sha256),
+            Received::Album { folder, .. } => ReceiptKey::Album(folder),
+            Received::AlbumVideo { playlist, video } => ReceiptKey::AlbumVideo(*playlist, *video),
+        };
+        key.of(self.owner)
+    }
+}
+
+pub(crate) struct Receipts;
+
+impl TableDef for Receipts {
+    const TAG: u8 = 0x95;
+    type Id = Hash;
+    type Value = Receipt;
+}
+
+impl View<'_> {
+    pub fn received(&self, owner: ViewerId, key: ReceiptKey<'_>) -> Read<Option<Received>> {
+        Ok(load::<Receipts>(self.tables, &key.of(owner))?.map(|receipt| receipt.item))
+    }
+
+    /// Returns a page of receipts, in the order of their keys.
+    pub fn receipts(&self, after: Option<Hash>, limit: u32) -> Read<Vec<Receipt>> {
+        self.list::<Receipts>(after, limit)
+    }
+}

@@ -1,0 +1,113 @@
+//! The names that clients of WebDAV have sent.
+//!
+//! An app sends what the server does not list, and some delete the phone's copy of what it no longer lists. So a name
+//! stays, whatever becomes of its video. It belongs to the phone's name, and so also outlasts the phone's password.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{codec, hash::Hash, id::VideoId};
+use vs_library::folder::FolderPath;
+
+use super::watching::ViewerId;
+use crate::meta::{
+    table_def::{TableDef, key, load, page},
+    view::{Read, View},
+};
+
+/// The most files and folders of one sender.
+pub const SENT_NAMES_MAX: usize = 200_000;
+pub const SENT_PATH_CHARS_MAX: usize = 500;
+pub const PHONE_NAME_CHARS_MAX: usize = 100;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Sender {
+    pub owner: ViewerId,
+    /// The folded name of a phone. It is empty for the account's other clients.
+    pub phone: String,
+}
+
+impl Sender {
+    pub(crate) fn key(&self) -> Hash {
+        self.key_of_folder(&FolderPath::default())
+    }
+
+    fn key_of_folder(&self, folder: &FolderPath) -> Hash {
+        Hash::of(&codec::encode(&(self.owner, &self.phone, folder)))
+    }
+
+    /// Returns the key of a path. The names in one folder are neighbours.
+    #[must_use]
+    pub fn key_of(&self, path: &FolderPath) -> (Hash, Hash) {
+        (self.key_of_folder(&path.parent()), Hash::of(path.name().as_bytes()))
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SenderTotals {
+    pub names: usize,
+    /// The wall time of its last file.
+    pub last_sent_ms: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SentName {
+    pub path: FolderPath,
+    /// `None` for a folder.
+    pub file: Option<SentFile>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SentFile {
+    pub sha256: Hash,
+    pub bytes: u64,
+    /// Wall time, like `sent_ms`.
+    pub modified_ms: u64,
+    pub sent_ms: u64,
+    pub video: VideoId,
+    /// False for a duplicate.
+    pub has_made_video: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SentRecord {
+    pub sender: Sender,
+    pub name: SentName,
+}
+
+pub(crate) struct SentNames;
+
+impl TableDef for SentNames {
+    const TAG: u8 = 0x96;
+    type Id = (Hash, Hash);
+    type Value = SentRecord;
+}
+
+pub(crate) struct Senders;
+
+impl TableDef for Senders {
+    const TAG: u8 = 0x97;
+    type Id = Hash;
+    type Value = SenderTotals;
+}
+
+impl View<'_> {
+    pub fn sender_totals(&self, sender: &Sender) -> Read<SenderTotals> {
+        Ok(load::<Senders>(self.tables, &sender.key())?.unwrap_or_default())
+    }
+
+    pub fn sent_name(&self, sender: &Sender, path: &FolderPath) -> Read<Option<SentName>> {
+        Ok(load::<SentNames>(self.tables, &sender.key_of(path))?.map(|record| record.name))
+    }
+
+    pub fn sent_names_in(&self, sender: &Sender, folder: &FolderPath) -> Read<Vec<SentName>> {
+        let prefix = key::<SentNames>(&sender.key_of_folder(folder));
+        Ok(page::<SentNames>(self.tables, &prefix, None, SENT_NAMES_MAX)?
+            .into_iter()
+            .map(|(_, record)| record.name)
+            .collect())
+    }
+
+    /// Returns a page of the names of all senders, in the order of their keys.
+    pub fn sent_records(&self, after: Option<(Hash, Hash)>, limit: u32) -> Read<Vec<SentRecord>> {
+        self.list::<SentNames>(after, limit)
+    }
+}

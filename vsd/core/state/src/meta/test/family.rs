@@ -1,0 +1,123 @@
+//! Command version 24: dates of recording, albums, and what phones send.
+
+use vs_core::{
+    hash::Hash,
+    id::{AccountId, PlaylistId},
+};
+use vs_library::{
+    dates::{
+        clues::DateClues,
+        date::{Clock, DateSource, RecordedDate},
+    },
+    folder::FolderPath,
+};
+
+use crate::{
+    meta::{
+        AccessCommand, Command, CommandEntry, LibraryCommand,
+        command::{
+            library::{DateChange, FinalName, NewDate, SentChange},
+            playlist::PlaylistCommand,
+        },
+        table::{
+            Grant, PlaylistKind, PlaylistRecord, TokenRecord, ViewerId,
+            playlists::Album,
+            receipts::{Receipt, Received},
+            sent::{Sender, SentFile, SentName},
+        },
+    },
+    testing::video_id,
+};
+
+/// The entries of the golden file.
+pub(super) fn entries() -> Vec<CommandEntry> {
+    let video = video_id(1);
+    let owner = ViewerId::FIRST;
+    let account = AccountId::from_random([2; 16]);
+    let playlist = PlaylistId::from_random([3; 16]);
+    let path = FolderPath::of_tag("a");
+    let sha256 = Hash([4; 32]);
+
+    let [utc, local, abroad] = [Clock::Utc, Clock::Local, Clock::Offset(540)]
+        .map(|clock| RecordedDate::time(-5, clock, DateSource::Frames));
+    let clues = DateClues { in_path: Some(local), in_file: Some(utc) };
+    let changes = [NewDate::Set(abroad), NewDate::Clues(clues)].map(|new| DateChange {
+        video,
+        expected_revision: 1,
+        new,
+    });
+    let received = [
+        Received::File { sha256, video },
+        Received::Album { folder: path.clone(), playlist },
+        Received::AlbumVideo { playlist, video },
+    ];
+    let album = Album {
+        folder: Some(path.clone()),
+        contributors: [account.into()].into(),
+        added_by: [(video, account)].into(),
+    };
+    let mut commands = vec![
+        LibraryCommand::DatesSet { changes: changes.into() }.into(),
+        LibraryCommand::ReceiptsAdd {
+            receipts: received.map(|item| Receipt { owner, item }).into(),
+        }
+        .into(),
+        Command::playlist(
+            playlist,
+            PlaylistCommand::ContributorsSet { contributors: album.contributors.clone() },
+        ),
+        Command::playlist(
+            playlist,
+            PlaylistCommand::Create(PlaylistRecord {
+                album,
+                ..PlaylistRecord::personal(owner, PlaylistKind::Named)
+            }),
+        ),
+        Command::playlist(
+            playlist,
+            PlaylistCommand::Contribute { account, videos: vec![video], before: None },
+        ),
+        AccessCommand::TokenAdd(TokenRecord::new(
+            sha256,
+            Grant::Phone { folder: path.clone() },
+            Some(account),
+            "p",
+        ))
+        .into(),
+    ];
+
+    let file = Some(SentFile {
+        sha256,
+        bytes: 6,
+        modified_ms: 7,
+        sent_ms: 8,
+        video,
+        has_made_video: true,
+    });
+    let name = FinalName {
+        file_name: "b.mp4".to_owned(),
+        title: "b".to_owned(),
+        folder: path.clone(),
+        clues,
+    };
+    for change in [
+        SentChange::Put { path: path.clone(), file },
+        SentChange::Move { from: path.clone(), to: path.join("b"), video: Some(name) },
+        SentChange::Forget { path: path.clone() },
+        SentChange::Restore { names: vec![SentName { path, file: None }] },
+    ] {
+        commands.push(
+            LibraryCommand::Sent {
+                sender: Sender { owner, phone: "p".to_owned() },
+                change: Box::new(change),
+            }
+            .into(),
+        );
+    }
+    commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
+}
+
+#[test]
+fn the_new_commands_wait_for_version_24() {
+    assert!(entries().iter().all(|entry| entry.command.version() == 24));
+}

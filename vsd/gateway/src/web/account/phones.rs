@@ -1,0 +1,124 @@
+//! The page that gives a phone its password for WebDAV, and tells when each phone has last sent a video.
+
+use std::time::Duration;
+
+use axum::{
+    extract::State,
+    http::header,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_library::folder::FolderPath;
+use vs_wire::v1;
+use vsd_base::{call::Call, http::problem::Reply, system::wall_ms};
+use vsd_core_state::meta::table::sent::PHONE_NAME_CHARS_MAX;
+
+use crate::{
+    state::Shared,
+    web::parts::{
+        folder_field::folder_field,
+        forms::{Fields, Question, SMALL_FORM},
+        frame::Frame,
+        words::span,
+    },
+};
+
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct PhoneForm {
+    name: String,
+    folder: String,
+}
+
+#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct RevokedPhone {
+    /// The id of the phone's token.
+    id: String,
+    #[serde(default)]
+    confirmed: bool,
+}
+
+pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
+    let phones = gateway.access.list_phones(&call.caller).await?.items;
+    let folder = folder_field(&gateway, &call, "folder", "").await?;
+    let content = html! {
+        p {
+            "An app that backs up to WebDAV can send a phone's videos here by itself. "
+            "Its password only adds to one folder, and cannot watch or delete anything."
+        }
+        @if !phones.is_empty() {
+            form method="post" action="/phones/revoke" { ul.lines { @for phone in &phones { (line_of(phone)) } } }
+        }
+        h2 { "Add a phone" }
+        form.fields method="post" data-once {
+            label { "Name of the phone" input name="name" required maxlength=(PHONE_NAME_CHARS_MAX); }
+            (folder)
+            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent." }
+            .row { button.primary { "Make its password" } }
+        }
+    };
+    Ok(Frame::titled("Phones").narrow(&call, content))
+}
+
+fn line_of(phone: &v1::Phone) -> Markup {
+    let ago = span(Duration::from_millis(wall_ms().saturating_sub(phone.last_sent_at_ms)));
+    html! {
+        li {
+            div {
+                strong dir="auto" { (phone.name) }
+                p.muted {
+                    (phone.account) " · into " bdi { (FolderPath::of_tag(&phone.folder)) } " · "
+                    @if phone.last_sent_at_ms == 0 { "has sent nothing yet" } @else { "last sent " (ago) " ago" }
+                }
+            }
+            button name="id" value=(phone.id) aria-label={ "Revoke " (phone.name) } { "Revoke" }
+        }
+    }
+}
+
+pub(crate) async fn add(
+    State(gateway): Shared,
+    call: Call,
+    Fields(PhoneForm { name, folder }): Fields<PhoneForm>,
+) -> Reply {
+    let request =
+        v1::AddPhoneRequest { name, folder: folder.trim().to_owned(), ..Default::default() };
+    let new = gateway.access.add_phone(&call, request).await?;
+    let phone = new.phone.unwrap_or_default();
+
+    let content = html! {
+        p data-address="/phones" { "Choose WebDAV in the app, and type this. The password is shown only now." }
+        @for warning in &new.warnings { p.note.sentence { (warning) } }
+        .fields {
+            @for (label, value) in [("Address", &new.url), ("User name", &phone.account), ("Password", &new.password)] {
+                label { (label) input readonly value=(value); }
+            }
+        }
+        p { "Set the app to send only videos, and only from the phone to the server. Photos are not stored here." }
+        a.button href="/phones" { "Done" }
+    };
+    Ok(([(header::CACHE_CONTROL, "no-store")], Frame::titled(&phone.name).narrow(&call, content))
+        .into_response())
+}
+
+pub(crate) async fn revoke(
+    State(gateway): Shared,
+    call: Call,
+    Fields(RevokedPhone { id, confirmed }): Fields<RevokedPhone, SMALL_FORM>,
+) -> Reply {
+    if !confirmed {
+        let question = Question {
+            title: "Revoke its password?",
+            consequence: "the phone then sends nothing more, and its videos stay",
+            yes: "Revoke",
+            back: "/phones",
+        };
+        return Ok(question.ask(&call, &RevokedPhone { id, confirmed: true }));
+    }
+    gateway
+        .access
+        .revoke_token(&call, &v1::RevokeTokenRequest { id, dry_run: false, ends_links: None })
+        .await?;
+    Ok(Redirect::to("/phones").into_response())
+}
