@@ -20,6 +20,7 @@ async function scrollAndComeBack(page) {
 
   const tile = page.locator('#timeline [data-position="70"] a');
   await tile.scrollIntoViewIfNeeded();
+  assert((await page.getByLabel('Select', { exact: true }).boundingBox()).y >= 0, 'Select stays in reach');
   const { y } = await tile.boundingBox();
   await Promise.all([page.waitForEvent('load'), tile.tap()]);
   await page.goBack();

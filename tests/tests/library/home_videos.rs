@@ -19,6 +19,24 @@ fn record(tools: &Tools, name: &str, options: &str) {
     ffmpeg(&Vec::from_iter(input.split(' ').chain(options.split(' ')).chain([path.as_str()])));
 }
 
+/// Records an AVCHD clip whose frames say 23 July 2011, 16:45:12 +01:00.
+fn record_avchd(tools: &Tools, name: &str) {
+    const MESSAGE: &[u8] = b"MDPM\x02\x18\x02\x20\x11\x07\x19\x23\x16\x45\x12";
+
+    // ffmpeg inserts only text, which is then overwritten.
+    let filler = "x".repeat(MESSAGE.len());
+    let filter = format!("h264_metadata=sei_user_data=17ee8c60f84d11d98cd60800200c9a66+{filler}");
+    record(tools, name, &format!("-c:v libx264 -bsf:v filter_units=remove_types=6,{filter}"));
+
+    let mut bytes = fs::read(tools.home().join("videos").join(name)).expect("the clip is there");
+    let at = bytes
+        .windows(filler.len())
+        .position(|it| it == filler.as_bytes())
+        .expect("the text is in one packet");
+    bytes[at..at + MESSAGE.len()].copy_from_slice(MESSAGE);
+    write(tools, name, bytes);
+}
+
 #[track_caller]
 fn date_of(tools: &Tools, name: &str) -> String {
     let video = tools.show(name);
@@ -50,6 +68,10 @@ fn one_evening_of_several_devices_is_in_order() {
     );
     assert_eq!(date_of(tools, "D"), "2023-12-24T21:00:00-08:00 frames");
     vsctl(tools, "show E").ok().says(&["a guess"]);
+
+    record_avchd(tools, "Z.MTS");
+    must(tools, "upload videos/Z.MTS");
+    assert_eq!(date_of(tools, "Z"), "2011-07-23T16:45:12+01:00 frames");
 
     must(tools, "video date C D --starting 2018-08-05");
     must(tools, "video date E --set 1966");

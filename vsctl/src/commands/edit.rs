@@ -69,7 +69,7 @@ pub(crate) struct EditArgs {
     /// The year in which it was made
     #[arg(long)]
     pub(super) year: Option<u32>,
-    /// When it was recorded, as in 2024-07-14 or 1987
+    /// When it was recorded: 2024-07-14, or 1987
     #[arg(long, value_name = "DATE", value_parser = parse_date)]
     pub(super) recorded: Option<RecordedDate>,
     /// Replace the genres; may be repeated

@@ -3,10 +3,7 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use vsd_core_state::{
-    access::routes::{Need, find_route, matches_route},
-    meta::table::Scope,
-};
+use vsd_core_state::access::routes::{Need, find_route, matches_route};
 use vsd_gateway::{dav::is_dav_path, routes::all_specs};
 
 /// The routes of probes, which answer plain connections too.

@@ -36,7 +36,7 @@ const COMMANDS: &[&str] = &[
     "playlist create Trips Pilot Film --viewers group:adults",
     "playlist add favourites Film",
     "playlist set Trips --contributors ana",
-    "video date Trailer --set 1966-08",
+    "video date Trailer --set 1966-08-13T15:00:00+01:00",
     "rename Pilot S01E01",
     "share Film --download --label grandma",
     "share --folder Shelf --download",
@@ -103,7 +103,7 @@ fn fill_albums_and_phones(library: &Library) {
     log_in(&ana, vsctl(admin, "token create --user ana").ok().out().trim()).ok();
     must(&ana, "playlist add Trips Trailer --yes");
 
-    let export = r#"mkdir -p Export/2016 Export/Best && cd Export/2016 &&
+    let export = r#"mkdir -p 'Export/2016-05-21 18.00.00' Export/Best && cd Export/2016* &&
         ffmpeg -f lavfi -i testsrc=s=64x36:d=0.2 -pix_fmt yuv420p -metadata creation_time=2016-05-21T18:00:00Z Cake.mp4 &&
         cp Cake.mp4 ../Best && echo '{"photoTakenTime": {"timestamp": "1463853600"}}' > Cake.mp4.json"#;
     admin.shell(export).ok();

@@ -79,21 +79,31 @@ async function loadPage(link, direction) {
   });
 }
 
-/** @param {Direction} direction */
-function loadWhenNear(direction) {
-  const link = document.querySelector(`a[rel=${direction}]`);
+function loadOlderWhenNear() {
+  const link = document.querySelector('a[rel=next]');
   if (!(link instanceof HTMLAnchorElement)) return;
 
   const observer = new IntersectionObserver(
     async (entries) => {
       if (!entries.at(-1)?.isIntersecting) return;
       observer.disconnect();
-      await loadPage(link, direction).catch(() => sleep(RETRY_MS));
-      loadWhenNear(direction);
+      await loadPage(link, 'next').catch(() => sleep(RETRY_MS));
+      loadOlderWhenNear();
     },
     { rootMargin: AHEAD },
   );
   observer.observe(link);
+}
+
+/** Newer clips wait for a press, since the page's header could otherwise never be reached. */
+function loadNewerOnPress() {
+  const link = document.querySelector('a[rel=prev]');
+  if (!(link instanceof HTMLAnchorElement)) return;
+
+  link.addEventListener('click', (event) => {
+    event.preventDefault();
+    loadPage(link, 'prev').catch(() => location.assign(link.href));
+  });
 }
 
 /**
@@ -121,8 +131,8 @@ async function start() {
     if (newer instanceof HTMLAnchorElement) await loadPage(newer, 'prev').catch(() => {});
     scrollBy({ top: first.getBoundingClientRect().top - Number(top), behavior: 'instant' });
   }
-  loadWhenNear('prev');
-  loadWhenNear('next');
+  loadNewerOnPress();
+  loadOlderWhenNear();
 }
 
 numberTiles(timeline);

@@ -13,7 +13,6 @@ use vsd_access::{
         code::Code,
         waiting::{Device, DeviceState},
     },
-    tokens,
 };
 use vsd_base::{http::problem::Reply, system::wall_ms};
 

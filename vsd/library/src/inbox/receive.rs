@@ -180,6 +180,11 @@ fn is_surely_video(name: &str, head: &[u8]) -> Result<bool, Failure> {
         SentKind::Unknown | SentKind::Photo => {
             "photos are not stored, since this library keeps only videos"
         }
+        SentKind::Unwanted if name.starts_with('.') => {
+            let what = "hidden files are not stored, such as those in a phone's trash";
+            return Err(Failure::new(ErrorCode::MediaRejected, what)
+                .hint("set the app to leave out names that begin with a dot"));
+        }
         SentKind::Unwanted => "this file is not stored, since this library keeps only videos",
     };
     Err(Failure::new(ErrorCode::MediaRejected, what).hint("set the app to send only videos"))

@@ -11,7 +11,7 @@ use crate::{
 
 #[test]
 fn speed_scales_the_time_within_its_limits() {
-    for (speed, takes_s) in [(2.0, 60), (100.0, 30), (0.0, 480)] {
+    for (speed, takes_s) in [(2.0, 60), (100.0, 30), (0.0, 960)] {
         let mut sim = with_audio(PlayerSettings::default(), fast(3));
         sim.send(Event::Speed(speed));
         let report = sim.complete();

@@ -27,7 +27,8 @@ impl DatedFrames {
     pub fn of(codec: &str, codec_tag: &str) -> Option<Self> {
         match (codec, codec_tag) {
             ("dvvideo", _) => Some(Self::Dv),
-            ("h264", "HDMV") => Some(Self::Avchd),
+            // A transport stream that a program has rewritten has only the stream type as its tag.
+            ("h264", "HDMV" | "[27][0][0][0]") => Some(Self::Avchd),
             _ => None,
         }
     }

@@ -53,9 +53,10 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, name: &str, from: u64) 
         .heading {
             h1 { "Timeline" }
             (play_all_button(call, &listed, true))
-            @if !clips.is_empty() { (selection_bar(call, &url_from(from), false)) }
         }
-        @if sections.len() > 1 { (index(&sections)) }
+        @if !clips.is_empty() {
+            #years { (index(&sections)) (selection_bar(call, &url_from(from), false)) }
+        }
         (anniversary)
         @if from > 0 {
             p { a.button rel="prev" href=(url_from(from.saturating_sub(PAGE_TILES.into()))) { "Show newer" } }
@@ -118,7 +119,7 @@ fn url_from(position: u64) -> String {
 /// One tap opens a year, and a second one its month.
 fn index(sections: &[Section]) -> Markup {
     html! {
-        nav #years aria-label="Years" { div {
+        nav aria-label="Years" {
             @for year in sections.chunk_by(|a, b| a.period.whole_year() == b.period.whole_year()) {
                 details.menu name="year" {
                     summary { (year[0].period.whole_year().title()) }
@@ -132,7 +133,7 @@ fn index(sections: &[Section]) -> Markup {
                     }
                 }
             }
-        } }
+        }
     }
 }
 
@@ -145,12 +146,17 @@ async fn on_this_day(gateway: &Gateway, call: &Call) -> Result<Markup, Failure> 
         order: v1::Order::Oldest.into(),
         ..v1::BrowseRequest::of(Shelf::Period, &name, ANNIVERSARY_TILES)
     };
-    let listed = read_list(gateway, call, request).await?;
+    let mut listed = read_list(gateway, call, request).await?;
 
-    let has_earlier_year =
-        listed.videos().any(|clip| !Period::Year(year).contains(clip.local_date()));
+    let first_of_today =
+        listed.videos().position(|clip| Period::Year(year).contains(clip.local_date()));
+    if let Some(earlier) = first_of_today {
+        listed.entries.truncate(earlier);
+        listed.total = earlier as u64;
+    }
+
     Ok(html! {
-        @if has_earlier_year {
+        @if !listed.entries.is_empty() {
             #anniversary {
                 h2 { (TITLE) }
                 (Cards::new(call, Purpose::Timeline).shelf(&listed, TITLE, &with_query("/browse/period", &[("name", &name)])))
