@@ -83,6 +83,16 @@ pub fn month_name(month: u8) -> &'static str {
     MONTH_NAMES.get(usize::from(month).wrapping_sub(1)).unwrap_or(&"")
 }
 
+/// Returns the month whose English name begins with this word of at least three letters.
+#[must_use]
+pub fn month_named(word: &str) -> Option<u8> {
+    let mut months = (1..).zip(MONTH_NAMES);
+    let (month, _) = months.find(|(_, name)| {
+        name.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word))
+    })?;
+    (word.len() >= "Jan".len()).then_some(month)
+}
+
 fn leap_years_until(year: i64) -> i64 {
     year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400)
 }

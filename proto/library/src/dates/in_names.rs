@@ -3,8 +3,9 @@
 use std::ops::RangeInclusive;
 
 use super::{
+    calendar::CalendarDay,
     date::{Clock, DateSource, Precision, RecordedDate},
-    period::parse_day,
+    period::{parse_day, written_day},
 };
 use crate::folder::FolderPath;
 
@@ -50,7 +51,15 @@ fn day_in(name: &str, source: DateSource) -> Option<RecordedDate> {
         name.match_indices(is_digit).filter(|(at, _)| !name[..*at].ends_with(is_digit));
     starts.find_map(|(at, _)| {
         let is_utc = UTC_PREFIXES.iter().any(|prefix| name[..at].ends_with(prefix));
-        leading_day(&name[at..], if is_utc { Clock::Utc } else { Clock::Local }, source)
+        leading_day(&name[at..], if is_utc { Clock::Utc } else { Clock::Local }, source).or_else(
+            || {
+                Some(RecordedDate::period(
+                    leading_written_day(&name[at..])?,
+                    Precision::Day,
+                    source,
+                ))
+            },
+        )
     })
 }
 
@@ -78,6 +87,17 @@ fn leading_day(text: &str, clock: Clock, source: DateSource) -> Option<RecordedD
         None => RecordedDate::period(day, Precision::Day, source),
     };
     years.contains(&day.year).then_some(date)
+}
+
+/// Reads a day that begins a text as `24.12.1995` or `14 July 2013`. With other separators than dots, two numbers could
+/// also be a month and a day.
+fn leading_written_day(text: &str) -> Option<CalendarDay> {
+    let day = written_day(text.split(|c| !is_digit(c) && c != '.').next()?.trim_end_matches('.'))
+        .or_else(|| {
+            let words = text.split([' ', '.', '-', '_', '/']).filter(|word| !word.is_empty());
+            written_day(&Vec::from_iter(words.take(3)).join(" "))
+        });
+    day.filter(|day| YEARS_IN_NAMES.contains(&day.year))
 }
 
 fn leading_time(numbers: &[&str], is_afternoon: bool) -> Option<[u8; 3]> {

@@ -3,14 +3,14 @@
 use std::fmt;
 
 use super::{
-    calendar::{CalendarDay, month_name},
+    calendar::{CalendarDay, month_name, month_named},
     date::{LocalDate, Precision},
 };
 
 /// Every day of the calendar exists in this year.
 const LEAP_YEAR: i64 = 2000;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Period {
     Year(i64),
     Month {
@@ -27,11 +27,12 @@ pub enum Period {
 }
 
 impl Period {
-    /// Reads `2019`, `2019-07`, `2019-07-14`, `--07-14` or `undated`.
+    /// Reads `2019`, `2019-07`, `2019-07-14`, `14 July 2019`, `14.7.2019`, `--07-14` or `undated`.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         match Vec::from_iter(text.split('-'))[..] {
             ["undated"] => Some(Self::Undated),
+            [_] if let Some(day) = written_day(text) => Some(Self::Day(day)),
             [year] => parse_day(year, "1", "1").map(|first| Self::Year(first.year)),
             [year, month] => parse_day(year, month, "1")
                 .map(|CalendarDay { year, month, .. }| Self::Month { year, month }),
@@ -120,4 +121,15 @@ impl fmt::Display for Period {
 
 pub(super) fn parse_day(year: &str, month: &str, day: &str) -> Option<CalendarDay> {
     CalendarDay::new(year.parse().ok()?, month.parse().ok()?, day.parse().ok()?)
+}
+
+/// Reads `24.12.1995`, `14 July 2013` or `10 Aug 2002`.
+pub(super) fn written_day(text: &str) -> Option<CalendarDay> {
+    let [day, month, year] = Vec::from_iter(text.split(['.', ' ']))[..] else { return None };
+    if day.len() > 2 || year.len() != 4 {
+        return None;
+    }
+
+    let month = if text.contains(' ') { month_named(month)? } else { month.parse().ok()? };
+    CalendarDay::new(year.parse().ok()?, month, day.parse().ok()?)
 }

@@ -94,20 +94,23 @@ impl Clipper {
         videos: &[StoredVideo],
         change: Change,
     ) -> Result<Vec<NewDate>, Failure> {
-        let dates = videos.iter().filter_map(|(video, asset)| self.library.date_of(video, asset));
-        let earliest = dates
-            .min_by_key(|date| date.local_ms)
-            .ok_or_else(|| invalid("these videos have no date to shift"));
-
         let shift_ms = match change {
             Change::Set(text) => return Ok(vec![NewDate::Set(parse_date(&text)?); videos.len()]),
             Change::ReadAgain(_) => return self.read_again(videos).await,
-            Change::Shift(text) => span_ms(&text, earliest?)?,
-            Change::Starting(text) => {
-                distance_ms(earliest?, parse_date(&text)?.in_zone(&self.library.zone))?
-            }
+            Change::Shift(text) => span_ms(&text, self.earliest_date(videos)?)?,
+            Change::Starting(text) => distance_ms(
+                self.earliest_date(videos)?,
+                parse_date(&text)?.in_zone(&self.library.zone),
+            )?,
         };
         videos.iter().map(|video| self.shifted(video, shift_ms).map(NewDate::Set)).collect()
+    }
+
+    fn earliest_date(&self, videos: &[StoredVideo]) -> Result<LocalDate, Failure> {
+        let dates = videos.iter().filter_map(|(video, asset)| self.library.date_of(video, asset));
+        dates
+            .min_by_key(|date| date.local_ms)
+            .ok_or_else(|| invalid("these videos have no date to shift"))
     }
 
     fn shifted(

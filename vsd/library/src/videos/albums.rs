@@ -16,22 +16,19 @@ use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind}
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call};
 use vsd_core_state::{
-    access::caller::Caller,
+    access::{caller::Caller, visibility::Visibility},
     meta::{
         LibraryCommand, PlaylistCommand, View,
         table::{
-            Directory, PlaylistKind, PlaylistRecord, VideoAccess, VideoRecord, ViewerId,
+            Directory, PlaylistKind, PlaylistRecord, Principals, VideoAccess, VideoRecord,
+            ViewerId,
             playlists::Album,
             receipts::{Receipt, ReceiptKey, Received},
         },
     },
 };
 
-use super::{
-    find::{asset_of, find_video},
-    playlists::free_name,
-    service::Library,
-};
+use super::{find::asset_of, playlists::free_name, service::Library};
 
 const UPLOADED_VIDEOS_MAX: usize = 50_000;
 
@@ -70,17 +67,19 @@ impl Library {
 
     /// Sorts videos by their dates of recording. Leaves out those that the caller cannot play.
     pub fn oldest_first(&self, caller: &Caller, ids: &[String]) -> Result<Vec<VideoId>, Failure> {
-        let state = self.meta.local();
-        let mut dated = BTreeSet::new();
-        for video in shown_videos(&state.view(), caller, ids) {
-            let date = self.date_of(&video, &asset_of(&state.view(), &video)?);
-            dated.insert((
-                date.map_or(i64::MAX, |date| date.local_ms),
-                NaturalKey::of(&sort_name(&video.title)),
-                video.id,
-            ));
-        }
-        Ok(dated.into_iter().map(|(.., id)| id).collect())
+        block_in_place(|| {
+            let state = self.meta.local();
+            let mut dated = BTreeSet::new();
+            for video in shown_videos(&state.view(), caller, ids)? {
+                let date = self.date_of(&video, &asset_of(&state.view(), &video)?);
+                dated.insert((
+                    date.map_or(i64::MAX, |date| date.local_ms),
+                    NaturalKey::of(&sort_name(&video.title)),
+                    video.id,
+                ));
+            }
+            Ok(dated.into_iter().map(|(.., id)| id).collect())
+        })
     }
 
     /// Returns the playlist of a folder, if it has got videos.
@@ -94,18 +93,16 @@ impl Library {
             .caller
             .viewer()
             .ok_or_else(|| Failure::new(ErrorCode::Denied, "this token cannot make a playlist"))?;
-        let Some(playlist) = self.album_of(call, owner, folder).await? else { return Ok(None) };
+        let Some(playlist) = self.album_of(call, owner, folder, &videos).await? else {
+            return Ok(None);
+        };
 
         let state = self.meta.read().await?;
         let mut new = Vec::new();
         for video in videos {
-            new.extend(
-                state
-                    .view()
-                    .received(owner, ReceiptKey::AlbumVideo(playlist, video))?
-                    .is_none()
-                    .then_some(video),
-            );
+            if state.view().received(owner, ReceiptKey::AlbumVideo(playlist, video))?.is_none() {
+                new.push(video);
+            }
         }
 
         // Receipts come last, so that an interrupted call can be repeated.
@@ -132,6 +129,7 @@ impl Library {
         call: &Call,
         owner: ViewerId,
         folder: FolderPath,
+        videos: &[VideoId],
     ) -> Result<Option<PlaylistId>, Failure> {
         let state = self.meta.read().await?;
         let view = state.view();
@@ -142,7 +140,8 @@ impl Library {
         }
 
         let id = PlaylistRecord::id_of(owner, format!("album {folder}").as_bytes());
-        let own = VideoAccess { owner: call.caller.account(), ..VideoAccess::default() };
+        let viewers = are_all_private(&view, videos)?.then(Principals::new);
+        let own = VideoAccess { owner: call.caller.account(), viewers, is_confined: false };
         let mut playlist = PlaylistRecord {
             id,
             kind: PlaylistKind::Named,
@@ -181,7 +180,7 @@ fn find_albums<'a>(
         let folder = FolderPath::parse(path)?;
         let repeated = Vec::from_iter(videos.iter().filter(|id| places[id].len() > 1).cloned());
         // A clip that somebody has moved out of its folder is not missing there.
-        let has_lost_clip = shown_videos(view, caller, &repeated).any(|video| {
+        let has_lost_clip = shown_videos(view, caller, &repeated)?.iter().any(|video| {
             video.naming().kind == VideoKind::Clip
                 && video.folder() != folder
                 && video.facts.source_folder.as_ref() != Some(&folder)
@@ -193,12 +192,28 @@ fn find_albums<'a>(
     Ok(albums)
 }
 
-/// Only whole ids count, since any other name could need a scan.
+/// Returns those of the videos that the caller sees, and that are not in the trash. Only whole ids count, since any other
+/// name could need a scan.
 fn shown_videos(
     view: &View<'_>,
     caller: &Caller,
     ids: &[String],
-) -> impl Iterator<Item = VideoRecord> {
-    let ids = ids.iter().filter(|id| id.parse::<VideoId>().is_ok());
-    ids.flat_map(|id| find_video(view, caller, id)).filter(|video| video.trashed.is_none())
+) -> Result<Vec<VideoRecord>, Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let mut videos = Vec::new();
+    for id in ids.iter().filter_map(|id| id.parse().ok()) {
+        videos.extend(
+            view.video(id)?.filter(|video| video.trashed.is_none() && visibility.sees(video)),
+        );
+    }
+    Ok(videos)
+}
+
+fn are_all_private(view: &View<'_>, videos: &[VideoId]) -> Result<bool, Failure> {
+    for id in videos {
+        if view.video(*id)?.is_some_and(|video| video.access.viewers.is_none()) {
+            return Ok(false);
+        }
+    }
+    Ok(!videos.is_empty())
 }

@@ -1,9 +1,6 @@
 //! Reads a day or a month in what somebody has typed, as in `10 Aug 2022` or `march 2024`.
 
-use vs_library::dates::{calendar::MONTH_NAMES, period::Period};
-
-/// The name of a month may be shortened to so many letters.
-const LETTERS_MIN: usize = 3;
+use vs_library::dates::{calendar::month_named, period::Period};
 
 /// A date, and what else was typed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,12 +40,7 @@ impl Word {
         match (digits.parse(), digits.len()) {
             (Ok(year), 4) => Self::Year(year),
             (Ok(number), 1 | 2) => Self::Number(number),
-            _ => {
-                let named = (1..).zip(MONTH_NAMES).find(|(_, name)| {
-                    word.len() >= LETTERS_MIN && name.to_ascii_lowercase().starts_with(word)
-                });
-                named.map_or(Self::Other, |(month, _)| Self::Month(month))
-            }
+            _ => month_named(word).map_or(Self::Other, |month| Self::Month(month.into())),
         }
     }
 }
@@ -58,7 +50,7 @@ fn period_of(words: &[Word]) -> Option<Period> {
 
     Period::parse(&match words {
         [Year(year), Month(month) | Number(month), Number(day)]
-        | [Number(day), Month(month), Year(year)]
+        | [Number(day), Month(month) | Number(month), Year(year)]
         | [Month(month), Number(day), Year(year)] => format!("{year}-{month}-{day}"),
         [Year(year), Month(month) | Number(month)] | [Month(month), Year(year)] => {
             format!("{year}-{month}")

@@ -1,6 +1,9 @@
 //! Clips in groups: by the year or the month of their recording, and by the batch that they were uploaded in.
 
-use std::collections::{BTreeMap, HashMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, HashMap},
+};
 
 use vs_core::id::{AccountId, VideoId};
 use vs_library::{dates::period::Period, naming::VideoKind};
@@ -39,10 +42,12 @@ impl<'a> Listings<'a> {
         for clip in self.clips() {
             let period = widen(Period::section_of(self.recording(clip)));
             let empty = ClipGroup { kind: GroupKind::Section(period), videos: 0, latest: clip.id };
-            let (_, group) = groups.entry(period.start()).or_insert((period, empty));
-            group.videos += 1;
+            groups.entry(period).or_insert(empty).videos += 1;
         }
-        groups.into_values().rev()
+
+        let mut groups = Vec::from_iter(groups);
+        groups.sort_by_cached_key(|(period, _)| Reverse(period.start()));
+        groups.into_iter()
     }
 
     /// Adds titles that are sorted by their upload, the latest first. A batch has the place of its latest clip.

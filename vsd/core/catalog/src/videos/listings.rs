@@ -89,7 +89,10 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn recording(&self, video: &VideoSummary) -> Option<LocalDate> {
-        let of_asset = self.catalog.asset(video.asset).map(|asset| asset.dates).unwrap_or_default();
-        Some(video.dates.best(of_asset)?.in_zone(self.zone))
+        *video.local_date.0.get_or_init(|| {
+            let of_asset =
+                self.catalog.asset(video.asset).map(|asset| asset.dates).unwrap_or_default();
+            Some(video.dates.best(of_asset)?.in_zone(self.zone))
+        })
     }
 }

@@ -4,6 +4,7 @@
 mod clip_groups;
 mod copies;
 mod copy_index;
+mod date_cache;
 mod episode_query;
 mod films;
 mod folders;

@@ -10,6 +10,7 @@ use std::{
 
 use vs_core::{
     id::{AssetId, UploadId, VideoId},
+    limit::PAGE_ITEMS_MAX,
     manifest::{POSTER_TRACK, TrackKind},
     text::fold,
 };
@@ -197,7 +198,14 @@ impl Catalog {
             }
             [Assets::TAG, ..] => {
                 let id = id_of::<Assets>(key)?;
+                let dates_before = self.asset(id).map(|asset| asset.dates);
                 self.set_asset(id, view.asset(id)?.as_ref(), view, layouts)?;
+                if self.asset(id).map(|asset| asset.dates) != dates_before {
+                    // The summaries of its videos cache their dates.
+                    for video in view.videos_of(id, PAGE_ITEMS_MAX)? {
+                        self.set_video(video.id, Some(&video));
+                    }
+                }
             }
             [Uploads::TAG, ..] => {
                 let id = id_of::<Uploads>(key)?;

@@ -19,7 +19,7 @@ use vsd_core_state::{
     recorded::VideoDates,
 };
 
-use super::searchable::Searchable;
+use super::{date_cache::DateCache, searchable::Searchable};
 
 /// The place of a video among all, newest first: `ListPosition::key`.
 pub(super) type AgeKey = (u64, u64, VideoId);
@@ -40,6 +40,7 @@ pub struct VideoSummary {
     /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
     pub(super) dates: VideoDates,
+    pub(super) local_date: DateCache,
     pub(super) kind: VideoKind,
     pub(super) film: Option<Box<Film>>,
     /// The details of the film, or of the series if the video is an episode.
@@ -195,6 +196,7 @@ impl VideoSummary {
             views: record.views,
             used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
             dates: VideoDates::of(record),
+            local_date: DateCache::default(),
             kind: naming.kind,
             film: Film::of(&naming).map(Box::new),
             details: Details::of(record, &naming).map(Box::new),
