@@ -9,7 +9,7 @@ use std::{
 use vs_core::{subtitles::file_name::SubtitleName, text::fold};
 
 use super::kinds::{SUBTITLE_FOLDERS, is_media_extension, is_text_subtitles, lowercase_extension};
-use crate::artwork::Artwork;
+use crate::{artwork::Artwork, naming::extra::names_preview};
 
 /// The music that media centres play in their menus has this name.
 pub const THEME_PREFIX: &str = "theme.";
@@ -20,9 +20,6 @@ pub type Listing = BTreeMap<String, PathBuf>;
 pub fn videos(listing: &Listing) -> impl Iterator<Item = (&String, &PathBuf)> {
     listing.iter().filter(|(_, path)| is_media_extension(&lowercase_extension(path)))
 }
-
-/// Short videos beside the main one have one of these words in their names.
-const EXTRA_WORDS: [&str; 2] = ["sample", "trailer"];
 
 /// A subtitle file or a picture of a video.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -130,8 +127,7 @@ fn transcripts_of_meeting(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
 fn is_only_video(video: &Path, listing: &Listing) -> bool {
     // A word that the video's own name has is part of a title, as in `Trailer Park`.
     let own_name = fold(&video.file_name().unwrap_or_default().to_string_lossy());
-    let marks_extra =
-        |word: &str| EXTRA_WORDS.contains(&word) && words(&own_name).all(|own| own != word);
+    let marks_extra = |word: &str| names_preview(word) && words(&own_name).all(|own| own != word);
     let is_extra = |name: &str| {
         name.starts_with('.') || name.starts_with(THEME_PREFIX) || words(name).any(marks_extra)
     };

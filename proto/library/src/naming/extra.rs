@@ -109,3 +109,9 @@ fn without_number(stem: &str) -> &str {
     let rest = stem.strip_suffix(|c: char| c.is_ascii_digit()).map(str::trim_end);
     rest.filter(|rest| rest.ends_with(char::is_alphabetic)).unwrap_or(stem)
 }
+
+/// Whether a word in lower case marks a sample or a trailer, which often lie beside their film.
+pub(crate) fn names_preview(word: &str) -> bool {
+    let [sample, trailer, ..] = &SORTS;
+    sample.endings.contains(&word) || trailer.endings.contains(&word)
+}

@@ -5,7 +5,7 @@
 //! migration, and the rules can improve without nodes disagreeing about their state.
 
 mod episode;
-mod extra;
+pub(crate) mod extra;
 mod facts;
 mod film;
 mod folders;

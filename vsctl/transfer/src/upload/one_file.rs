@@ -192,8 +192,7 @@ async fn storable_files(input: &Input, context: &Context) -> (Vec<SidecarFile>, 
 
     // An earlier release would take each picture for the poster.
     let has_artwork = files.iter().any(|file| file.artwork.is_some());
-    let has_details =
-        matches!(input, Input::File(path, _) if DetailFiles::of(path).into_paths().count() > 0);
+    let has_details = matches!(input, Input::File(path, _) if DetailFiles::of(path).into_paths().next().is_some());
     if !(has_artwork || has_details) || context.supports(Feature::Kinds).await.unwrap_or(true) {
         return (files, None);
     }

@@ -46,7 +46,7 @@ fn watching() -> Routes {
             .gives(HTML),
         Route::new("GET /browse/{list}", READ, lists::page)
             .summary("The page of a list")
-            .variable_among("list", &lists::NAMES)
+            .variable_among("list", &*lists::NAMES)
             .query::<lists::Place>()
             .gives(HTML),
         Route::new("GET /film/{id}", READ, film::page).summary("The page of a film").gives(HTML),

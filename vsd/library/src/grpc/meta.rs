@@ -59,9 +59,8 @@ impl meta_server::Meta for Adapter {
             if request.with_audience {
                 self.library.add_audience(&call.caller, &mut detail)?;
             }
-            let id = detail.video.as_ref().and_then(|video| video.id.parse().ok());
-            if let Some(id) = id.filter(|_| request.with_view_history) {
-                detail.view_history = self.library.view_history(&call.caller, id)?;
+            if let Some(video) = detail.video.as_ref().filter(|_| request.with_view_history) {
+                detail.view_history = self.library.view_history(&call.caller, &video.id)?;
             }
             Ok(detail)
         };

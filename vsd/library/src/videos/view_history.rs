@@ -1,6 +1,6 @@
 //! The views of a video on each day, for those who may change it.
 
-use vs_core::{error::Failure, feature::Feature, id::VideoId};
+use vs_core::{error::Failure, feature::Feature};
 use vs_wire::v1;
 use vsd_base::system::wall_ms;
 use vsd_core_state::{
@@ -14,7 +14,7 @@ use vsd_core_state::{
     },
 };
 
-use super::service::Library;
+use super::{find::find_video, service::Library};
 
 const WEEK_DAYS: u32 = 7;
 
@@ -24,17 +24,17 @@ impl Library {
     pub fn view_history(
         &self,
         caller: &Caller,
-        id: VideoId,
+        name: &str,
     ) -> Result<Option<v1::ViewHistory>, Failure> {
         let state = self.meta.local();
         let view = state.view();
-        let may_change = view.video(id)?.is_some_and(|video| caller.may_change(&video.access));
-        if !may_change || !view.upgrade()?.supports(Feature::DailyViews) {
+        let video = find_video(&view, caller, name)?;
+        if !caller.may_change(&video.access) || !view.upgrade()?.supports(Feature::DailyViews) {
             return Ok(None);
         }
 
         let today = Day::of(wall_ms());
-        let days = view.daily_views(id, today.first_of_last(DAYS_KEPT))?.into_iter();
+        let days = view.daily_views(video.id, today.first_of_last(DAYS_KEPT))?.into_iter();
         let to_wire =
             |(Day(day), DailyViews { views, watched_ms })| v1::DayViews { day, views, watched_ms };
         Ok(Some(v1::ViewHistory { today: today.0, days: days.map(to_wire).collect() }))

@@ -1,6 +1,8 @@
 //! The pages below `/browse`. Those of folders and of the plain lists are here.
 
-use axum::extract::State;
+use std::sync::LazyLock;
+
+use axum::{extract::State, middleware::Next};
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -13,7 +15,8 @@ use vsd_base::{
         request::{InPath, Params},
     },
 };
-use vsd_core_state::meta::table::Scope;
+use vsd_core_media::{frames::seekable::Timeline, upload::naming::Batch};
+use vsd_core_state::meta::table::{Scope, folders::Folders};
 
 use super::{
     read::read_list,
@@ -31,9 +34,34 @@ use crate::{
     },
 };
 
-/// The lists that [`page`] knows.
-pub(crate) const NAMES: [&str; 9] =
-    ["films", "series", "folders", "timeline", "period", "batch", "new", "continue", "next"];
+#[derive(Clone, Copy, Debug)]
+enum ListKind {
+    Films,
+    Series,
+    Folders,
+    Timeline,
+    Period,
+    Batch,
+    New,
+    Continue,
+    Next,
+}
+
+/// The lists, by their names in a path.
+const LISTS: [(&str, ListKind); 9] = [
+    ("films", ListKind::Films),
+    ("series", ListKind::Series),
+    ("folders", ListKind::Folders),
+    ("timeline", ListKind::Timeline),
+    ("period", ListKind::Period),
+    ("batch", ListKind::Batch),
+    ("new", ListKind::New),
+    ("continue", ListKind::Continue),
+    ("next", ListKind::Next),
+];
+
+pub(crate) static NAMES: LazyLock<[&str; LISTS.len()]> =
+    LazyLock::new(|| LISTS.map(|(name, _)| name));
 
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -67,20 +95,21 @@ pub(crate) async fn page(
     let Place { sort, genre, year, unwatched, from, .. } = &place;
     let view = || WallView::parse(sort, genre, year, *unwatched);
     let period = Period::parse(&place.name).map(Period::title).unwrap_or_default();
-    let (shelf, title, purpose) = match list.as_str() {
-        "films" => return Wall::FILMS.page(&gateway, &call, &view()?, *from).await,
-        "series" if place.name.is_empty() => {
+    let (_, kind) =
+        LISTS.into_iter().find(|(name, _)| *name == list).ok_or_else(|| not_found("such list"))?;
+    let (shelf, title, purpose) = match kind {
+        ListKind::Films => return Wall::FILMS.page(&gateway, &call, &view()?, *from).await,
+        ListKind::Series if place.name.is_empty() => {
             return Wall::SERIES.page(&gateway, &call, &view()?, *from).await;
         }
-        "series" => return series::page(&gateway, &call, &place.name, *from).await,
-        "continue" => (Shelf::Continue, "Continue watching", Purpose::Playing),
-        "next" => (Shelf::NextEpisodes, "Next episodes", Purpose::Playing),
-        "new" => (Shelf::NewTitles, "Recently added", Purpose::Browsing),
-        "timeline" => return timeline::page(&gateway, &call, &place.name, *from).await,
-        "period" => (Shelf::Period, period.as_str(), Purpose::Timeline),
-        "batch" => (Shelf::Batch, "Added together", Purpose::Timeline),
-        "folders" => (Shelf::Folder, "Folders", Purpose::Browsing),
-        _ => return Err(not_found("such list").into()),
+        ListKind::Series => return series::page(&gateway, &call, &place.name, *from).await,
+        ListKind::Continue => (Shelf::Continue, "Continue watching", Purpose::Playing),
+        ListKind::Next => (Shelf::NextEpisodes, "Next episodes", Purpose::Playing),
+        ListKind::New => (Shelf::NewTitles, "Recently added", Purpose::Browsing),
+        ListKind::Timeline => return timeline::page(&gateway, &call, &place.name, *from).await,
+        ListKind::Period => (Shelf::Period, period.as_str(), Purpose::Timeline),
+        ListKind::Batch => (Shelf::Batch, "Added together", Purpose::Timeline),
+        ListKind::Folders => (Shelf::Folder, "Folders", Purpose::Browsing),
     };
     let path = format!("/browse/{list}");
     List { shelf, title, purpose, path }.page(&gateway, &call, &place).await

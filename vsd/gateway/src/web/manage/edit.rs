@@ -222,10 +222,7 @@ async fn forms(
         video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
     let seen_by = seen_by::audience(gateway.library().audience(&call.caller, &video.id)?.as_ref());
     let back = urls::watch_page(call, &video.id);
-    let history = match video.id.parse() {
-        Ok(id) => gateway.library().view_history(&call.caller, id)?,
-        Err(_) => None,
-    };
+    let history = gateway.library().view_history(&call.caller, &video.id)?;
 
     Ok(html! {
         form.fields method="post" data-guarded {

@@ -26,6 +26,8 @@ use vsd_base::{
     http::problem::{Reply, invalid},
     system::wall_ms,
 };
+use vsd_core_state::meta::table::videos::Videos;
+use vsd_events::sinks::notify::channel::Channel;
 use vsd_library::videos::shared_together::usual_name;
 
 use super::edit::own_video;
@@ -92,37 +94,69 @@ struct Target {
     notes: Vec<String>,
 }
 
-impl ShareForm {
-    /// What the form shares: a folder, a playlist, a channel or videos.
-    async fn target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
-        let download = self.download;
-        if !self.folder.is_empty() {
-            return self.folder_target(gateway, call).await;
-        }
-        if !self.playlist.is_empty() {
-            let (playlist, notes) =
-                gateway.library().playlist_to_share(&call.caller, &self.playlist).await?;
-            let id = playlist.id.to_string();
-            return Ok(Target {
-                title: playlist.name,
-                page: urls::playlist_page(call, &id),
-                player: Some(urls::embedded_playlist(call, &id)),
-                grant: Grant::PlaylistLink(v1::PlaylistLinkGrant { playlist: id, download }),
-                notes,
-            });
-        }
-        if !self.channel.is_empty() {
-            let v1::Channel { id, name, .. } =
-                gateway.node.live.channel(call, &self.channel).await?;
-            return Ok(Target {
-                title: name,
-                page: urls::channel_page(&id),
-                player: Some(urls::embedded_channel(call, &id)),
-                grant: Grant::ChannelLink(v1::ChannelLinkGrant { channel: id, download }),
-                notes: Vec::new(),
-            });
-        }
+/// Which of the form's fields names what is shared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SharedKind {
+    Folder,
+    Playlist,
+    Channel,
+    Videos,
+}
 
+impl ShareForm {
+    fn kind(&self) -> SharedKind {
+        let fields = [
+            (SharedKind::Folder, &self.folder),
+            (SharedKind::Playlist, &self.playlist),
+            (SharedKind::Channel, &self.channel),
+        ];
+        fields
+            .into_iter()
+            .find(|(_, name)| !name.is_empty())
+            .map_or(SharedKind::Videos, |(kind, _)| kind)
+    }
+
+    async fn target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
+        match self.kind() {
+            SharedKind::Folder => self.folder_target(gateway, call).await,
+            SharedKind::Playlist => self.playlist_target(gateway, call).await,
+            SharedKind::Channel => self.channel_target(gateway, call).await,
+            SharedKind::Videos => self.videos_target(gateway, call).await,
+        }
+    }
+
+    async fn playlist_target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
+        let (playlist, notes) =
+            gateway.library().playlist_to_share(&call.caller, &self.playlist).await?;
+        let id = playlist.id.to_string();
+        Ok(Target {
+            title: playlist.name,
+            page: urls::playlist_page(call, &id),
+            player: Some(urls::embedded_playlist(call, &id)),
+            grant: Grant::PlaylistLink(v1::PlaylistLinkGrant {
+                playlist: id,
+                download: self.download,
+            }),
+            notes,
+        })
+    }
+
+    async fn channel_target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
+        let v1::Channel { id, name, .. } = gateway.node.live.channel(call, &self.channel).await?;
+        Ok(Target {
+            title: name,
+            page: urls::channel_page(&id),
+            player: Some(urls::embedded_channel(call, &id)),
+            grant: Grant::ChannelLink(v1::ChannelLinkGrant {
+                channel: id,
+                download: self.download,
+            }),
+            notes: Vec::new(),
+        })
+    }
+
+    async fn videos_target(&self, gateway: &Gateway, call: &Call) -> Result<Target, Failure> {
+        let download = self.download;
         let name = self.video.first().ok_or_else(wrong_count)?;
         let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
         if self.video.len() > 1 {
@@ -258,19 +292,19 @@ fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
 
 fn options(form: &ShareForm, target: &Target) -> Markup {
     // The address of a channel is meant to last.
-    let usual_days = if form.channel.is_empty() { DEFAULT_DAYS } else { 0 };
+    let usual_days = if form.kind() != SharedKind::Channel { DEFAULT_DAYS } else { 0 };
 
     html! {
         p {
             "Whoever has the link can watch, without an account."
-            @if !form.folder.is_empty() {
+            @if form.kind() == SharedKind::Folder {
                 " It also shows videos that are added later, but none that is marked as private "
                 "itself."
             }
-            @if !form.channel.is_empty() {
+            @if form.kind() == SharedKind::Channel {
                 " It shows what is live or comes next, and the last recording."
             }
-            @if !form.playlist.is_empty() { " It also shows videos that are added later." }
+            @if form.kind() == SharedKind::Playlist { " It also shows videos that are added later." }
         }
         form.fields method="post" action="/share" {
             (what_is_shared(form, &target.title))
@@ -293,7 +327,7 @@ fn options(form: &ShareForm, target: &Target) -> Markup {
                     "Start at " (format_length(u64::from(form.t) * 1_000))
                 }
             }
-            @if form.folder.is_empty() {
+            @if form.kind() != SharedKind::Folder {
                 label {
                     "Web sites that may show its player"
                     input name="sites" placeholder="All, or for example school.example" autocapitalize="none";
