@@ -27,7 +27,7 @@ async function addChildAndGroup(page) {
   const child = page.getByRole('form', { name: 'Invite somebody' });
   await child.getByLabel('Name', { exact: true }).fill('Jörg');
   await child.getByLabel('Only some folders').check();
-  await child.getByLabel('Folders, one on each line').fill('kids');
+  await child.getByLabel('Kids', { exact: true }).check();
   await press(page, 'Invite');
   await page.getByLabel('Link for jorg').waitFor();
 

@@ -79,6 +79,14 @@ pub enum Feature {
     Albums,
     /// Uploads over WebDAV, and the passwords of phones.
     Phones,
+    /// An upload can leave its duplicate in the trash, and can take the viewers of its film.
+    ListingRules,
+    /// One command changes a film together with its copies, parts and extras.
+    RelatedVideos,
+    /// Accounts can be limited by age ratings.
+    AgeLimits,
+    /// Log-ins that only watch, hide private videos, or have a PIN.
+    SharedScreens,
 }
 
 impl Feature {
@@ -120,7 +128,11 @@ impl Feature {
             | Self::RecordedDates
             | Self::UnplayableFiles
             | Self::Albums
-            | Self::Phones => 24,
+            | Self::Phones
+            | Self::ListingRules
+            | Self::RelatedVideos
+            | Self::AgeLimits
+            | Self::SharedScreens => 24,
         }
     }
 

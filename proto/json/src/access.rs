@@ -20,6 +20,8 @@ row! {
         display_name: Option<String> = non_empty(&account.display_name),
         /// Null unless it sees only these folders, its own videos, and those that name it.
         only: Option<Vec<String>> = account.only.clone().map(|only| only.paths),
+        /// The highest age rating of the films and episodes that it sees.
+        age_limit: Option<u32> = account.age_limit,
         groups: Vec<String> = account.groups.clone(),
     }
 }
@@ -61,5 +63,17 @@ row! {
         /// owner, operator, video, folder or open if it does; otherwise trash, video, folder or limit.
         cause: String = access.cause.clone(),
         reason: String = access.reason.clone(),
+    }
+}
+
+row! {
+    /// A link or another video through which more people can watch a video.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Exposure")]
+    pub struct ExposureRow(exposure: &v1::Exposure) {
+        id: String = exposure.id.clone(),
+        what: String = exposure.what.clone(),
+        /// What closing it does, or null if the caller cannot close it.
+        remedy: Option<String> = non_empty(&exposure.remedy),
     }
 }

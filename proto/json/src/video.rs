@@ -204,6 +204,9 @@ row! {
         is_existing_video: bool = session.deduplicated && !session.is_added,
         /// Whether that is a video of another account.
         is_of_another: bool = session.is_of_another,
+        /// Whether the upload has taken that video out of the trash.
+        restored: bool = session.restored,
+        is_trashed: bool = session.is_trashed,
     }
 }
 
@@ -451,5 +454,19 @@ row! {
         asset: u64 = info.asset,
         put_requests: u64 = info.put_requests,
         get_requests: u64 = info.get_requests,
+    }
+}
+
+row! {
+    /// A video that is shown together with another one.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "RelatedVideo")]
+    pub struct RelatedRow(video: &v1::RelatedVideo) {
+        id: String = video.id.clone(),
+        /// `copy`, `part`, `edition` or `extra`.
+        relation: String = video.relation.clone(),
+        path: String = video.path.clone(),
+        /// Whether somebody sees the other video but not this one.
+        is_narrower: bool = video.is_narrower,
     }
 }

@@ -2,6 +2,7 @@
 //! watched.
 
 pub mod about;
+pub mod age;
 pub mod artwork;
 pub mod camera_names;
 pub mod dates;

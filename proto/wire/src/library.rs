@@ -373,3 +373,18 @@ impl v1::EditVideoRequest {
         })
     }
 }
+
+impl v1::RelatedVideo {
+    /// Such as `copy: Films/Heat - 720p.mp4`.
+    #[must_use]
+    pub fn label(&self) -> String {
+        let remark = if self.is_narrower { " (more private)" } else { "" };
+        format!("{}: {}{remark}", self.relation, self.path)
+    }
+
+    /// Whether a link to the film should have this video too. With a copy or an edition, a guest would see the film twice.
+    #[must_use]
+    pub fn is_shared_along(&self) -> bool {
+        !self.is_narrower && matches!(self.relation.as_str(), "part" | "extra")
+    }
+}

@@ -282,6 +282,7 @@ impl Client {
             tus_metadata: String::new(),
             repairs: None,
             keeps_unplayable: false,
+            listing: Default::default(),
             access: Default::default(),
         };
 

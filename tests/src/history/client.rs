@@ -334,7 +334,7 @@ impl Client {
                 ]
             }
             (Call::Delete, Some(call_id)) => {
-                let request = v1::VideoRef { video, dry_run: false };
+                let request = v1::VideoRef { video, dry_run: false, with_related: false };
                 vec![
                     call(CALL_TIMEOUT, connection.meta().trash_video(call_id.attach(request)))
                         .await?,

@@ -1,10 +1,11 @@
 //! The fields without which Jellyfin's Kotlin SDK refuses a whole answer. They are those of its
-//! releases 1.7.1 and 1.8.12, and of its main branch in August 2026.
+//! releases 1.7.1 and 1.8.12, and of its main branch in August 2026. Other clients also need `Path`, `ProviderIds` and
+//! `PlayState`.
 
 use serde_json::Value;
 
 const LIST: &str = "Items TotalRecordCount StartIndex";
-const ITEM: &str = "Id Type";
+const ITEM: &str = "Id Type Path ProviderIds";
 const USER_DATA: &str = "PlaybackPositionTicks PlayCount IsFavorite Played Key ItemId";
 const SOURCE: &str = "Protocol Type IsRemote ReadAtNativeFramerate IgnoreDts IgnoreIndex GenPtsInput \
     SupportsTranscoding SupportsDirectStream SupportsDirectPlay IsInfiniteStream \
@@ -28,7 +29,7 @@ const CONFIGURATION: &str = "PlayDefaultAudioTrack DisplayMissingEpisodes Groupe
     DisplayCollectionsView EnableLocalPassword OrderedViews LatestItemsExcludes \
     MyMediaExcludes HidePlayedInLatest RememberAudioSelections RememberSubtitleSelections \
     EnableNextEpisodeAutoPlay";
-const SESSION: &str = "PlayableMediaTypes UserId LastActivityDate LastPlaybackCheckIn IsActive \
+const SESSION: &str = "PlayState PlayableMediaTypes UserId LastActivityDate LastPlaybackCheckIn IsActive \
     SupportsMediaControl SupportsRemoteControl HasCustomDeviceName SupportedCommands";
 const DISPLAY_PREFERENCES: &str = "RememberIndexing PrimaryImageHeight PrimaryImageWidth CustomPrefs ScrollDirection \
     ShowBackdrop RememberSorting SortOrder ShowSidebar";
@@ -51,7 +52,9 @@ pub(super) fn assert_complete(url: &str, answer: &Value) {
         ["system", "info", ..] => (false, SYSTEM),
         ["branding", _] => (false, "SplashscreenEnabled"),
         ["quickconnect", _] => (false, QUICK_CONNECT),
-        ["users", "public"] => (true, USER),
+        ["users"] | ["users", "public"] => (true, USER),
+        ["system", "configuration", _] => (false, "EnableSubtitleExtraction"),
+        ["localization", _] => (true, "DisplayName ThreeLetterISOLanguageName"),
         ["users", "authenticatebyname" | "authenticatewithquickconnect"] => {
             (false, "AccessToken ServerId User")
         }

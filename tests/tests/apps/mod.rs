@@ -3,6 +3,7 @@
 pub(crate) mod app;
 mod clients;
 mod fields;
+mod further_clients;
 mod household;
 mod lists;
 mod logins;

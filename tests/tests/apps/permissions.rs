@@ -28,7 +28,8 @@ const PUBLIC: [&str; 12] = [
     "/QuickConnect/Initiate",
     "/QuickConnect/Connect",
 ];
-const OF_MEDIA: [&str; 5] = ["/stream", "/hls/", "/Subtitles/", "/Download", "/File"];
+const OF_MEDIA: [&str; 6] =
+    ["/master.m3u8", "/stream", "/hls/", "/Subtitles/", "/Download", "/File"];
 const OF_PICTURES: &str = "/Images/";
 const LOGOUT: &str = "/Sessions/Logout";
 
@@ -183,6 +184,9 @@ fn check_logs(Household { library, app, .. }: &Household, keys: &Keys) {
 
     let log = library.node.log();
     assert_eq!(log.matches("GET /videos/*/trickplay").count(), 1);
+    let refusals =
+        log.lines().filter(|line| line.contains("was refused") && line.contains("GET /UserViews"));
+    assert_eq!(refusals.count(), 1);
     let audit = vsctl(library.admin(), "audit ls -o json").ok().out();
     let written = (log + &audit).to_lowercase();
     for secret in [&keys.media[64..], &keys.pictures[64..128], &app.token, PASSWORD] {

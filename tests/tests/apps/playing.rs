@@ -91,6 +91,8 @@ fn a_device_that_cannot_play_the_file_gets_hls_with_the_chosen_audio() {
     let converted = source_for(household, &admin.upload(&hevc, &[]).id, "");
     assert_eq!(pick(&played(household, &converted), "/*/codec_name"), "h264, aac");
 
+    check_encodes_only_for_apps(household);
+
     let id = admin.upload(&numbered(Clip::Tiny, 1, admin.home()), &["--keep-original=false"]).id;
     assert_eq!(app.get(&format!("/Items/{id}"))["CanDownload"], false);
     assert_eq!(
@@ -101,4 +103,33 @@ fn a_device_that_cannot_play_the_file_gets_hls_with_the_chosen_audio() {
     let download = format!("/Items/{film}/Download?api_key={}", app.token);
     let part = app.send("GET", &download, &[("range", "bytes=100-199")], "");
     assert_eq!(part.body, std::fs::read(&household.film).expect("it is read")[100..200]);
+}
+
+/// Browsers play VP9 and Opus, so nothing but the app asks for their renditions.
+fn check_encodes_only_for_apps(household: &Household) {
+    let admin = household.library.admin();
+    let file = admin.home().join("site.webm");
+    let [from, to] = &[Clip::Tiny.path(), file.clone()].map(|path| path.display().to_string());
+    ffmpeg(&["-i", from, "-t", "2", "-c:v", "libvpx-vp9", "-c:a", "libopus", to]);
+    let id = admin.upload(&file, &[]).id;
+
+    let for_browsers = household
+        .library
+        .ask_with(&token_of(admin), "GET", &format!("/videos/{id}/master.m3u8"))
+        .text();
+    assert!(for_browsers.contains("vp09") && !for_browsers.contains("avc1"), "{for_browsers}");
+    assert_eq!(
+        pick(&played(household, &source_for(household, &id, "")), "/*/codec_name"),
+        "h264, aac"
+    );
+
+    // JellyCon builds this address itself.
+    let url = format!(
+        "/Videos/{id}/master.m3u8?VideoCodec=h264&AudioCodec=ac3&ApiKey={}",
+        household.app.token
+    );
+    assert_eq!(
+        pick(&played(household, &json!({ "TranscodingUrl": url })), "/*/codec_name"),
+        "h264, aac"
+    );
 }

@@ -118,6 +118,7 @@ pub async fn set_viewers(
         viewers: names.unwrap_or_default(),
         move_to: None,
         dry_run: context.dry_run,
+        with_related: false,
     };
     Ok(context.mutate(request, rpc!(access.set_viewers)).await?.title)
 }

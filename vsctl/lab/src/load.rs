@@ -328,7 +328,7 @@ impl LoadGenerator {
 
             let is_of_lab = |tag: &v1::Tag| tag.key == TAG && tag.value == self.name;
             for video in page.items.into_iter().filter(|video| video.tags.iter().any(is_of_lab)) {
-                let request = v1::VideoRef { video: video.id, dry_run: false };
+                let request = v1::VideoRef { video: video.id, dry_run: false, with_related: false };
                 let purge = rpc!(meta.purge_video);
                 self.session.mutate(CALL_TIMEOUT, request, purge).await?;
             }

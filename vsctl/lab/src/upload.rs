@@ -34,7 +34,9 @@ pub(crate) async fn upload_ready_video(
 
 /// Deletes a test video for good.
 pub(crate) async fn purge_test_video(video: String, app: &App) -> Result<(), Failure> {
-    app.mutate(v1::VideoRef { video, dry_run: false }, rpc!(meta.purge_video)).await.map(drop)
+    app.mutate(v1::VideoRef { video, dry_run: false, with_related: false }, rpc!(meta.purge_video))
+        .await
+        .map(drop)
 }
 
 /// Uploads a file, which has to be new to the library. No record for resuming is kept.
@@ -51,6 +53,7 @@ pub(crate) async fn upload_test_video(
         options: VideoOptions {
             is_watched: false,
             is_favourite: false,
+            leaves_trashed: false,
             keep_unplayable: false,
             title: Some(title),
             description: String::new(),

@@ -18,6 +18,7 @@ use vsctl_terminal::{app::App, output};
 use super::{
     access::{lists::list_item, seen_by},
     listing::browse,
+    related::RelatedArgs,
     widening::asking_if_wider,
 };
 use crate::{
@@ -116,6 +117,8 @@ pub(crate) struct MvArgs {
     /// An existing or a new folder; / is the top
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: String,
+    #[command(flatten)]
+    related: RelatedArgs,
 }
 
 /// Runs a subcommand of `vsctl folder`.
@@ -230,7 +233,7 @@ async fn confirm_shortfall(
 }
 
 /// Runs `vsctl mv`.
-pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Result<Exit> {
+pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     let typed = FolderPath::parse(&folder)?;
     let mut videos = Vec::new();
@@ -238,7 +241,14 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
         videos.push(app.resolve_video(id).await?);
     }
 
-    let request = v1::MoveVideosRequest { videos, folder, may_widen: false, dry_run: app.dry_run };
+    let related = related.decide(&videos, "move them too?", app).await?;
+    let request = v1::MoveVideosRequest {
+        videos,
+        folder,
+        may_widen: false,
+        dry_run: app.dry_run,
+        with_related: related.are_meant,
+    };
     let moved = asking_if_wider(app, async |may_widen| {
         let request = v1::MoveVideosRequest { may_widen, ..request.clone() };
         app.mutate(request, rpc!(library.move_videos)).await
@@ -253,6 +263,16 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
     }
     let ids: Vec<_> = moved.videos.iter().map(|video| video.id.clone()).collect();
     seen_by::print_for_videos(&ids, app).await;
+    if related.are_meant {
+        for left in related.videos.iter().filter(|video| !ids.contains(&video.id)) {
+            app.ui.message(&sanitize(&format!(
+                "! {} stays where it is, since more people would see it",
+                left.path
+            )));
+        }
+    } else {
+        related.report(app);
+    }
 
     if !app.style.is_plain() {
         let rows: Vec<_> = moved.videos.iter().map(VideoRow::new).collect();

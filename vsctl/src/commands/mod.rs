@@ -3,6 +3,7 @@
 pub(crate) mod about;
 pub(crate) mod access;
 pub(crate) mod backup;
+mod choices;
 pub(crate) mod chunk;
 pub(crate) mod clip;
 pub(crate) mod cluster;
@@ -37,6 +38,7 @@ mod playlist_videos;
 mod posters;
 pub(crate) mod rebalance;
 pub(crate) mod redundancy;
+mod related;
 pub(crate) mod repair;
 mod replace;
 mod reprocess;

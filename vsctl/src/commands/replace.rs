@@ -157,6 +157,7 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
+        leaves_trashed: false,
         keep_unplayable: false,
         restored: Default::default(),
     })
@@ -179,7 +180,13 @@ async fn remove_source(source: String, failure: Failure, app: &App) -> Failure {
     }
 
     let left = format!("the upload may be left as video {}", short_id(&source));
-    match app.mutate(v1::VideoRef { video: source, dry_run: false }, rpc!(meta.purge_video)).await {
+    match app
+        .mutate(
+            v1::VideoRef { video: source, dry_run: false, with_related: false },
+            rpc!(meta.purge_video),
+        )
+        .await
+    {
         Ok(_) => failure,
         Err(_) => failure.because(left),
     }

@@ -80,7 +80,11 @@ pub(crate) async fn run(args: ReprocessArgs, app: &App) -> anyhow::Result<Exit> 
 }
 
 async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, Failure> {
-    let request = v1::VideoRef { video: app.resolve_video(typed).await?, dry_run: app.dry_run };
+    let request = v1::VideoRef {
+        video: app.resolve_video(typed).await?,
+        dry_run: app.dry_run,
+        with_related: false,
+    };
     let opened = app.mutate(request, rpc!(meta.reprocess_video)).await?;
     let video = opened.video.unwrap_or_default();
     let named = format!("{} ({})", sanitize(&video.title), short_id(&video.id));

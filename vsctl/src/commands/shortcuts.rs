@@ -140,7 +140,7 @@ async fn trash_command(words: Vec<String>, app: &App) -> Result<VideoCommand, Fa
 
     let ids = rest.to_vec();
     match Verb::of(first, rest.first(), app).await? {
-        None => Ok(VideoCommand::Rm(RmArgs { ids: words })),
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related: Default::default() })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
             Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` removes nothing"))
@@ -149,8 +149,10 @@ async fn trash_command(words: Vec<String>, app: &App) -> Result<VideoCommand, Fa
         }
         Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video is named")
             .hint(format!("vsctl trash {first} ID…"))),
-        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids })),
-        Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids })),
+        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related: Default::default() })),
+        Some(Verb::Restore) => {
+            Ok(VideoCommand::Restore(RestoreArgs { ids, related: Default::default() }))
+        }
     }
 }
 

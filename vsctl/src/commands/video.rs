@@ -15,6 +15,7 @@ use super::{
     edit::{EditArgs, edit},
     ls, marks,
     names::for_each_video,
+    related::RelatedArgs,
     replace, reprocess, show,
     space::reclaim_time,
     stats,
@@ -105,6 +106,8 @@ pub(crate) struct RmArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
     pub(super) ids: Vec<String>,
+    #[command(flatten)]
+    pub(super) related: RelatedArgs,
 }
 
 /// Take videos out of the trash
@@ -114,6 +117,8 @@ pub(crate) struct RestoreArgs {
     /// Ids, unique prefixes or exact titles
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::trash))]
     pub(super) ids: Vec<String>,
+    #[command(flatten)]
+    pub(super) related: RelatedArgs,
 }
 
 /// Remove videos for good; asks first
@@ -149,7 +154,11 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 /// Moves videos to the trash.
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
-        let request = v1::VideoRef { video, dry_run: app.dry_run };
+        let related = args
+            .related
+            .decide(std::slice::from_ref(&video), "move them to the trash too?", app)
+            .await?;
+        let request = v1::VideoRef { video, dry_run: app.dry_run, with_related: related.are_meant };
         let video = app.mutate(request, rpc!(meta.trash_video)).await?;
 
         let title = sanitize(&video.title);
@@ -167,10 +176,14 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         let space = reclaim_line(&video, app, |size, _| {
             format!("{size} of disk space come back then{sooner}")
         });
+        let flag = if related.are_meant { " --with-related" } else { "" };
         app.report_change(
             &format!("move {title} ({id}) to the trash"),
-            &format!("{title} is in the trash{expiry}{space}\n  undo: vsctl video restore {id}"),
+            &format!(
+                "{title} is in the trash{expiry}{space}\n  undo: vsctl video restore {id}{flag}"
+            ),
         );
+        related.report(app);
         Ok(video)
     })
     .await
@@ -178,10 +191,13 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
-        let request = v1::VideoRef { video, dry_run: app.dry_run };
+        let related =
+            args.related.decide(std::slice::from_ref(&video), "restore them too?", app).await?;
+        let request = v1::VideoRef { video, dry_run: app.dry_run, with_related: related.are_meant };
         let video = app.mutate(request, rpc!(meta.restore_video)).await?;
         let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
         app.report_change(&format!("restore {restored}"), &format!("restored {restored}"));
+        related.report(app);
         Ok(video)
     })
     .await
@@ -190,7 +206,8 @@ async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
 async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let call = rpc!(meta.purge_video);
-        let planned = app.query(v1::VideoRef { video, dry_run: true }, call).await?;
+        let planned =
+            app.query(v1::VideoRef { video, dry_run: true, with_related: false }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
         if app.dry_run {
@@ -200,7 +217,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
 
         app.ui.confirm(&format!("purge {named} for good?")).await?;
         // The video is purged by its id, because another one may have the name by now.
-        let request = v1::VideoRef { video: planned.id, dry_run: false };
+        let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
         let purged = app.mutate(request, call).await?;
 
         let space = reclaim_line(&purged, app, |size, delay| {

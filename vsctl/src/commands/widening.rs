@@ -24,3 +24,11 @@ pub(super) async fn asking_if_wider<T>(
     }
     Box::pin(change(true)).await
 }
+
+/// Asks a question to which "no" is an answer, and not the end of the command.
+pub(super) async fn agrees(question: &str, app: &App) -> Result<bool, Failure> {
+    match app.ui.confirm(question).await {
+        Err(failure) if failure.code == ErrorCode::NotConfirmed => Ok(false),
+        answer => answer.map(|()| true),
+    }
+}

@@ -33,10 +33,14 @@ pub(crate) static ACCOUNTS: Schema = Schema {
 };
 
 fn show_limit(account: &Value, _: &Style) -> String {
-    match account["only"].as_array() {
+    let folders = match account["only"].as_array() {
         None => "no limit".to_owned(),
         Some(folders) if folders.is_empty() => "only what names it".to_owned(),
         Some(_) => format!("only {}", comma_separated(account, "only")),
+    };
+    match account["age_limit"].as_u64() {
+        Some(age) => format!("{folders}, up to age {age}"),
+        None => folders,
     }
 }
 

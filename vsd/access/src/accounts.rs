@@ -7,7 +7,7 @@ use vs_core::{
     id::AccountId,
     text::counted,
 };
-use vs_library::folder::FolderPath;
+use vs_library::{age::AGE_MAX, folder::FolderPath};
 use vs_wire::v1;
 use vsd_base::{
     boxed,
@@ -19,14 +19,17 @@ use vsd_base::{
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
-        AccessCommand, AccountChanges, NewLimit, View,
+        AccessCommand, AccountChanges, NewAgeLimit, NewLimit, View,
         table::{
             AccountRecord, AccountRole, Directory, GroupRecord, Reason, Rejection, Subject,
             VideoRecord, accounts::LIMIT_FOLDERS_MAX,
         },
     },
 };
-use vsd_library::videos::find::{asset_of, find_own_video};
+use vsd_library::{
+    film_ages::update_film_ages,
+    videos::find::{asset_of, find_own_video},
+};
 use vsd_meta::Meta;
 
 use crate::{
@@ -54,6 +57,7 @@ fn to_wire(account: &AccountRecord, groups: &[GroupRecord]) -> v1::Account {
         issuer: account.external_id.as_ref().map(|id| id.issuer.clone()).unwrap_or_default(),
         display_name: account.display_name.clone().unwrap_or_default(),
         only: account.only.as_ref().map(|only| v1::Folders { paths: paths(only) }),
+        age_limit: account.age_limit.map(Into::into),
         groups,
         warnings: Vec::new(),
     }
@@ -67,8 +71,12 @@ pub fn metrics(view: &View<'_>, to: &mut Metrics) {
     let by_role = AccountRole::ALL.iter().map(|role| (role, with_role(*role)));
     to.by("role", "cluster_accounts", "The accounts of the library.", by_role);
 
-    let limited = accounts.iter().filter(|account| account.only.is_some()).count() as u64;
-    to.total("cluster_limited_accounts", "The accounts that are limited to folders.", limited);
+    let limited = accounts.iter().filter(|account| account.is_limited()).count() as u64;
+    to.total(
+        "cluster_limited_accounts",
+        "The accounts that are limited to folders or by age.",
+        limited,
+    );
     to.total("cluster_groups", "The groups of accounts.", groups.len() as u64);
 }
 
@@ -132,6 +140,9 @@ impl AccessService {
         if makes_editor {
             answer.warnings.extend(warning_of_folder_links(&state.view(), &account)?);
         }
+        if request.age_limit.is_some() && !request.dry_run {
+            update_film_ages(&self.meta).await?;
+        }
         if sets_limit && !request.dry_run {
             answer.warnings.extend(self.warnings_of_limit(account).await?);
         }
@@ -185,6 +196,7 @@ impl AccessService {
             quota_bytes: request.quota_bytes,
             display_name: request.display_name.as_deref().map(display_name),
             limit,
+            age_limit: age_limit_of(request)?,
         })
     }
 
@@ -241,6 +253,16 @@ fn warning_of_folder_links(
     }))
 }
 
+fn age_limit_of(request: &v1::AccountRequest) -> Result<Option<NewAgeLimit>, Failure> {
+    let what = match (request.age_limit.map(u8::try_from), request.any_age) {
+        (None, any_age) => return Ok(any_age.then_some(NewAgeLimit::Lifted)),
+        (Some(Ok(age @ ..=AGE_MAX)), false) => return Ok(Some(NewAgeLimit::UpTo(age))),
+        (Some(_), false) => format!("an age limit is between 0 and {AGE_MAX}"),
+        (Some(_), true) => "an age limit cannot be set and lifted at once".to_owned(),
+    };
+    Err(Failure::new(ErrorCode::Invalid, what))
+}
+
 /// The audit log names what changes, but never the password itself.
 fn audit_subject(request: &v1::AccountRequest) -> String {
     let details = [
@@ -249,6 +271,8 @@ fn audit_subject(request: &v1::AccountRequest) -> String {
         request.quota_bytes.map(|bytes| format!("quota {bytes}")),
         request.only.as_ref().map(|only| format!("only {}", only.paths.join(","))),
         request.everything.then(|| "everything".to_owned()),
+        request.age_limit.map(|age| format!("age {age}")),
+        request.any_age.then(|| "any age".to_owned()),
         request.display_name.as_ref().map(|_| "display name".to_owned()),
     ];
     let details = details.into_iter().flatten();

@@ -10,6 +10,8 @@ pub enum Cookie {
     SignOn,
     /// A log-in by a code that waits to be confirmed.
     Device,
+    /// The people who are logged in on a shared TV.
+    Seats,
 }
 
 impl Cookie {
@@ -22,6 +24,8 @@ impl Cookie {
             (Self::SignOn, false) => "vs_sign_on",
             (Self::Device, true) => "__Host-vs_device",
             (Self::Device, false) => "vs_device",
+            (Self::Seats, true) => "__Host-vs_seats",
+            (Self::Seats, false) => "vs_seats",
         }
     }
 

@@ -190,11 +190,16 @@ impl Credential {
         let is_link = grant.is_link();
         match self {
             Self::Bearer(_) => {
-                !is_link && !matches!(grant, Grant::Invitation | Grant::App | Grant::Phone { .. })
+                !is_link
+                    && !matches!(
+                        grant,
+                        Grant::Invitation | Grant::App | Grant::Screen { .. } | Grant::Phone { .. }
+                    )
             }
             Self::Phone(_) => matches!(grant, Grant::Phone { .. }),
             Self::App(_) => *grant == Grant::App,
-            Self::Cookie(_) | Self::Signed(_) => *grant == Grant::Session,
+            Self::Cookie(_) => matches!(grant, Grant::Session | Grant::Screen { .. }),
+            Self::Signed(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
             Self::Password { .. } | Self::External { .. } => false,
         }

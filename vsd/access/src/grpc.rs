@@ -143,6 +143,19 @@ impl Access for AccessService {
         reply(AccessService::set_viewers(self, &call, request).await)
     }
 
+    async fn list_exposures(&self, request: Request<v1::ExposuresRequest>) -> Reply<v1::Exposures> {
+        let (call, request) = split(request)?;
+        reply(Self::list_exposures(self, &call.caller, &request.video).await)
+    }
+
+    async fn close_exposures(
+        &self,
+        request: Request<v1::ExposuresRequest>,
+    ) -> Reply<v1::Exposures> {
+        let (call, request) = split(request)?;
+        reply(Self::close_exposures(self, &call, request).await)
+    }
+
     async fn set_owner(
         &self,
         request: Request<v1::SetOwnerRequest>,

@@ -39,6 +39,10 @@ use vsd_meta::Meta;
 
 use crate::{change::change, service::AccessService};
 
+/// What the maker of a link with downloads should know.
+pub const DOWNLOAD_NOTICE: &str =
+    "a downloaded file can hold the place of its recording, such as a GPS position";
+
 /// Parses the hash of a secret, as a client has sent it.
 pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
     vs_wire::hash_from_wire(sent)
@@ -56,6 +60,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
         ),
         Grant::App => ("app", vec!["watch".to_owned()]),
+        Grant::Screen { .. } => ("screen", vec!["watch".to_owned()]),
         Grant::Phone { .. } => ("phone", vec!["add".to_owned()]),
         Grant::Invitation => ("invitation", vec!["password".to_owned()]),
         Grant::Join { is_reusable, .. } => {
@@ -92,6 +97,8 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             String::new()
         },
         ended_links: Vec::new(),
+        hides_private: token.hides_private,
+        has_pin: matches!(token.grant, Grant::Screen { pin: Some(_) }),
         folder: match &token.grant {
             Grant::FolderLink { folder, .. } | Grant::Phone { folder } => folder.to_string(),
             _ => String::new(),
@@ -211,8 +218,12 @@ async fn add(
     let Some(asked) = request.grant else {
         return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
-    let ResolvedGrant { grant, account, name, notices } =
+    let ResolvedGrant { grant, account, name, mut notices } =
         granted(&view, library, caller, asked).await?;
+    if grant.is_link_with_downloads() {
+        notices.push(DOWNLOAD_NOTICE.to_owned());
+    }
+
     let label = if request.label.is_empty() { name } else { request.label };
 
     let frame_sites = FrameSite::parse_all(&request.frame_sites)?;

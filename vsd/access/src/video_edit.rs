@@ -5,14 +5,18 @@
 use vs_core::{error::Failure, id::VideoId};
 use vs_library::folder::FOLDER_TAG;
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call, rpc::find_viewers};
-use vsd_core_state::meta::{
-    AccessCommand, View,
-    table::{Reason, Rejection, VideoRecord},
+use vsd_base::{boxed, call::Call, rpc::find_viewers, system::wall_ms};
+use vsd_core_state::{
+    access::{audience::Audiences, caller::Caller},
+    meta::{
+        AccessCommand, View,
+        table::{Placed, Reason, Rejection, VideoRecord},
+    },
 };
 use vsd_library::videos::{
     change::{Change, Edit},
     find::find_own_video,
+    related::Relative,
     shortfall::shortfall_of_video,
 };
 
@@ -38,6 +42,10 @@ impl AccessService {
         let mut video = find_own_video(&state.view(), &call.caller, &request.video)?;
         let ids = find_viewers(&state.view(), &request.viewers)?;
 
+        let former_folder = video.folder();
+        let relatives =
+            self.relatives_if(request.with_related && !request.dry_run, call, &video).await?;
+
         let mut edit = Edit { may_widen: true, ..Edit::default() };
         if let Some(typed) = &request.move_to {
             let folder = self.library.target_folder(&call.caller, typed).await?;
@@ -57,7 +65,82 @@ impl AccessService {
         } else {
             self.store_viewers(call, video.id, viewers, request.dry_run).await?;
         }
+        self.library.follow_film(call, video.id, &former_folder, &relatives, true).await?;
+
         Ok(v1::SetViewersResponse { title: video.naming().title, shortfall })
+    }
+
+    /// Edits a video, and sets its viewers if they are given. With `with_related`, its copies, parts and extras follow it in
+    /// their folder and their viewers.
+    #[boxed]
+    pub async fn edit_film(
+        &self,
+        call: &Call,
+        name: &str,
+        edit: Edit,
+        viewers: Option<NewViewers>,
+        with_related: bool,
+    ) -> Result<(), Failure> {
+        // A move or a new title can part a film from its copies, so they are listed first.
+        let film = find_own_video(&self.meta.read().await?.view(), &call.caller, name)?;
+        let sets_viewers = viewers.is_some();
+        let relatives = self
+            .relatives_if(
+                with_related && (sets_viewers || edit.new_folder().is_some()),
+                call,
+                &film,
+            )
+            .await?;
+
+        match viewers {
+            Some(viewers) => self.edit_video_and_viewers(call, name, edit, viewers).await?,
+            None => {
+                drop(self.library.change(call, name, Change::Edit(Box::new(edit)), false).await?)
+            }
+        }
+        self.library.follow_film(call, film.id, &film.folder(), &relatives, sets_viewers).await
+    }
+
+    /// Whether somebody new would see a video after this edit, with these viewers.
+    #[boxed]
+    pub async fn would_widen(
+        &self,
+        caller: &Caller,
+        name: &str,
+        edit: &Edit,
+        viewers: Option<&NewViewers>,
+    ) -> Result<bool, Failure> {
+        let state = self.meta.read().await?;
+        let view = state.view();
+        let video = find_own_video(&view, caller, name)?;
+        let audiences = Audiences::new(&view, wall_ms())?;
+
+        let mut access = video.access.clone();
+        match viewers {
+            Some(NewViewers::Everyone) => access.viewers = None,
+            Some(NewViewers::Chosen(names)) => access.viewers = Some(find_viewers(&view, names)?),
+            None => {}
+        }
+        let folder = edit
+            .new_folder()
+            .map_or_else(|| video.folder(), |typed| audiences.rules.respell(&typed));
+        Ok(audiences.is_more_open(
+            Placed::unrated(video.id, &folder, &access),
+            Placed::new(&video, &video.folder()),
+        ))
+    }
+
+    async fn relatives_if(
+        &self,
+        are_meant: bool,
+        call: &Call,
+        video: &VideoRecord,
+    ) -> Result<Vec<Relative>, Failure> {
+        if are_meant {
+            self.library.relatives(&call.caller, std::slice::from_ref(video)).await
+        } else {
+            Ok(Vec::new())
+        }
     }
 
     /// An edit can move a video to a folder that other people see. So people lose access before

@@ -25,6 +25,9 @@ pub(crate) struct Move {
     /// Confirms that more people may see them afterwards.
     #[serde(default)]
     may_widen: bool,
+    /// Also moves their copies, parts and extras.
+    #[serde(default)]
+    with_related: bool,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -52,9 +55,9 @@ pub(crate) struct FolderViewers {
 pub(crate) async fn move_videos(
     State(gateway): Shared,
     call: Call,
-    JsonBody(Move { videos, folder, may_widen }): JsonBody<Move>,
+    JsonBody(Move { videos, folder, may_widen, with_related }): JsonBody<Move>,
 ) -> Reply {
-    let request = v1::MoveVideosRequest { videos, folder, may_widen, dry_run: false };
+    let request = v1::MoveVideosRequest { videos, folder, may_widen, dry_run: false, with_related };
     let moved = gateway.library().move_videos(&call, request).await?;
     Ok(json(&Page::new(moved.videos.iter().map(Video::new), "")))
 }

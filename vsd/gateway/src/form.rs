@@ -43,7 +43,8 @@ use crate::{
 
 /// The names of the form's text fields. Any other name is refused: a mistyped `private` must not
 /// publish the video.
-const TEXT_FIELDS: [&str; 9] = [
+const TEXT_FIELDS: [&str; 10] = [
+    "on_trashed",
     "keep_unplayable",
     "on_duplicate",
     "private",

@@ -18,12 +18,12 @@ use axum::{
     routing::any,
 };
 use vs_json::{
-    access::AudienceRow,
+    access::{AudienceRow, ExposureRow},
     clips::{ClipRow, ReplacementRow},
     cluster::{ClusterRow, JobRow, NodeRow},
     dates::ChangedDateRow,
     library::{FolderRow, FolderViewersRow, PlaylistRow, PositionRow, RenamedFolderRow, SeriesRow},
-    video::{MarkRow, RedundancyRow, SessionRow},
+    video::{MarkRow, RedundancyRow, RelatedRow, SessionRow},
 };
 use vsd_admin::doctor::probes;
 use vsd_base::http::{
@@ -83,10 +83,15 @@ fn video_routes() -> Routes {
             .gives_json::<Video>(),
         Route::new("DELETE /videos/{id}", UPLOAD, videos::trash)
             .summary("Move it to the trash")
+            .query::<videos::RelatedParams>()
             .gives_json::<Video>(),
         Route::new("POST /videos/{id}/restore", UPLOAD, videos::restore)
             .summary("Take it out of the trash")
+            .query::<videos::RelatedParams>()
             .gives_json::<Video>(),
+        Route::new("GET /videos/{id}/relatives", UPLOAD, videos::related)
+            .summary("The copies, parts and extras that `with_related` reaches")
+            .gives_json::<Page<RelatedRow>>(),
         Route::new("POST /videos/{id}/tracks", UPLOAD, sidecars::add)
             .summary("Add subtitles or a poster")
             .takes::<sidecars::SidecarForm>("multipart/form-data")
@@ -145,6 +150,13 @@ fn library_routes() -> Routes {
             .summary("Choose who sees a video; answers with who does")
             .takes::<sharing::VideoViewers>(JSON)
             .gives_json::<Option<AudienceRow>>(),
+        Route::new("GET /videos/{id}/exposures", UPLOAD, sharing::list_exposures)
+            .summary("The links and the copies through which more people can watch it")
+            .gives_json::<Page<ExposureRow>>(),
+        Route::new("POST /videos/{id}/exposures", UPLOAD, sharing::close_exposures)
+            .summary("Close some; answers with those that are left")
+            .takes::<sharing::ClosedExposures>(JSON)
+            .gives_json::<Page<ExposureRow>>(),
         Route::new("GET /shares", UPLOAD, sharing::list_links)
             .summary("The caller's links; for an admin, everybody's")
             .gives_json::<Page<sharing::Link>>(),

@@ -10,7 +10,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
 };
 use vs_json::{
-    access::AudienceRow,
+    access::{AudienceRow, ExposureRow},
     values::{Timestamp, non_empty, timestamp},
 };
 use vs_wire::{
@@ -83,6 +83,15 @@ pub(crate) struct VideoViewers {
     /// Makes the change even if some of them will not see the video.
     #[serde(default)]
     anyway: bool,
+    /// Also for its copies, parts and extras. One that has narrower viewers gains none.
+    #[serde(default)]
+    with_related: bool,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClosedExposures {
+    ids: Vec<String>,
 }
 
 impl Link {
@@ -174,7 +183,7 @@ pub(crate) async fn set_viewers(
     call: Call,
     _: NoParams,
     InPath(name): InPath,
-    JsonBody(VideoViewers { viewers, anyway }): JsonBody<VideoViewers>,
+    JsonBody(VideoViewers { viewers, anyway, with_related }): JsonBody<VideoViewers>,
 ) -> Reply {
     let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
     let request = v1::SetViewersRequest {
@@ -183,6 +192,7 @@ pub(crate) async fn set_viewers(
         viewers: viewers.unwrap_or_default(),
         dry_run: true,
         move_to: None,
+        with_related,
     };
 
     let plan = gateway.access.set_viewers(&call, request.clone()).await?;
@@ -200,4 +210,24 @@ pub(crate) async fn set_viewers(
     // An editor may have shut itself out.
     let audience = gateway.library().audience(&call.caller, &video).ok().flatten();
     Ok(json(&audience.as_ref().map(AudienceRow::new)))
+}
+
+pub(crate) async fn list_exposures(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let exposures = gateway.access.list_exposures(&call.caller, &name).await?;
+    Ok(json(&Page::new(exposures.items.iter().map(ExposureRow::new), "")))
+}
+
+pub(crate) async fn close_exposures(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(video): InPath,
+    JsonBody(ClosedExposures { ids }): JsonBody<ClosedExposures>,
+) -> Reply {
+    let left = gateway.access.close_exposures(&call, v1::ExposuresRequest { video, ids }).await?;
+    Ok(json(&Page::new(left.items.iter().map(ExposureRow::new), "")))
 }

@@ -227,7 +227,12 @@ impl TrackRequest<'_> {
             return self.of_stored(media, track).await.map(Some);
         }
 
-        let found = self.gateway.library().unfinished(media, &self.track_name, &self.version)?;
+        let found = self.gateway.library().unfinished(
+            &self.call.caller,
+            media,
+            &self.track_name,
+            &self.version,
+        )?;
         let Some(rendition) = found.map(Box::new) else { return Ok(None) };
         match Box::pin(self.of_unfinished(media, &rendition)).await {
             Err(failure) if failure.code == ErrorCode::Fenced => Ok(None),

@@ -37,7 +37,14 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
         _ => return Err(invalid("`on_duplicate` is skip, show or new")),
     };
 
+    let leave_trashed = match field("on_trashed").as_str() {
+        "" | "restore" => false,
+        "skip" => true,
+        _ => return Err(invalid("`on_trashed` is restore or skip")),
+    };
+
     let mut request = v1::BeginRequest {
+        leave_trashed,
         upload: UploadId::from_random(rand::random()).to_string(),
         private: !is_public,
         keep_unplayable: ["true", "1", "yes", "on"].contains(&field("keep_unplayable").as_str()),

@@ -16,7 +16,7 @@ use vs_json::{
     filter::{Filter, Sort},
     query::{PageToken, Query},
     values::{scheme_name, timestamp},
-    video::TrackRow,
+    video::{RelatedRow, TrackRow},
     views::DayRow,
 };
 use vs_library::{
@@ -81,6 +81,13 @@ impl ListParams {
         };
         Ok(Query { filter, sort, limit, from })
     }
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct RelatedParams {
+    /// Also for its copies, parts and extras.
+    with_related: bool,
 }
 
 /// New details of a video. What is left out stays as it is.
@@ -215,12 +222,27 @@ pub(crate) async fn edit(
     change(&gateway, &call, &name, Change::Edit(Box::new(edit.try_into()?))).await
 }
 
-pub(crate) async fn trash(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    change(&gateway, &call, &name, Change::Trash).await
+pub(crate) async fn trash(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(params): Params<RelatedParams>,
+) -> Reply {
+    change(&gateway, &call, &name, Change::trash(params.with_related)).await
 }
 
-pub(crate) async fn restore(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    change(&gateway, &call, &name, Change::Restore).await
+pub(crate) async fn restore(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(params): Params<RelatedParams>,
+) -> Reply {
+    change(&gateway, &call, &name, Change::restore(params.with_related)).await
+}
+
+pub(crate) async fn related(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let related = gateway.library().list_related(&call.caller, &[name]).await?;
+    Ok(json(&Page::new(related.iter().map(RelatedRow::new), "")))
 }
 
 async fn change(gateway: &Gateway, call: &Call, name: &str, change: Change) -> Reply {

@@ -67,7 +67,7 @@ fn credential_in(
         return Ok(Some(Credential::App(secret.hash())));
     }
 
-    let key = variables.get("key").or(params.text("tag"));
+    let key = variables.get("key").or(params.text("tag")).or(params.text("PlaySessionId"));
     match (access, key, variables.item()) {
         (Access::Public, ..) => Ok(None),
         (Access::TokenOrKey(purpose), Some(key), Some(item)) => {

@@ -11,6 +11,7 @@
 
 pub mod admission;
 pub mod discovery;
+mod failure_log;
 mod handlers;
 mod items;
 mod media;
@@ -19,4 +20,3 @@ mod request;
 pub mod routes;
 pub mod server;
 mod sockets;
-mod unknown_routes;

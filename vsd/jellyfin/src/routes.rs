@@ -3,13 +3,13 @@
 use std::sync::{Arc, LazyLock};
 
 use axum::{
-    body::to_bytes,
+    body::{Body, to_bytes},
     extract::Request,
     http::{HeaderValue, Method},
     response::{IntoResponse, Response},
 };
 use futures::{FutureExt, future::BoxFuture};
-use vs_core::error::Failure;
+use vs_core::error::{ErrorCode, Failure};
 use vsd_access::item_keys::Purpose;
 use vsd_base::{
     boxed,
@@ -22,6 +22,7 @@ use vsd_base::{
 
 use self::Access::{Public, Token};
 use crate::{
+    failure_log::Sender,
     handlers::{
         browse, files, genres, login, pictures, playback, sessions, shows, system, unsupported,
         users, watching,
@@ -96,6 +97,9 @@ fn logging_in() -> Vec<Route> {
         Route::new(PASSWORD_LOGIN, Public, login::by_password),
         Route::new("POST /Sessions/Logout", Token, login::log_out),
         Route::new("GET /System/Info", Token, system::info),
+        Route::new("GET /System/Configuration/encoding", Token, system::encoding_options),
+        Route::new("GET /Localization/Cultures", Token, system::cultures),
+        Route::new("GET /Users", Token, users::list),
         Route::new("GET /Users/Me", Token, users::own),
         Route::new("GET /Users/{user}", Token, users::own),
     ]
@@ -135,6 +139,8 @@ fn playing() -> Vec<Route> {
         Route::new("GET /Videos/{item}/stream.{format}", MEDIA, files::original),
         Route::new("GET /Items/{item}/Download", MEDIA, files::original),
         Route::new("GET /Items/{item}/File", MEDIA, files::original),
+        Route::new("GET /Videos/{item}/master.m3u8", MEDIA, playback::own_playlist),
+        Route::new("GET /Videos/{item}/hls/{key}/stream", MEDIA, files::original),
         Route::new("GET /Videos/{item}/hls/{key}/master.m3u8", MEDIA, files::master_playlist),
         Route::new(
             "GET /Videos/{item}/hls/{key}/tracks/{track}/{version}/{file}",
@@ -163,6 +169,9 @@ fn remembering() -> Vec<Route> {
         Route::new("POST /Sessions/Playing", Token, watching::started),
         Route::new("POST /Sessions/Playing/Progress", Token, watching::position),
         Route::new("POST /Sessions/Playing/Stopped", Token, watching::position),
+        Route::new("POST /PlayingItems/{item}", Token, watching::started),
+        Route::new("POST /PlayingItems/{item}/Progress", Token, watching::position),
+        Route::new("DELETE /PlayingItems/{item}", Token, watching::position),
         Route::new("POST /UserPlayedItems/{item}", Token, watching::mark_watched),
         Route::new("DELETE /UserPlayedItems/{item}", Token, watching::mark_watched),
         Route::new("POST /UserFavoriteItems/{item}", Token, watching::mark_favourite),
@@ -194,6 +203,11 @@ fn without_content() -> Vec<Route> {
         Route::new("POST /ClientLog/Document", Token, unsupported::missing),
         Route::new("GET /Branding/Splashscreen", Public, unsupported::missing),
         Route::new("GET /UserImage", Public, unsupported::missing),
+        Route::new(
+            "GET /Jellyfin.Plugin.KodiSyncQueue/GetPluginSettings",
+            Token,
+            unsupported::missing,
+        ),
         Route::new("GET /Plugins", Token, unsupported::empty_array),
     ]
 }
@@ -209,33 +223,56 @@ pub(crate) fn find_route(method: &Method, path: &Path<'_>) -> Option<(&'static R
 
 /// Answers a request that the gate has admitted, or tells why it has not.
 #[boxed]
-pub async fn answer(server: Arc<JellyfinServer>, admitted: Result<Request, Failure>) -> Response {
-    let mut response = match admitted {
-        Ok(request) => handle(server, request).await.into_response(),
-        Err(refusal) => Problem::from(refusal).into_response(),
-    };
-
+pub async fn answer(
+    server: Arc<JellyfinServer>,
+    request: Request,
+    admitted: Result<(), Failure>,
+) -> Response {
+    let mut response = handle(server, request, admitted).await.into_response();
     for (name, value) in DEFAULT_HEADERS {
         response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
     response
 }
 
-async fn handle(server: Arc<JellyfinServer>, request: Request) -> Reply {
+async fn handle(
+    server: Arc<JellyfinServer>,
+    request: Request,
+    admitted: Result<(), Failure>,
+) -> Reply {
     let (mut head, body) = limit_idle_time(request).await.into_parts();
     let call = head.extensions.remove::<Call>().unwrap_or_default();
-    let mut params = Params::of_query(head.uri.query());
+    let params = Params::of_query(head.uri.query());
     let client = Client::of(&head.headers, &params);
+    let sender = Sender::of(&call.caller, &client);
 
     let path = Path::parse(head.uri.path());
     let Some((route, variables)) = find_route(&head.method, &path) else {
-        let route = format!("{:.10} {}", head.method.as_str(), path.redacted());
-        server.unknown_routes.note(&route, &call.caller, &client);
+        admitted?;
+        server
+            .failures
+            .note_unknown(&format!("{:.10} {}", head.method.as_str(), path.redacted()), &sender);
         return Err(not_found("such route")
             .because("V-Stack has only a part of Jellyfin's API")
             .into());
     };
 
-    params.add_body(&to_bytes(body, FIELDS_BYTES_MAX).await.map_err(invalid)?)?;
-    (route.handler)(AppRequest { server, call, client, variables, params, head }).await
+    let request = AppRequest { server: server.clone(), call, client, variables, params, head };
+    let reply = match admitted {
+        Ok(()) => run(route, request, body).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+
+    // Apps look for pictures that may not exist.
+    if let Err(Problem(status, failure)) = &reply
+        && (route.access != PICTURES || failure.code != ErrorCode::NotFound)
+    {
+        server.failures.note_refused(route.name, *status, failure, &sender);
+    }
+    reply
+}
+
+async fn run(route: &Route, mut request: AppRequest, body: Body) -> Reply {
+    request.params.add_body(&to_bytes(body, FIELDS_BYTES_MAX).await.map_err(invalid)?)?;
+    (route.handler)(request).await
 }

@@ -10,7 +10,7 @@ use vsd_base::{config::Config, metrics::Metrics};
 use vsd_gateway::state::Gateway;
 use vsd_meta::Meta;
 
-use crate::{protocol::ids::ItemId, sockets::Sockets, unknown_routes::UnknownRoutes};
+use crate::{failure_log::FailureLog, protocol::ids::ItemId, sockets::Sockets};
 
 /// What apps call the library.
 pub(crate) const SERVER_NAME: &str = "V-Stack";
@@ -24,7 +24,7 @@ pub struct JellyfinServer {
     pub(crate) config: Arc<Config>,
     pub(crate) names: KnownNames,
     pub(crate) sockets: Sockets,
-    pub(crate) unknown_routes: UnknownRoutes,
+    pub(crate) failures: FailureLog,
 }
 
 impl JellyfinServer {
@@ -34,13 +34,13 @@ impl JellyfinServer {
             config: config.clone(),
             names: KnownNames::default(),
             sockets: Sockets::default(),
-            unknown_routes: UnknownRoutes::default(),
+            failures: FailureLog::default(),
         }
     }
 
     pub fn metrics(&self, to: &mut Metrics) {
         self.sockets.metrics(to);
-        self.unknown_routes.metrics(to);
+        self.failures.metrics(to);
     }
 }
 

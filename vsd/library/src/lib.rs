@@ -4,6 +4,7 @@ pub mod clip;
 mod copies;
 pub mod encode;
 pub mod ffmpeg;
+pub mod film_ages;
 pub mod grpc;
 pub mod inbox;
 mod saved_facts;

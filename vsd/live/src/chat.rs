@@ -66,6 +66,7 @@ impl LiveService {
         let chat = view.chat(video.id)?;
         let may_moderate = caller.may_change(&video.access);
         let may_write = match chat.mode {
+            _ if caller.is_screen() => false,
             ChatMode::Everyone => true,
             ChatMode::Accounts => !caller.is_guest(),
             ChatMode::Off => false,

@@ -156,6 +156,7 @@ pub fn upload_begin(n: u64) -> Command {
         tus_metadata: String::new(),
         repairs: None,
         keeps_unplayable: false,
+        listing: Default::default(),
     }))
 }
 

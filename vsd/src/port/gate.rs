@@ -185,7 +185,7 @@ impl Gate {
             self.routers.get().expect("connections are served only once there are routers");
         if port == Port::Apps {
             let server = routers.apps.clone().expect("that port is bound only if it is served");
-            return routes::answer(server, admitted.map(|()| request)).await;
+            return routes::answer(server, request, admitted).await;
         }
 
         let router = match (admitted, &routers.refusals) {

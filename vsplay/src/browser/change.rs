@@ -7,6 +7,7 @@ use vs_wire::v1::{self, change_playlist_request, create_token_request::Grant};
 
 use super::{
     playlists::{self, Membership},
+    related::related_to,
     row_text::name_of,
     undo::{Detail, DetailChange, Undo},
 };
@@ -26,6 +27,8 @@ pub(super) enum Change {
         folder: String,
         /// The user has confirmed that more people may see them there.
         may_widen: bool,
+        /// Whether their copies, parts and extras move too.
+        with_related: bool,
     },
     Keep(Membership),
     Share(Grant),
@@ -40,6 +43,7 @@ pub(super) enum Edit {
         is_watched: bool,
     },
     Trash,
+    TrashWithRelated,
 }
 
 impl Change {
@@ -66,9 +70,11 @@ impl Change {
                 }
                 Ok(edit.outcome(&name_of(&videos)))
             }
-            Self::Move { videos, folder, may_widen } => {
+            Self::Move { videos, folder, may_widen, with_related } => {
+                let related =
+                    if *with_related { related_to(videos, library).await? } else { Vec::new() };
                 let mut before = Vec::new();
-                for id in videos {
+                for id in videos.iter().chain(related.iter().map(|video| &video.id)) {
                     before.push(library.video(id).await?);
                 }
 
@@ -77,13 +83,17 @@ impl Change {
                     folder: folder.clone(),
                     may_widen: *may_widen,
                     dry_run: false,
+                    with_related: *with_related,
                 };
                 let outcome =
                     library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await;
                 if may_be_done(&outcome) {
                     undo.extend(Undo::moves_back(&before, FolderPath::of_tag(folder)));
                 }
-                outcome?;
+
+                // A related video that is more private may have stayed behind.
+                let moved = outcome?.value.videos;
+                before.retain(|video| moved.iter().any(|it| it.id == video.id));
                 Ok(format!("moved {} to {}", name_of(&before), FolderPath::of_tag(folder)))
             }
             Self::Share(grant) => Box::pin(share(library, grant.clone(), undo)).await,
@@ -118,8 +128,12 @@ impl Edit {
                 cluster.query(ANSWER_TIMEOUT, request, rpc!(library.set_position)).await?;
                 return Ok(None);
             }
-            Self::Trash => {
-                let request = v1::VideoRef { video, dry_run: false };
+            Self::Trash | Self::TrashWithRelated => {
+                let request = v1::VideoRef {
+                    video,
+                    dry_run: false,
+                    with_related: *self == Self::TrashWithRelated,
+                };
                 cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.trash_video)).await?;
                 return Ok(None);
             }
@@ -137,7 +151,7 @@ impl Edit {
                 (Detail::Tag(tag.key), removed.is_none().then_some(tag.value))
             }
             Self::Mark { .. } => return Undo::mark_back(before),
-            Self::Trash => return Undo::Restore(before.id.clone()),
+            Self::Trash | Self::TrashWithRelated => return Undo::Restore(before.id.clone()),
         };
         Undo::Edit(DetailChange {
             video: before.id.clone(),
@@ -154,6 +168,9 @@ impl Edit {
             Self::Mark { is_watched: true } => format!("marked {videos} as watched"),
             Self::Mark { is_watched: false } => format!("marked {videos} as not watched"),
             Self::Trash => format!("moved {videos} to the trash"),
+            Self::TrashWithRelated => {
+                format!("moved {videos} to the trash, with the related videos")
+            }
         }
     }
 }

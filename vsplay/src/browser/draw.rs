@@ -59,6 +59,19 @@ pub(super) fn draw(
             Line::from(vec![Span::styled(format!("  {keys:<16}"), theme.accent()), (*what).into()])
         };
         Paragraph::new(HELP.iter().map(line).collect::<Vec<_>>()).render(body, &mut cells);
+    } else if let Mode::Choosing(choice) = &state.mode {
+        let heading = format!(
+            " By their names, what you have chosen has {}:",
+            counted(choice.related.len(), "related video")
+        );
+        let videos = choice
+            .related
+            .iter()
+            .map(|video| Line::from(format!("   {}", sanitize(&video.label()))));
+        Paragraph::new(Vec::from_iter(
+            [Line::styled(heading, theme.accent())].into_iter().chain(videos),
+        ))
+        .render(body, &mut cells);
     } else if state.listing.total() > 0 {
         draw_list(&mut cells, state, pictures, theme);
 
@@ -108,6 +121,7 @@ fn message_of(state: &State) -> Option<String> {
     match &state.mode {
         Mode::Confirming { question, .. } => Some(format!("{question}. Go on? [y/N]")),
         Mode::Searching | Mode::Browsing => state.message.as_ref().or(notice).cloned(),
+        Mode::Choosing(choice) => Some(format!("{} these too?", choice.what)),
         Mode::Editing { .. } | Mode::Help => None,
     }
 }
@@ -208,6 +222,7 @@ fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static
         Mode::Editing { field, videos, text } => {
             return editor_lines(*field, videos.len(), text, columns, theme);
         }
+        Mode::Choosing(_) => vec!["a all", "o only what I have chosen", "n nothing"],
         Mode::Searching => vec![&enter, "ctrl-w delete word"],
         Mode::Browsing | Mode::Confirming { .. } => vec!["type to search", &enter, "? help"],
     };

@@ -14,6 +14,7 @@ mod listing;
 mod load;
 mod playlists;
 mod posters;
+mod related;
 mod row;
 mod row_text;
 mod shorten;
@@ -46,6 +47,7 @@ use change::Change;
 use listing::{Listing, Rows};
 use load::Preview;
 use posters::Posters;
+use related::RelatedChoice;
 use row::{Place, Row, RowId};
 use state::{Mode, Request, State};
 use undo::History;
@@ -188,7 +190,7 @@ impl Browser {
 
         // A node that is down takes seconds to fail, and no key is read meanwhile.
         let request = self.state.press(key)?;
-        if matches!(request, Request::Change(_) | Request::Undo) {
+        if matches!(request, Request::Change(_) | Request::Decided(_) | Request::Undo) {
             self.state.message = Some("waiting for the library…".to_owned());
             self.show(terminal);
             self.state.message = None;
@@ -201,7 +203,14 @@ impl Browser {
             Request::PlayFrom { playlist, video } => {
                 choice = Some(Choice::PlayFrom { playlist, video })
             }
-            Request::Change(change) => Box::pin(self.make(change)).await,
+            Request::Change(change) => {
+                match Box::pin(RelatedChoice::before(&change, &self.library)).await {
+                    Ok(Some(choice)) => self.state.mode = Mode::Choosing(Box::new(choice)),
+                    Ok(None) => Box::pin(self.make(change)).await,
+                    Err(failure) => self.report(&failure),
+                }
+            }
+            Request::Decided(change) => Box::pin(self.make(change)).await,
             Request::Undo => match Box::pin(self.history.undo(&self.library)).await {
                 Ok(undone) => self.state.message = Some(undone),
                 Err(failure) => self.report(&failure),
@@ -231,7 +240,7 @@ impl Browser {
             (Err(refusal), Change::Move { videos, folder, .. })
                 if refusal.code == ErrorCode::NotConfirmed =>
             {
-                let change = Change::Move { videos, folder, may_widen: true };
+                let change = Change::Move { videos, folder, may_widen: true, with_related: false };
                 self.state.mode = Mode::Confirming { question: refusal.what, change };
             }
             (Err(refusal), Change::Keep(mut membership))

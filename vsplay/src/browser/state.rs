@@ -14,6 +14,7 @@ use super::{
     change::{Change, Edit},
     listing::Listing,
     playlists::Membership,
+    related::RelatedChoice,
     row::{Place, Row},
     row_text::name_of,
     typing::{is_typing, type_into, with_control},
@@ -48,9 +49,17 @@ const SELECTED_MAX: usize = PAGE_ITEMS_MAX as usize;
 /// What a key asks for beyond the screen.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Request {
-    Play { video: String, moment: Option<Duration> },
-    PlayFrom { playlist: String, video: String },
+    Play {
+        video: String,
+        moment: Option<Duration>,
+    },
+    PlayFrom {
+        playlist: String,
+        video: String,
+    },
     Change(Change),
+    /// A change of which the user has said whether it is for related videos too.
+    Decided(Change),
     Undo,
     Reload,
     Exit(Exit),
@@ -71,6 +80,8 @@ pub(super) enum Mode {
         question: String,
         change: Change,
     },
+    /// Lists related videos. `a` changes them too, `o` only the chosen ones, and any other key nothing.
+    Choosing(Box<RelatedChoice>),
     Help,
 }
 
@@ -195,6 +206,16 @@ impl State {
                 self.message = confirmed.is_none().then(|| "nothing was changed".to_owned());
                 self.mode = Mode::Browsing;
                 return confirmed.map(Request::Change);
+            }
+            Mode::Choosing(choice) => {
+                let answers = [('a', &choice.all), ('o', &choice.chosen_only)];
+                let decided = answers
+                    .into_iter()
+                    .find(|(letter, _)| key == KeyCode::Char(*letter).into())
+                    .map(|(_, change)| change.clone());
+                self.message = decided.is_none().then(|| "nothing was changed".to_owned());
+                self.mode = Mode::Browsing;
+                return decided.map(Request::Decided);
             }
             Mode::Searching if is_typing(key) => self.search(key),
             Mode::Searching | Mode::Browsing => {
@@ -455,7 +476,9 @@ impl State {
             Field::Title => Change::Each(videos, Edit::Rename(text)),
             Field::Tag => Change::Each(videos, Edit::Tag(text)),
             Field::Playlist => Change::Keep(Membership::new(&text, videos, true)),
-            Field::Folder => Change::Move { videos, folder: text, may_widen: false },
+            Field::Folder => {
+                Change::Move { videos, folder: text, may_widen: false, with_related: true }
+            }
         };
         self.mode = Mode::Browsing;
         if !is_meant {

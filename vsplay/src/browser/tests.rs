@@ -87,8 +87,12 @@ fn a_change_is_for_the_selected_videos_or_else_for_the_marked_one() {
     let mut state = home(SMALL, false, &[4]);
     let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect();
 
-    let moved =
-        Change::Move { videos: ids(&["0", "2"]), folder: "Old/B".to_owned(), may_widen: false };
+    let moved = Change::Move {
+        videos: ids(&["0", "2"]),
+        folder: "Old/B".to_owned(),
+        may_widen: false,
+        with_related: true,
+    };
     assert_eq!(press(&mut state, "\t↓\t^fOld/A^wB\n"), [Request::Change(moved)]);
     assert_eq!(press(&mut state, "^r"), []);
     assert_eq!(

@@ -23,7 +23,7 @@ pub(super) enum Undo {
     Move(FolderChange),
     Position(v1::SetPositionRequest),
     Playlist(v1::ChangePlaylistRequest),
-    /// With the id of the video.
+    /// Restores the video with this id, and those that were trashed with it.
     Restore(String),
     /// With the id of the link.
     Revoke(String),
@@ -102,7 +102,13 @@ impl FolderChange {
 
         if !videos.is_empty() {
             let folder = self.from.as_str().to_owned();
-            let request = v1::MoveVideosRequest { videos, folder, may_widen: true, dry_run: false };
+            let request = v1::MoveVideosRequest {
+                videos,
+                folder,
+                may_widen: true,
+                dry_run: false,
+                with_related: false,
+            };
             library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.move_videos)).await?;
         }
         if moved_on.is_empty() { Ok(()) } else { Err(changed_since(&moved_on)) }
@@ -151,7 +157,7 @@ impl Undo {
             }
             Self::Playlist(request) => playlists::send(request, library).await,
             Self::Restore(video) => {
-                let request = v1::VideoRef { video, dry_run: false };
+                let request = v1::VideoRef { video, dry_run: false, with_related: true };
                 cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.restore_video)).await.map(drop)
             }
             Self::Revoke(id) => {

@@ -145,6 +145,9 @@ pub struct BeginRequest {
     /// Stores a file that ffmpeg cannot read as a failed video. Ignored before cluster version 24, and without an original.
     #[prost(bool, tag = "21")]
     pub keep_unplayable: bool,
+    /// A duplicate that is in the trash stays there.
+    #[prost(bool, tag = "22")]
+    pub leave_trashed: bool,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -431,6 +434,9 @@ pub struct Session {
     /// Whether the upload has made a clip whose date of recording is only guessed.
     #[prost(bool, tag = "36")]
     pub date_is_guess: bool,
+    /// Whether its video is in the trash.
+    #[prost(bool, tag = "37")]
+    pub is_trashed: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {
@@ -1841,6 +1847,10 @@ pub struct VideoRef {
     /// Return the result without changing anything.
     #[prost(bool, tag = "2")]
     pub dry_run: bool,
+    /// Also for its copies, parts and extras of the same owner.
+    /// Only TrashVideo and RestoreVideo take it. The latter restores those that were trashed with the video.
+    #[prost(bool, tag = "3")]
+    pub with_related: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListVideosRequest {
@@ -4086,6 +4096,11 @@ pub struct ApproveLoginRequest {
     pub account: ::prost::alloc::string::String,
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
+    #[prost(enumeration = "DeviceRights", tag = "4")]
+    pub rights: i32,
+    /// What a browser that only watches has to send in order to switch to this account.
+    #[prost(string, tag = "5")]
+    pub pin: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LoginApproval {
@@ -4166,6 +4181,9 @@ pub struct Account {
     /// Only in the answer to a change: where that has less effect than one may expect.
     #[prost(string, repeated, tag = "12")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// It sees no film or episode that is rated for a higher age, or not at all.
+    #[prost(uint32, optional, tag = "13")]
+    pub age_limit: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Folders {
@@ -4203,6 +4221,11 @@ pub struct AccountRequest {
     /// Lifts the limit. Not together with `only`.
     #[prost(bool, tag = "8")]
     pub everything: bool,
+    #[prost(uint32, optional, tag = "9")]
+    pub age_limit: ::core::option::Option<u32>,
+    /// Lifts the age limit.
+    #[prost(bool, tag = "10")]
+    pub any_age: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Group {
@@ -4375,6 +4398,10 @@ pub struct TokenInfo {
     /// Only when a link to a playlist is made: which of its videos it shows, as sentences.
     #[prost(string, repeated, tag = "15")]
     pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "16")]
+    pub hides_private: bool,
+    #[prost(bool, tag = "17")]
+    pub has_pin: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -4409,6 +4436,9 @@ pub struct SetViewersRequest {
     /// Also moves the video there, although more people may then see it.
     #[prost(string, optional, tag = "5")]
     pub move_to: ::core::option::Option<::prost::alloc::string::String>,
+    /// Also for its copies, parts and extras of the same owner. One that has narrower viewers gains none.
+    #[prost(bool, tag = "6")]
+    pub with_related: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetViewersResponse {
@@ -4540,6 +4570,65 @@ pub struct ListPhonesRequest {}
 pub struct Phones {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Phone>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExposuresRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// For CloseExposures: the ids of those to close.
+    #[prost(string, repeated, tag = "2")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A way by which somebody watches a video without being among those who see it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Exposure {
+    /// Names it in CloseExposures.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Such as `the link to the playlist Zoo plays it`.
+    #[prost(string, tag = "2")]
+    pub what: ::prost::alloc::string::String,
+    /// What closing it does, such as `take it out of that playlist`. Empty if the caller cannot close it.
+    #[prost(string, tag = "3")]
+    pub remedy: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Exposures {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Exposure>,
+}
+/// What a device may do that is logged in by a code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DeviceRights {
+    /// A browser does all that the account can, and an app watches all that the account sees.
+    All = 0,
+    /// It only watches, and hides private videos.
+    Watch = 1,
+    /// It only watches, also private videos.
+    WatchPrivate = 2,
+}
+impl DeviceRights {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::All => "DEVICE_RIGHTS_ALL",
+            Self::Watch => "DEVICE_RIGHTS_WATCH",
+            Self::WatchPrivate => "DEVICE_RIGHTS_WATCH_PRIVATE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DEVICE_RIGHTS_ALL" => Some(Self::All),
+            "DEVICE_RIGHTS_WATCH" => Some(Self::Watch),
+            "DEVICE_RIGHTS_WATCH_PRIVATE" => Some(Self::WatchPrivate),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod access_client {
@@ -5065,6 +5154,50 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "ListPhones"));
             self.inner.unary(req, path, codec).await
         }
+        /// The links and the other videos through which more people can watch a video.
+        pub async fn list_exposures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExposuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::Exposures>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Access/ListExposures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Access", "ListExposures"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Closes some of them, and returns those that are left.
+        pub async fn close_exposures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExposuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::Exposures>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Access/CloseExposures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Access", "CloseExposures"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -5195,6 +5328,16 @@ pub mod access_server {
             &self,
             request: tonic::Request<super::ListPhonesRequest>,
         ) -> std::result::Result<tonic::Response<super::Phones>, tonic::Status>;
+        /// The links and the other videos through which more people can watch a video.
+        async fn list_exposures(
+            &self,
+            request: tonic::Request<super::ExposuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::Exposures>, tonic::Status>;
+        /// Closes some of them, and returns those that are left.
+        async fn close_exposures(
+            &self,
+            request: tonic::Request<super::ExposuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::Exposures>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct AccessServer<T> {
@@ -6217,6 +6360,92 @@ pub mod access_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPhonesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/ListExposures" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListExposuresSvc<T: Access>(pub Arc<T>);
+                    impl<T: Access> tonic::server::UnaryService<super::ExposuresRequest>
+                    for ListExposuresSvc<T> {
+                        type Response = super::Exposures;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExposuresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::list_exposures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListExposuresSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Access/CloseExposures" => {
+                    #[allow(non_camel_case_types)]
+                    struct CloseExposuresSvc<T: Access>(pub Arc<T>);
+                    impl<T: Access> tonic::server::UnaryService<super::ExposuresRequest>
+                    for CloseExposuresSvc<T> {
+                        type Response = super::Exposures;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExposuresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::close_exposures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CloseExposuresSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -11332,6 +11561,9 @@ pub struct MoveVideosRequest {
     pub may_widen: bool,
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
+    /// Also moves their copies, parts and extras, unless that would open one that has narrower viewers.
+    #[prost(bool, tag = "5")]
+    pub with_related: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct MoveVideosResponse {
@@ -11633,6 +11865,32 @@ pub struct ClipGroup {
     /// As in Folder.
     #[prost(string, tag = "5")]
     pub cover: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListRelatedRequest {
+    /// At most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A copy, a part, an edition or an extra.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelatedVideo {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// `copy`, `part`, `edition` or `extra`.
+    #[prost(string, tag = "2")]
+    pub relation: ::prost::alloc::string::String,
+    /// Its folder and the name of its file, which tell copies apart.
+    #[prost(string, tag = "3")]
+    pub path: ::prost::alloc::string::String,
+    /// Whether somebody sees the named video but not this one.
+    #[prost(bool, tag = "4")]
+    pub is_narrower: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RelatedVideos {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<RelatedVideo>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -12241,6 +12499,27 @@ pub mod library_client {
                 .insert(GrpcMethod::new("vs.v1.Library", "ListHealableVideos"));
             self.inner.unary(req, path, codec).await
         }
+        /// The other videos that `with_related` would reach.
+        pub async fn list_related(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListRelatedRequest>,
+        ) -> std::result::Result<tonic::Response<super::RelatedVideos>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/ListRelated",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "ListRelated"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -12351,6 +12630,11 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::ListHealableVideosRequest>,
         ) -> std::result::Result<tonic::Response<super::HealableVideos>, tonic::Status>;
+        /// The other videos that `with_related` would reach.
+        async fn list_related(
+            &self,
+            request: tonic::Request<super::ListRelatedRequest>,
+        ) -> std::result::Result<tonic::Response<super::RelatedVideos>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct LibraryServer<T> {
@@ -13082,6 +13366,51 @@ pub mod library_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListHealableVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/ListRelated" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListRelatedSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::ListRelatedRequest>
+                    for ListRelatedSvc<T> {
+                        type Response = super::RelatedVideos;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListRelatedRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::list_related(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListRelatedSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

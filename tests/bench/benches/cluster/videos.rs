@@ -210,6 +210,7 @@ impl<'a> Upload<'a> {
             tus_metadata: String::new(),
             repairs: None,
             keeps_unplayable: false,
+            listing: Default::default(),
             facts: VideoFacts { date_clues, ..VideoFacts::default() },
             access: Default::default(),
         };

@@ -101,7 +101,13 @@ const NOT_SAVED: &[&[&str]] = &[
         "Channels.access.is_confined",
         "Channels.open_streams",
     ],
-    &["Tokens.made_by", "Tokens.refreshes", "Tokens.revoked_ms", "Videos.access.is_confined"],
+    &[
+        "Tokens.hides_private",
+        "Tokens.made_by",
+        "Tokens.refreshes",
+        "Tokens.revoked_ms",
+        "Videos.access.is_confined",
+    ],
     // A backup leaves out the trash and deleted messages.
     &["Chats.deleted", "Videos.trashed"],
     // These count from the restore.
@@ -113,6 +119,8 @@ const NOT_SAVED: &[&[&str]] = &[
         "Videos.listed_index",
         "Videos.revision",
     ],
+    // Nodes derive this again.
+    &["Videos.film_age"],
     // Only a series has these. A video has its description and its year instead.
     &["Videos.facts.about.plot", "Videos.facts.about.year"],
 ];

@@ -24,7 +24,8 @@ const FOLDERS: [&str; 5] = ["Films", "Films/Old", "Kids", "Kids/Songs", "Kids2"]
 const VIDEOS: usize = 6;
 const ADMIN: usize = 0;
 const UPLOADER: usize = 2;
-const NO_LIMITS: [&str; 2] = ["limits.address_requests_per_s=0", "limits.token_requests_per_s=0"];
+pub(super) const NO_LIMITS: [&str; 2] =
+    ["limits.address_requests_per_s=0", "limits.token_requests_per_s=0"];
 
 pub(super) struct World {
     pub(super) library: Library,

@@ -4,6 +4,7 @@
 //! A new surface joins in `surfaces.rs`.
 
 mod history;
+mod lasting;
 mod model;
 mod surfaces;
 
@@ -29,6 +30,11 @@ fn everybody_gets_what_the_model_says_from_every_surface() {
 }
 
 #[test]
+fn no_routine_upload_widens_a_narrowed_audience_silently() {
+    lasting::check_history(0);
+}
+
+#[test]
 #[ignore = "takes minutes; run by `make long`"]
 fn the_same_holds_in_many_histories() {
     let seeds = std::env::var("VS_WHO_SEES_SEEDS").unwrap_or_else(|_| "1..20".to_owned());
@@ -36,4 +42,5 @@ fn the_same_holds_in_many_histories() {
     let [first, end] = [first, end].map(|seed| seed.parse::<u64>().expect("a seed is a number"));
 
     (first..end).for_each(check_history);
+    (first..end).for_each(lasting::check_history);
 }

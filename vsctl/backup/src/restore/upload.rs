@@ -163,6 +163,7 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
         facts: record.own.facts.known.clone(),
         is_watched: false,
         is_favourite: false,
+        leaves_trashed: false,
         keep_unplayable: record.is_unplayable,
         base_folder: Default::default(),
         description: record.description.clone(),

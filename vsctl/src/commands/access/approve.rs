@@ -3,9 +3,14 @@
 use std::time::Duration;
 
 use clap::Args;
-use vs_core::{error::Exit, text::sanitize, unit::human_ago};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    feature::Feature,
+    text::sanitize,
+    unit::human_ago,
+};
 use vs_json::values::{Timestamp, timestamp};
-use vs_wire::v1;
+use vs_wire::v1::{self, DeviceRights};
 use vsctl_base::clock::now_ms;
 use vsctl_terminal::{
     app::App,
@@ -14,6 +19,9 @@ use vsctl_terminal::{
         schema::{Schema, keys, row},
     },
 };
+
+use super::prompt;
+use crate::commands::choices::one_of;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -24,6 +32,12 @@ The TV gets its code on the log-in page of the library, and a Jellyfin app
 under Quick Connect. The command says which device shows the code, and asks
 before it logs that in.";
 
+const RIGHTS: [(&str, DeviceRights); 3] = [
+    ("watch", DeviceRights::Watch),
+    ("watch-private", DeviceRights::WatchPrivate),
+    ("all", DeviceRights::All),
+];
+
 /// Log in the TV that shows this code
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
@@ -33,6 +47,35 @@ pub(crate) struct ApproveArgs {
     /// As this account, if you are an admin [default: yours]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
+    /// watch, watch-private or all [default: watch if it asks, else all]
+    #[arg(long, value_name = "WHAT", value_parser = one_of(&RIGHTS), hide_possible_values = true)]
+    rights: Option<DeviceRights>,
+    /// Ask for a PIN, without which the TV cannot switch to this person
+    #[arg(long)]
+    pin: bool,
+    /// Read that PIN from standard input
+    #[arg(long, conflicts_with = "pin")]
+    pin_stdin: bool,
+}
+
+impl ApproveArgs {
+    /// A script that names no rights gives all, as it always has.
+    async fn rights(&self, app: &App) -> Result<DeviceRights, Failure> {
+        let rights = match self.rights {
+            Some(rights) => rights,
+            None if self.pin || self.pin_stdin => DeviceRights::Watch,
+            None if app.ui.asks() && app.supports(Feature::SharedScreens).await? => {
+                DeviceRights::Watch
+            }
+            None => DeviceRights::All,
+        };
+
+        // An earlier release would give all rights.
+        if rights != DeviceRights::All {
+            app.require(Feature::SharedScreens, "TVs that only watch").await?;
+        }
+        Ok(rights)
+    }
 }
 
 row! {
@@ -50,13 +93,24 @@ row! {
 static APPROVAL: Schema = Schema { id: "id", keys: keys::<ApprovalRow>, columns: &[] };
 
 /// Runs `vsctl login approve`.
-pub(super) async fn run(
-    ApproveArgs { code, user }: ApproveArgs,
-    app: &App,
-) -> anyhow::Result<Exit> {
+pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
     APPROVAL.check(&app.style)?;
-    let request =
-        v1::ApproveLoginRequest { code, account: user.unwrap_or_default(), dry_run: true };
+    let rights = args.rights(app).await?;
+    let pin = if args.pin || args.pin_stdin {
+        prompt::password("PIN", args.pin_stdin, app).await?
+    } else {
+        String::new()
+    };
+    if pin.is_empty() && (args.pin || args.pin_stdin) {
+        return Err(Failure::new(ErrorCode::Invalid, "the PIN is empty").into());
+    }
+    let request = v1::ApproveLoginRequest {
+        code: args.code,
+        account: args.user.unwrap_or_default(),
+        rights: rights.into(),
+        pin,
+        dry_run: true,
+    };
 
     // The calls are not retried, because a refusal for too many attempts is a final answer.
     let client = app.node_client().await?;
@@ -64,7 +118,12 @@ pub(super) async fn run(
         app.call_node("ApproveLogin", client.access().approve_login(request.clone())).await?;
     let asked = human_ago(Duration::from_millis(now_ms().saturating_sub(approval.asked_at_ms)));
     let device = sanitize(&format!("{} at {}", approval.device, approval.address));
-    let account = sanitize(&approval.account);
+    let account = sanitize(&approval.account)
+        + match rights {
+            DeviceRights::Watch => ", to watch what is not private",
+            DeviceRights::WatchPrivate => ", to watch",
+            DeviceRights::All => "",
+        };
 
     if !app.dry_run {
         app.ui.confirm(&format!("{device} asked {asked}. Log it in as {account}?")).await?;

@@ -12,7 +12,10 @@ use vs_wire::v1::{self, create_token_request::Grant};
 use vsctl_terminal::app::App;
 
 use super::token::{self, Lifetime, LsArgs, NewToken, RevokeArgs};
-use crate::{commands::playlist_videos::find_videos, completion};
+use crate::{
+    commands::{playlist_videos::find_videos, related::RelatedArgs},
+    completion,
+};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -57,6 +60,8 @@ pub(crate) struct ShareArgs {
     /// Only this site may show the player; may be repeated
     #[arg(long = "site", value_name = "SITE", conflicts_with = "folder")]
     sites: Vec<String>,
+    #[command(flatten)]
+    related: RelatedArgs,
 }
 
 #[derive(Debug, Subcommand)]
@@ -140,10 +145,19 @@ async fn grant_and_title(args: &ShareArgs, app: &App) -> Result<(Grant, String),
     // Without anything else, clap requires an id.
     let videos = find_videos(&args.ids, app).await?;
     let v1::Video { id, title, .. } = videos.first().cloned().unwrap_or_default();
-    if args.ids.len() == 1 {
+    let mut videos = Vec::from_iter(videos.into_iter().map(|video| video.id));
+
+    let mut related = args.related.list(&videos, app).await?;
+    related.retain(v1::RelatedVideo::is_shared_along);
+    let related = args.related.decide_among(related, "share them too?", app).await?;
+    related.report(app);
+    if related.are_meant {
+        videos.extend(related.videos.into_iter().map(|video| video.id));
+    }
+
+    if args.ids.len() == 1 && videos.len() == 1 {
         return Ok((Grant::Link(v1::LinkGrant { video: id, download }), title));
     }
 
-    let videos = videos.into_iter().map(|video| video.id).collect();
     Ok((Grant::VideosLink(v1::VideosLinkGrant { videos, name: String::new(), download }), title))
 }

@@ -9,6 +9,7 @@ use vs_core::{
     unit::parse_bytes,
 };
 use vs_json::access::AccountRow;
+use vs_library::age::AGE_MAX;
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsctl_base::calls::identity;
 use vsctl_terminal::{
@@ -104,9 +105,24 @@ pub(crate) struct AccountArgs {
     /// Lift that limit
     #[arg(long, conflicts_with = "only")]
     everything: bool,
+    /// Hide films rated above this age or not at all; or none
+    #[arg(long, value_name = "YEARS", value_parser = parse_age)]
+    age: Option<AgeLimit>,
     /// What pages call it, in any script
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
+}
+
+/// The value of `--age`, which is `None` for `none`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct AgeLimit(Option<u8>);
+
+fn parse_age(text: &str) -> Result<AgeLimit, String> {
+    match text.parse() {
+        Ok(age @ ..=AGE_MAX) => Ok(AgeLimit(Some(age))),
+        _ if text == "none" => Ok(AgeLimit(None)),
+        _ => Err(format!("give a number from 0 to {AGE_MAX}, or none")),
+    }
 }
 
 /// In a request, 0 stands for no quota, so a size of 0 is refused.
@@ -140,6 +156,10 @@ impl AccountArgs {
             require_groups_version(app).await?;
         }
 
+        if self.age.is_some() {
+            app.require(Feature::AgeLimits, "age limits").await?;
+        }
+
         let password = if self.sets_password() {
             Some(prompt::new_password(self.password_stdin, app).await?)
         } else {
@@ -156,6 +176,8 @@ impl AccountArgs {
                 v1::Folders { paths }
             }),
             everything: self.everything,
+            age_limit: self.age.and_then(|AgeLimit(age)| age).map(Into::into),
+            any_age: self.age == Some(AgeLimit(None)),
             dry_run: app.dry_run,
         })
     }
@@ -224,6 +246,7 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
 async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     if args.role.is_none()
         && args.quota.is_none()
+        && args.age.is_none()
         && !args.sets_password()
         && !args.needs_groups_version()
     {
@@ -249,6 +272,12 @@ fn print_change(verb: &str, done: &str, account: &v1::Account, app: &App) {
 }
 
 fn print_limit(account: &v1::Account, app: &App) {
+    if let Some(age) = account.age_limit.filter(|_| !app.dry_run) {
+        app.ui.message(&format!(
+            "  it sees only the films and episodes that are rated for age {age} or below"
+        ));
+    }
+
     let Some(only) = account.only.as_ref().filter(|_| !app.dry_run) else { return };
     let folders: String = only.paths.iter().map(|path| format!("{path}, ")).collect();
     app.ui.message(&sanitize(&format!(

@@ -4,16 +4,22 @@ use clap::{ArgGroup, Args};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
-    error::{Exit, Failure},
-    text::{sanitize, shell_quote},
+    error::{ErrorCode, Exit, Failure},
+    text::{counted, sanitize, shell_quote},
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
-use vsctl_base::text::short_id;
+use vsctl_base::{calls::is_of_earlier_release, text::short_id};
 use vsctl_terminal::app::App;
 
 use super::{lists::list_item, seen_by, user::require_groups_version};
-use crate::completion;
+use crate::{
+    commands::{
+        related::{Related, RelatedArgs},
+        widening::agrees,
+    },
+    completion,
+};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -44,6 +50,11 @@ pub(crate) struct ViewersArgs {
     /// Also move it into this folder
     #[arg(long, value_name = "PATH")]
     move_to: Option<String>,
+    #[command(flatten)]
+    related: RelatedArgs,
+    /// End its links, take it out of shared playlists, and hide its copies
+    #[arg(long, conflicts_with = "everyone")]
+    close_all: bool,
 }
 
 /// Runs `vsctl video viewers`.
@@ -57,12 +68,15 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
     let found =
         app.query(v1::GetVideoRequest { video, ..Default::default() }, rpc!(meta.get_video));
     let video = found.await?.video.unwrap_or_default();
+    let related =
+        args.related.decide(std::slice::from_ref(&video.id), "set their viewers too?", app).await?;
     let mut request = v1::SetViewersRequest {
         video: video.id.clone(),
         private: !args.everyone,
         viewers: args.names,
         move_to: args.move_to,
         dry_run: true,
+        with_related: related.are_meant,
     };
 
     let plan = app.query(request.clone(), rpc!(access.set_viewers)).await?;
@@ -76,8 +90,62 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
 
     let what = sanitize(&format!("the viewers of {}", video.title));
     app.report_change(&format!("set {what}"), &format!("set {what}"));
-    seen_by::print_for_videos(&[video.id], app).await;
+    related.report(app);
+    if !args.everyone && !app.dry_run {
+        offer_to_close(&video.id, args.close_all, &related, app).await?;
+    }
+
+    let followers = related.videos.into_iter().filter(|_| related.are_meant).map(|video| video.id);
+    seen_by::print_for_videos(&Vec::from_iter(followers.chain([video.id])), app).await;
     Ok(Exit::Ok)
+}
+
+/// Names each way in which others can still watch the video, and closes those that the user wants closed.
+async fn offer_to_close(
+    video: &str,
+    closes_all: bool,
+    related: &Related,
+    app: &App,
+) -> Result<(), Failure> {
+    let mut request = v1::ExposuresRequest { video: video.to_owned(), ids: Vec::new() };
+    let exposures = match app.query(request.clone(), rpc!(access.list_exposures)).await {
+        // An editor may have shut itself out.
+        Err(failure)
+            if !closes_all
+                && (is_of_earlier_release(&failure) || failure.code == ErrorCode::NotFound) =>
+        {
+            return Ok(());
+        }
+        listed => listed?.items,
+    };
+
+    let mut closable = 0;
+    for v1::Exposure { id, what, remedy } in exposures {
+        app.ui.message(&format!("! {}", sanitize(&what)));
+        if remedy.is_empty() {
+            app.ui.message("  only its owner or an admin can change that");
+            continue;
+        }
+
+        closable += 1;
+        let was_asked = related.videos.iter().any(|video| video.id == id);
+        if closes_all
+            || (app.ui.asks()
+                && !was_asked
+                && agrees(&format!("{}?", sanitize(&remedy)), app).await?)
+        {
+            request.ids.push(id);
+        }
+    }
+
+    let closed = request.ids.len();
+    if closed > 0 {
+        app.mutate(request, rpc!(access.close_exposures)).await?;
+        app.ui.message(&format!("✓ closed {} to watch it", counted(closed, "way")));
+    } else if closable > 0 && !app.ui.asks() {
+        app.ui.message("  to close these, repeat the command with --close-all");
+    }
+    Ok(())
 }
 
 /// What to do instead of a change that would not let in all whom it names: the move that would, if

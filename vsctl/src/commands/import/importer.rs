@@ -277,6 +277,7 @@ impl Importer<'_> {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
+            leaves_trashed: false,
             keep_unplayable: false,
             restored: Default::default(),
         };

@@ -1,7 +1,7 @@
 //! Uploads several files with the same options.
 
 use std::{
-    collections::HashSet,
+    collections::{BTreeSet, HashSet},
     fs::{self, File},
     io::Write,
     iter,
@@ -41,7 +41,10 @@ use vsctl_transfer::{
     },
 };
 
-use super::outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary};
+use super::{
+    outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary},
+    trashed,
+};
 use crate::commands::access::seen_by;
 
 /// Rejects files that cannot be uploaded, before the cluster is asked.
@@ -105,6 +108,7 @@ pub(crate) struct Batch {
     pub(crate) id_file: Option<Mutex<File>>,
     /// The files in the folders that are no videos.
     pub(crate) skipped: SkippedFiles,
+    pub(crate) asks_about_trash: bool,
 }
 
 #[derive(Default)]
@@ -123,6 +127,8 @@ struct BatchResult {
     is_worth_resuming: bool,
     guessed_dates: usize,
     folders: UploadedFolders,
+    /// The videos that were left in the trash.
+    trashed: BTreeSet<String>,
 }
 
 impl Batch {
@@ -197,6 +203,7 @@ impl Batch {
                 ));
             }
         }
+        trashed::settle(&result.trashed, self.asks_about_trash, app).await?;
         let albums = result.keep_albums(app).await;
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
         seen_by::print_for_videos(&ids, app).await;
@@ -250,8 +257,14 @@ impl Batch {
 
     /// Counts the files by outcome, and lists each that was not simply uploaded.
     fn summary(&self, result: &BatchResult, total: usize) -> String {
+        let trashed = result
+            .rows
+            .iter()
+            .filter(|row| row.trashed && row.deduplicated && row.error.is_none())
+            .count();
         let counts = [
-            (result.known, "already in the library"),
+            (result.known.saturating_sub(trashed), "already in the library"),
+            (trashed, "in the trash"),
             (result.failed, "failed"),
             (total - result.rows.len(), "left"),
         ];
@@ -325,7 +338,9 @@ impl Batch {
                 if !row.sidecars.is_empty() {
                     app.ui.message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
                 }
-                if let Some(id) = row.video_id.filter(|_| row.status == Some("ready")) {
+                if let Some(id) =
+                    row.video_id.filter(|_| row.status == Some("ready") && !row.trashed)
+                {
                     app.ui.message(&format!("  play: vsplay {}", short_id(&id)));
                 }
                 Ok(())
@@ -380,6 +395,7 @@ impl BatchResult {
             }
         }
 
+        self.trashed.extend(row.video_id.clone().filter(|_| row.trashed));
         self.rows.push(row);
         self.records.extend(outcome.record);
         match outcome.failure {

@@ -1,12 +1,11 @@
 //! The flags that all commands share which send a file.
 
-use clap::{
-    Args,
-    builder::{PossibleValuesParser, TypedValueParser},
-};
+use clap::{Args, builder::TypedValueParser};
 use vs_client::sidecar::encoding::parse_encoding;
 use vs_core::unit::parse_rate;
 use vsctl_transfer::upload::options::{OnDuplicate, WaitUntil};
+
+use crate::commands::choices::one_of;
 
 /// How to send a file, and how long to wait.
 #[derive(Args, Debug)]
@@ -37,17 +36,4 @@ fn wait_parser() -> impl TypedValueParser<Value = WaitUntil> {
 
 pub(super) fn on_duplicate_parser() -> impl TypedValueParser<Value = OnDuplicate> {
     one_of(&[("skip", OnDuplicate::Skip), ("new", OnDuplicate::New), ("error", OnDuplicate::Error)])
-}
-
-/// Parses an enum of a library, which does not know clap.
-pub(crate) fn one_of<T: Copy + Send + Sync>(
-    choices: &'static [(&str, T)],
-) -> impl TypedValueParser<Value = T> {
-    PossibleValuesParser::new(choices.iter().map(|(name, _)| *name)).try_map(|typed| {
-        choices
-            .iter()
-            .find(|(name, _)| *name == typed)
-            .map(|(_, value)| *value)
-            .ok_or("no such value")
-    })
 }

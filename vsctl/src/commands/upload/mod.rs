@@ -5,6 +5,7 @@ pub(crate) mod flags;
 mod forecast;
 pub(crate) mod outcome;
 pub(crate) mod session;
+mod trashed;
 mod watch;
 
 use std::{
@@ -38,12 +39,12 @@ use crate::completion;
 use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
 use flags::TransferArgs;
 use outcome::UPLOAD_OUTCOMES;
+use trashed::OnTrashed;
 
 const AFTER_HELP: &str = "\
 Examples:
   vsctl upload bunny.mp4 --title \"Big Buck Bunny\" --tag genre=short
-  vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl
-The same command resumes. Exits 9 when only some files were uploaded.";
+  vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl";
 
 /// Most uploads of one command at the same time.
 const JOBS_MAX: u16 = 64;
@@ -108,17 +109,20 @@ pub(crate) struct UploadArgs {
     #[arg(short, long, value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=i64::from(JOBS_MAX)))]
     jobs: u16,
-    /// Start over instead of resuming an earlier upload
+    /// Start over; by default the same command resumes
     #[arg(long)]
     no_resume: bool,
     /// Known bytes: skip, new or error
     #[arg(long, value_name = "WHAT", value_parser = flags::on_duplicate_parser(), default_value = "skip")]
     #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
+    /// Trashed ones: restore or skip; a terminal asks
+    #[arg(long, value_name = "WHAT", hide_possible_values = true, conflicts_with = "watch")]
+    on_trashed: Option<OnTrashed>,
     /// Read known bytes now; replace them if that fails
     #[arg(long, conflicts_with_all = ["on_duplicate", "watch"])]
     verify: bool,
-    /// Go on with other files when one fails
+    /// Go on after a failure; exits 9 if only some fail
     #[arg(long)]
     continue_on_error: bool,
     #[command(flatten)]
@@ -131,22 +135,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
     args.check(app)?;
 
-    let mut options = VideoOptions {
-        base_folder: FolderPath::parse(args.folder.as_deref().unwrap_or_default())?,
-        facts: Default::default(),
-        is_watched: false,
-        is_favourite: false,
-        keep_unplayable: args.keep_unplayable,
-        title: args.title,
-        description: args.description,
-        tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
-        keep_original: args.keep_original,
-        renditions: args.renditions,
-        redundancy: args.redundancy.clone(),
-        on_duplicate: if args.watch { OnDuplicate::Leave } else { args.on_duplicate },
-        private: args.private,
-        restored: Default::default(),
-    };
+    let asks_about_trash = args.on_trashed.is_none() && !args.watch && app.ui.asks();
+    let mut options = args.video_options(asks_about_trash)?;
     options.check()?;
 
     let folders =
@@ -187,6 +177,9 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     } else {
         String::new()
     };
+    if args.on_trashed == Some(OnTrashed::Skip) {
+        app.require(Feature::ListingRules, "uploads that skip the trash").await?;
+    }
     if options.keep_unplayable {
         app.require(Feature::UnplayableFiles, "files that cannot be played").await?;
     }
@@ -224,6 +217,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         continue_on_error: args.continue_on_error,
         id_file,
         skipped,
+        asks_about_trash,
     };
     if args.watch {
         Box::pin(watch::run(&batch, &folders, app)).await
@@ -233,6 +227,26 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 impl UploadArgs {
+    fn video_options(&self, asks_about_trash: bool) -> Result<VideoOptions, Failure> {
+        Ok(VideoOptions {
+            base_folder: FolderPath::parse(self.folder.as_deref().unwrap_or_default())?,
+            facts: Default::default(),
+            is_watched: false,
+            is_favourite: false,
+            leaves_trashed: asks_about_trash || self.on_trashed == Some(OnTrashed::Skip),
+            keep_unplayable: self.keep_unplayable,
+            title: self.title.clone(),
+            description: self.description.clone(),
+            tags: self.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
+            keep_original: self.keep_original,
+            renditions: self.renditions.clone(),
+            redundancy: self.redundancy.clone(),
+            on_duplicate: if self.watch { OnDuplicate::Leave } else { self.on_duplicate },
+            private: self.private,
+            restored: Default::default(),
+        })
+    }
+
     /// Refuses what `--folder` and `--watch` do not go with.
     fn check(&self, app: &App) -> Result<(), Failure> {
         let invalid = |what: &str| Failure::new(ErrorCode::Invalid, what);

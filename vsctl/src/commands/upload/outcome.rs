@@ -58,6 +58,7 @@ row! {
             outcome.sidecars.iter().map(|path| path.display().to_string()).collect(),
         pub(crate) warnings: Vec<String> = outcome.warnings.clone(),
         pub(crate) notices: Vec<String> = outcome.notices.clone(),
+        pub(crate) trashed: bool = outcome.session.as_ref().is_some_and(|session| session.is_trashed),
     }
 }
 

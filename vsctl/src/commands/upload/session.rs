@@ -168,6 +168,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
+        leaves_trashed: false,
         keep_unplayable: false,
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
@@ -191,6 +192,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         session: Some(id),
     };
     Batch {
+        asks_about_trash: false,
         transfer,
         jobs: 1,
         continue_on_error: false,

@@ -142,7 +142,7 @@ pub async fn upload_file(
     // The library has the bytes in a video that this account is not told of.
     let is_new_video = is_new_video || session.is_added;
     outcome.is_new_video = is_new_video;
-    if session.is_of_another {
+    if session.is_of_another && !session.is_trashed {
         outcome.notices.push(format!(
             "{}: that video is of another account, and nothing was added; for one of your own: \
              `--on-duplicate new`",
@@ -153,7 +153,7 @@ pub async fn upload_file(
     // Its subtitles or its description may have been removed on purpose.
     let is_known = session.deduplicated || !transfer.options.restored.repairs.is_empty();
     let is_left = is_known && transfer.options.on_duplicate == OnDuplicate::Leave;
-    if is_left || session.is_of_another {
+    if is_left || session.is_of_another || session.is_trashed {
         outcome.session = Some(session);
         return outcome;
     }
@@ -469,6 +469,8 @@ fn open_resume_file(
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
     let options = options.replace(r#", repairs: "", viewers: []"#, "");
     let options = options.replace(r#", more_facts_json: "", keep_unplayable: false"#, "");
+    let options =
+        options.replace(", leave_trashed: false", "").replace(", leave_trashed: true", "");
     let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {
@@ -552,6 +554,9 @@ impl UploadOutcome {
         let session = self.session.as_ref().filter(|session| session.deduplicated)?;
         Some(match session.restored {
             true => "restored from the trash".to_owned(),
+            false if session.is_trashed => {
+                format!("left in the trash, as \"{}\"", sanitize(&session.title))
+            }
             false if self.is_new_video => format!("added as a new video; {DUPLICATE}"),
             false => format!("{DUPLICATE}, as \"{}\"", sanitize(&session.title)),
         })

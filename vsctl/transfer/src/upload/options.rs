@@ -106,6 +106,8 @@ pub struct VideoOptions {
     pub renditions: String,
     pub redundancy: Redundancy,
     pub on_duplicate: OnDuplicate,
+    /// Whether a duplicate that is in the trash stays there.
+    pub leaves_trashed: bool,
     pub private: bool,
     /// `--folder`. The subfolder of each file is below it.
     pub base_folder: FolderPath,
@@ -204,6 +206,7 @@ impl VideoOptions {
             renditions: self.renditions.clone(),
             drop_original: !self.keep_original,
             keep_unplayable: self.keep_unplayable,
+            leave_trashed: self.leaves_trashed,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
         }
@@ -229,6 +232,7 @@ mod tests {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
+            leaves_trashed: false,
             keep_unplayable: false,
         }
     }

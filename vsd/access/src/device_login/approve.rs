@@ -6,9 +6,10 @@ use futures::future::join_all;
 use vs_client::connect::{Client, channel::call};
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     hash::Hash,
 };
-use vs_wire::v1;
+use vs_wire::v1::{self, DeviceRights};
 use vsd_base::{
     boxed,
     call::Call,
@@ -18,12 +19,15 @@ use vsd_base::{
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
-        AccessCommand,
+        AccessCommand, View,
         table::{AccountRecord, Grant, Reason, Rejection, Role, Scope, TokenRecord},
     },
 };
 
-use super::code::Code;
+use super::{
+    code::Code,
+    seats::{PIN_DIGITS, SEAT_LIFETIME, pin_hash},
+};
 use crate::{
     app_logins::app_token,
     change::change,
@@ -50,6 +54,7 @@ impl AccessService {
             call.caller.require(Need::Scope(Scope::Admin))?;
             find_account(&self.meta.read().await?.view(), &request.account)?
         };
+        let rights = checked_rights(&self.meta.local().view(), &request)?;
         let code = Code::parse(&request.code)?;
 
         let devices = &self.logins.devices;
@@ -64,18 +69,35 @@ impl AccessService {
         devices.give_guess_back(approver.id);
         let (hash, device) = found?;
 
-        let (kind, token) = if device.is_app {
-            // A household has the same app on several devices, and these tokens last.
-            let label = format!("{} at {}, by a code", device.device, device.address);
+        if !request.pin.is_empty() && device.is_app {
+            return Err(Failure::new(ErrorCode::Invalid, "an app cannot ask for a PIN")
+                .hint("leave the PIN out"));
+        }
+
+        // A household has several devices of one kind, and these tokens last.
+        let label = format!("{} at {}, by a code", device.device, device.address);
+        let (kind, mut token) = if device.is_app {
             ("app", app_token(hash, &account, &label))
         } else {
-            let label = format!("{}, by a code", device.device);
-            let session = TokenRecord::new(hash, Grant::Session, Some(account.id), &label);
+            let (kind, grant, lifetime) = match rights {
+                DeviceRights::All => ("session", Grant::Session, SESSION_LIFETIME),
+                DeviceRights::Watch | DeviceRights::WatchPrivate => (
+                    "screen",
+                    Grant::Screen { pin: pin_hash(&self.meta, hash, &request.pin)? },
+                    SEAT_LIFETIME,
+                ),
+            };
+            let expires_ms = Some(expiry_for(&account, &call.caller, lifetime));
             (
-                "session",
-                TokenRecord { expires_ms: Some(expiry_for(&account, &call.caller)), ..session },
+                kind,
+                TokenRecord {
+                    expires_ms,
+                    ..TokenRecord::new(hash, grant, Some(account.id), &label)
+                },
             )
         };
+        token.hides_private = rights == DeviceRights::Watch;
+
         let expires_at_ms = token.expires_ms.unwrap_or(0);
 
         let subject = format!("{kind} {} {}, at {}", hash.short(), account.name, device.address);
@@ -142,12 +164,36 @@ fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
 
 /// The provider of single sign-on has to be asked again each day, so its people cannot make a session
 /// that outlasts their own.
-fn expiry_for(account: &AccountRecord, approver: &Caller) -> u64 {
+fn expiry_for(account: &AccountRecord, approver: &Caller, lifetime: Duration) -> u64 {
     if account.external_id.is_none() {
-        return wall_ms() + as_millis(SESSION_LIFETIME);
+        return wall_ms() + as_millis(lifetime);
     }
 
     let own_token = approver.holder().filter(|holder| holder.account.id == account.id);
     let own_expiry_ms = own_token.and_then(|holder| holder.token.expires_ms).unwrap_or(u64::MAX);
     own_expiry_ms.min(wall_ms() + as_millis(SIGN_ON_LIFETIME))
+}
+
+fn checked_rights(
+    view: &View<'_>,
+    request: &v1::ApproveLoginRequest,
+) -> Result<DeviceRights, Failure> {
+    // The rights of a later release must not be taken for all rights.
+    let rights = DeviceRights::try_from(request.rights)
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "these rights of a device are unknown"))?;
+    if rights != DeviceRights::All {
+        view.upgrade()?.require(Feature::SharedScreens)?;
+    }
+
+    let pin = &request.pin;
+    let what = if pin.is_empty() {
+        return Ok(rights);
+    } else if rights == DeviceRights::All {
+        "a PIN is only for a TV that only watches".to_owned()
+    } else if !PIN_DIGITS.contains(&pin.len()) || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
+        format!("a PIN has {} to {} digits", PIN_DIGITS.start(), PIN_DIGITS.end())
+    } else {
+        return Ok(rights);
+    };
+    Err(Failure::new(ErrorCode::Invalid, what))
 }

@@ -11,6 +11,7 @@
 mod approve;
 pub mod code;
 mod device_name;
+pub mod seats;
 #[cfg(test)]
 mod tests;
 pub mod waiting;

@@ -112,7 +112,7 @@ impl Household {
         let request = v1::ApproveLoginRequest {
             code: code.to_owned(),
             account: account.to_owned(),
-            dry_run: false,
+            ..Default::default()
         };
         self.service.approve_login(call, request).await
     }

@@ -36,6 +36,8 @@ use crate::ticket::Ticket;
 pub const CODE_LIFETIME: Duration = Duration::from_secs(10 * 60);
 /// New codes for one address, and wrong codes of one account, at one node.
 pub(super) const CODES_PER_MINUTE: u64 = 10;
+/// Wrong PINs for one person on one TV, at one node.
+const PINS_PER_HOUR: u64 = 5;
 const WAITING_MAX: usize = 10_000;
 
 /// What a TV keeps in its cookie while it waits.
@@ -84,6 +86,7 @@ pub struct DeviceLogins {
     waiting: Mutex<HashMap<Hash, v1::WaitingDevice>>,
     new_codes: Mutex<RateLimit<Option<IpAddr>>>,
     wrong_codes: Mutex<RateLimit<AccountId>>,
+    wrong_pins: Mutex<RateLimit<Hash>>,
     issued: AtomicU64,
     pub(super) approved: AtomicU64,
     pub(super) wrong: AtomicU64,
@@ -98,6 +101,7 @@ impl Default for DeviceLogins {
             waiting: Mutex::default(),
             new_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
             wrong_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
+            wrong_pins: RateLimit::new(PINS_PER_HOUR, 60 * minute).into(),
             issued: 0.into(),
             approved: 0.into(),
             wrong: 0.into(),
@@ -210,6 +214,21 @@ impl DeviceLogins {
         lock(&self.wrong_codes).give_back(&account);
     }
 
+    /// Counts an attempt at the PIN of a log-in. Fails if it is wrong, and after too many wrong ones also if it is right.
+    pub(super) fn try_pin(&self, login: Hash, is_right: bool) -> Result<(), Failure> {
+        let mut wrong_pins = lock(&self.wrong_pins);
+        wrong_pins
+            .try_take(&login, self.began.elapsed())
+            .map_err(|wait| self.refusal("too many wrong PINs", wait))?;
+        if !is_right {
+            self.wrong.fetch_add(1, Relaxed);
+            return Err(Failure::new(ErrorCode::Denied, "the PIN is wrong"));
+        }
+
+        wrong_pins.give_back(&login);
+        Ok(())
+    }
+
     fn refusal(&self, what: &str, wait: Duration) -> Failure {
         self.limited.fetch_add(1, Relaxed);
         Failure::new(ErrorCode::Limited, what)
@@ -226,7 +245,7 @@ impl DeviceLogins {
         to.by(
             "outcome",
             "login_codes_total",
-            "Codes that devices have asked for, and attempts to confirm one.",
+            "Codes that devices have asked for, and attempts at a code or a PIN.",
             counts.map(|(name, count)| (name, count.load(Relaxed))),
         );
     }

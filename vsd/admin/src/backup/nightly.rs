@@ -273,6 +273,7 @@ impl BackupScheduler {
             made_by: None,
             refreshes: None,
             frame_sites: Vec::new(),
+            hides_private: false,
         };
         self.meta.change_as_node(AccessCommand::TokenAdd(record)).await?;
         Ok(Some(token))

@@ -14,7 +14,8 @@ use vs_core::{
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_core_state::meta::{
-    AccessCommand, AccountChanges, Command, MemberChanges, NewLimit, RestoreCommand, View,
+    AccessCommand, AccountChanges, Command, MemberChanges, NewAgeLimit, NewLimit, RestoreCommand,
+    View,
     table::{
         AccountRecord, AccountRole, Principals,
         accounts::ExternalId,
@@ -27,6 +28,10 @@ use super::later_edits::edited_since;
 /// Follows the role of a limited account. Earlier clients drop the fields that they do not know, but
 /// they keep the role as it is.
 const LIMITED: &str = " (limited)";
+
+/// Stands between a role and its age limit, for the same reason. An earlier node refuses such a role, and so restores no
+/// account that sees more than it did.
+const AGED: &str = ", age ";
 
 /// The accounts and groups of a library, by the names that a backup has for them.
 #[derive(Debug)]
@@ -65,9 +70,10 @@ impl IdsByName {
 pub(super) fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
     let external_id = account.external_id.as_ref();
     let mark = if account.only.is_some() { LIMITED } else { "" };
+    let age = account.age_limit.map(|age| format!("{AGED}{age}")).unwrap_or_default();
     v1::SavedAccount {
         name: account.name.clone(),
-        role: format!("{}{mark}", account.role),
+        role: format!("{}{age}{mark}", account.role),
         password_hash: account.password_hash.clone(),
         quota_bytes: account.quota_bytes,
         created_at_ms: account.created_ms,
@@ -132,10 +138,9 @@ pub(super) fn restore(
             // A child may have signed on, or may have been added, before the backup was at hand.
             let namesake =
                 present.iter().find(|it| it.name == name).filter(|_| is_unknown || may_be_lost);
-            // The edit may have been a new password, so it never leaves an account without a limit.
-            let namesake =
-                namesake.filter(|account| account.only.is_none() || !edited.contains(&name));
-            if let Some(command) = namesake.and_then(|account| limit_command(account, saved)) {
+            if let Some(command) =
+                namesake.and_then(|account| limit_command(account, saved, edited.contains(&name)))
+            {
                 commands.push(command.into());
                 answer.accounts_limited.push(name.clone());
             }
@@ -239,20 +244,35 @@ fn limit_of(saved: &v1::SavedAccount) -> Option<BTreeSet<FolderPath>> {
 
 /// Limits an account to what both it and its saved namesake reach. `None` if that changes nothing,
 /// or if it cannot have a limit.
-fn limit_command(account: &AccountRecord, saved: &v1::SavedAccount) -> Option<AccessCommand> {
-    let saved = limit_of(saved).filter(|_| account.role < AccountRole::Operator)?;
-    let was_reached = |folder: &&FolderPath| saved.iter().any(|it| it.contains(folder));
+fn limit_command(
+    account: &AccountRecord,
+    saved: &v1::SavedAccount,
+    was_edited: bool,
+) -> Option<AccessCommand> {
+    // An edit may have been a new password, so it never leaves an account without a limit.
+    let folders = common_folders(account, saved)
+        .filter(|common| account.only.as_ref().is_none_or(|own| own != common && !was_edited));
+    let age = split_role(saved)
+        .1
+        .filter(|age| account.age_limit.is_none_or(|own| own > *age && !was_edited));
 
-    let of_present = account.only.iter().flatten().filter(was_reached);
-    let common = saved.iter().filter(|folder| account.reaches(folder)).chain(of_present);
-    let common: BTreeSet<_> = common.cloned().collect();
-    if account.only.as_ref() == Some(&common) {
-        return None;
-    }
+    let changes = AccountChanges {
+        limit: folders.map(NewLimit::Only),
+        age_limit: age.map(NewAgeLimit::UpTo),
+        ..AccountChanges::default()
+    };
+    let is_needed = account.role < AccountRole::Operator && changes != AccountChanges::default();
+    is_needed.then_some(AccessCommand::AccountSet { account: account.id, changes, by_token: None })
+}
 
-    let changes =
-        AccountChanges { limit: Some(NewLimit::Only(common)), ..AccountChanges::default() };
-    Some(AccessCommand::AccountSet { account: account.id, changes, by_token: None })
+fn common_folders(
+    account: &AccountRecord,
+    saved: &v1::SavedAccount,
+) -> Option<BTreeSet<FolderPath>> {
+    let saved = limit_of(saved)?;
+    let of_present =
+        account.only.iter().flatten().filter(|folder| saved.iter().any(|it| it.contains(folder)));
+    Some(saved.iter().filter(|folder| account.reaches(folder)).chain(of_present).cloned().collect())
 }
 
 fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
@@ -291,6 +311,7 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
     let changes = AccountChanges {
         role: Some(role_of(&saved)?),
         limit: limit_of(&saved).map(NewLimit::Only),
+        age_limit: split_role(&saved).1.map(NewAgeLimit::UpTo),
         display_name: Some(saved.display_name).filter(|name| !name.is_empty()),
         password_hash: saved.password_hash,
         quota_bytes: saved.quota_bytes,
@@ -305,5 +326,14 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
 }
 
 pub(super) fn role_of(saved: &v1::SavedAccount) -> Result<AccountRole, Failure> {
-    saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role).parse()
+    split_role(saved).0.parse()
+}
+
+/// Returns the name of the role, and the age limit.
+fn split_role(saved: &v1::SavedAccount) -> (&str, Option<u8>) {
+    let role = saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role);
+    match role.split_once(AGED) {
+        Some((name, age)) if let Ok(age) = age.parse() => (name, Some(age)),
+        _ => (role, None),
+    }
 }

@@ -87,8 +87,7 @@ impl AdminService {
             let is_on_removed_node =
                 status.nodes.iter().any(|node| node.id == upload.node.0 && node.is_removed());
             let folder = &folder_in(&upload.tags);
-            let video =
-                Placed { id: upload.video, folder, access: &upload.access, is_trashed: false };
+            let video = Placed::unrated(upload.video, folder, &upload.access);
             status.open_sessions += u32::from(!is_on_removed_node && visibility.sees_placed(video));
         }
         if let Some((repair, rebalance)) = &work {

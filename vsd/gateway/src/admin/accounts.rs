@@ -4,6 +4,7 @@ use axum::{extract::State, http::StatusCode, response::IntoResponse};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_json::access::AccountRow;
+use vs_library::age::AGE_MAX;
 use vs_wire::v1;
 use vsd_access::{accounts::AccountAction, passwords::PASSWORD_CHARS};
 use vsd_base::{
@@ -30,6 +31,9 @@ pub(super) struct NewAccount {
     display_name: Option<String>,
     /// Limits it to these folders, its own videos, and those that name it.
     only: Option<Vec<String>>,
+    /// It sees no film or episode that is rated for a higher age, or not at all.
+    #[schemars(range(max = AGE_MAX))]
+    age_limit: Option<u32>,
 }
 
 /// What is left out stays as it is.
@@ -49,6 +53,12 @@ pub(super) struct AccountEdit {
     /// Lifts that limit.
     #[serde(default)]
     everything: bool,
+    /// It sees no film or episode that is rated for a higher age, or not at all.
+    #[schemars(range(max = AGE_MAX))]
+    age_limit: Option<u32>,
+    /// Lifts the age limit.
+    #[serde(default)]
+    any_age: bool,
 }
 
 pub(super) async fn list(State(gateway): Shared) -> Reply {
@@ -70,6 +80,8 @@ pub(super) async fn add(
         display_name: new.display_name,
         only: new.only.map(|paths| v1::Folders { paths }),
         everything: false,
+        age_limit: new.age_limit,
+        any_age: false,
         dry_run: false,
     };
     let added = gateway.access.change_account(&call, AccountAction::Add, request).await?;
@@ -91,6 +103,8 @@ pub(super) async fn edit(
         display_name: edit.display_name,
         only: edit.only.map(|paths| v1::Folders { paths }),
         everything: edit.everything,
+        age_limit: edit.age_limit,
+        any_age: edit.any_age,
         dry_run: false,
     };
     let edited = gateway.access.change_account(&call, AccountAction::Set, request).await?;

@@ -9,10 +9,15 @@ use vsd_base::http::route::Route;
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{apps, device, groups, login, password, people, phones, preview, register, sign_on},
+    account::{
+        apps, device, devices, groups, login, password, people, phones, preview, register, seats,
+        sign_on,
+    },
     browse::{self, film, library, lists, shared, suggestions},
     live,
-    manage::{dates, edit, edit_form, folder, playlist, playlists, selection, share, trim},
+    manage::{
+        dates, edit, edit_form, exposures, folder, playlist, playlists, selection, share, trim,
+    },
     parts::{assets, urls::ClipList},
     status, upload, watch,
 };
@@ -92,6 +97,7 @@ fn managing() -> Routes {
         Route::new("POST /watch/{id}", UPLOAD, watch::change)
             .summary("Its forms: save, trash or restore")
             .takes::<watch::PageForm>(FORM)
+            .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /edit/{id}", UPLOAD, edit::page)
             .summary("The page that edits a video")
@@ -105,6 +111,14 @@ fn managing() -> Routes {
             .summary("Remove its poster or subtitles")
             .takes::<edit::TrackForm>(FORM)
             .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /edit/{id}/exposures", UPLOAD, exposures::page)
+            .summary("The page of the ways in which others can still watch it")
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "There are none"),
+        Route::new("POST /edit/{id}/exposures", UPLOAD, exposures::close)
+            .summary("Close some")
+            .takes::<exposures::ExposuresForm>(FORM)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /trim/{id}", UPLOAD, trim::page)
             .summary("The page that sets the marks of a clip")
@@ -302,6 +316,22 @@ fn devices() -> Routes {
             .summary("Log that device in")
             .takes::<device::Approval>(FORM)
             .gives(HTML),
+        Route::new("GET /who", Need::Nothing, seats::page)
+            .summary("The page of the people on a shared TV")
+            .gives(HTML),
+        Route::new("POST /who", Need::Nothing, seats::switch)
+            .summary("Switch to one of them")
+            .takes::<seats::SeatForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie")
+            .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong PINs"),
+        Route::new("GET /devices", Need::Account, devices::page)
+            .summary("The page of the devices that are logged in")
+            .gives(HTML),
+        Route::new("POST /devices", Need::Account, devices::log_out)
+            .summary("Log one of them out")
+            .takes::<devices::EndedLogin>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
         Route::new("GET /phones", UPLOAD, phones::page)
             .summary("The page of the phones that upload over WebDAV")
             .gives(HTML),
@@ -317,9 +347,9 @@ fn devices() -> Routes {
         Route::new("GET /apps", Need::Account, apps::page)
             .summary("The page with the address for Jellyfin's apps, and those that are logged in")
             .gives(HTML),
-        Route::new("POST /apps", Need::Account, apps::log_out)
+        Route::new("POST /apps", Need::Account, devices::log_out)
             .summary("Log one of them out")
-            .takes::<apps::EndedApp>(FORM)
+            .takes::<devices::EndedLogin>(FORM)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
     ]
 }

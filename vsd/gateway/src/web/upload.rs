@@ -60,6 +60,15 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
 
     // A session that waits for a retry has a failure too, and goes on.
     match (session.state(), session.failure) {
+        (Ready, _) if session.is_trashed => {
+            let content = html! {
+                p.note { "This video is in the trash, and stays there. Keep your file if you still want it." }
+                form method="post" action={ "/watch/" (session.video) } {
+                    button name="action" value="restore" { "Restore “" (session.title) "”" }
+                }
+            };
+            Ok(Frame::titled("Upload").narrow(call, content))
+        }
         (Ready, _) if session.is_of_another => {
             let content = html! {
                 p.note { "The library has this video already, so nothing was added." }
@@ -83,6 +92,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
     html! {
         form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
             data-account=[call.caller.holder().map(|holder| &holder.account.name)] {
+            input type="hidden" name="on_trashed" value="skip";
             // This has to come before the file.
             input type="hidden" name="keep_unplayable" value="true";
             #drop data-system-folders=(SYSTEM_FOLDERS.join("/")) {
@@ -124,7 +134,7 @@ fn form(call: &Call, folder: Markup) -> Markup {
         ul #transfers {}
         template {
             li.panel {
-                .heading { a dir="auto" {} button { "Cancel" } }
+                .heading { a dir="auto" {} button { "Cancel" } button.restore hidden { "Restore" } }
                 progress aria-label="Sent" {}
                 p.muted role="status" {}
             }

@@ -30,7 +30,7 @@ pub(crate) async fn original(request: AppRequest) -> Reply {
 pub(crate) async fn master_playlist(request: AppRequest) -> Reply {
     let tracks = HlsTracks::of_query(&request.params);
     let media = request.open_media().await?;
-    let mut offered = request.library().offered(&media)?;
+    let mut offered = request.library().offered_to_apps(&media)?;
     if !tracks.has_subtitles {
         offered.subtitles.clear();
     }

@@ -2,21 +2,29 @@
 
 use std::convert::Infallible;
 
-use axum::{body::Body, http::header};
+use axum::{
+    body::Body,
+    http::{StatusCode, header},
+    response::IntoResponse,
+};
 use bytes::Bytes;
 use futures::stream;
 use serde::Serialize;
 use uuid::Uuid;
-use vs_core::hash::Hash;
+use vs_core::{error::Failure, hash::Hash};
 use vs_library::marks::MarkKind;
 use vsd_base::http::{
-    problem::{Reply, invalid},
+    problem::{Reply, invalid, not_found},
     response::typed,
 };
 
 use crate::{
     items::describe::Describer,
-    media::{choice::PlaybackOptions, file::File, source::MediaSource},
+    media::{
+        choice::{Available, PlaybackOptions},
+        file::File,
+        source::MediaSource,
+    },
     protocol::{
         ids::ItemId,
         values::{List, Ticks, reply},
@@ -32,8 +40,8 @@ const TEST_BLOCK_BYTES: usize = 64 << 10;
 #[serde(rename_all = "PascalCase")]
 struct PlaybackInfo {
     media_sources: Vec<MediaSource>,
-    /// Apps need one, but nothing is kept under it.
-    play_session_id: ItemId,
+    /// Begins with the item key, since JellyCon sends nothing else with a stream. Nothing is kept under it.
+    play_session_id: String,
     error_code: Option<&'static str>,
 }
 
@@ -59,19 +67,40 @@ pub(crate) async fn info(request: AppRequest) -> Reply {
     let source = if options.are_met_by(&file) {
         Some(describer.source(&shown, &file, &options, None))
     } else {
-        let media = request.open_media().await?;
-        let tracks = options.hls_tracks(&file, &request.library().offered(&media)?);
+        let tracks = options.hls_tracks(&file, &available_tracks(&request).await?);
         tracks.map(|tracks| describer.source(&shown, &file, &options, Some(tracks)))
     };
     if source.is_none() {
         let app = &request.client.app;
-        tracing::info!(%video, ?app, "an app decodes no track of a video; add a rendition with `vsctl track add`");
+        tracing::info!(%video, ?app, "an app decodes no track of a video, and no worker can encode one");
     }
 
     reply(&PlaybackInfo {
         error_code: source.is_none().then_some("NoCompatibleStream"),
         media_sources: Vec::from_iter(source),
-        play_session_id: ItemId(Uuid::new_v4()),
+        play_session_id: format!("{}{}", describer.media_key(&shown), ItemId(Uuid::new_v4())),
+    })
+}
+
+/// Sends an app that has built the URL of a playlist itself to the one that it would have been offered.
+pub(crate) async fn own_playlist(request: AppRequest) -> Reply {
+    let shown = request.video(request.item()?).await?;
+    let describer = Describer::for_list(&request)?;
+    let file = File::of(&shown.asset, &shown.video.file_name);
+    let options = PlaybackOptions::parse(&request.params, &file, &describer.languages)?;
+
+    let tracks = options
+        .hls_tracks(&file, &available_tracks(&request).await?)
+        .ok_or_else(|| not_found("track in these codecs"))?;
+    let url = format!("hls/{}/master.m3u8?{}", describer.media_key(&shown), tracks.to_query());
+    Ok((StatusCode::FOUND, [(header::LOCATION, url)]).into_response())
+}
+
+async fn available_tracks(request: &AppRequest) -> Result<Available, Failure> {
+    let media = request.open_media().await?;
+    Ok(Available {
+        usual: request.library().offered(&media)?,
+        all: request.library().offered_to_apps(&media)?,
     })
 }
 

@@ -55,6 +55,18 @@ pub(super) struct Session {
     supported_commands: [&'static str; 0],
     supports_media_control: bool,
     supports_remote_control: bool,
+    play_state: PlayState,
+}
+
+/// What a session plays is not kept, so each is described as idle.
+#[derive(Serialize)]
+#[serde(rename_all = "PascalCase")]
+struct PlayState {
+    can_seek: bool,
+    is_paused: bool,
+    is_muted: bool,
+    repeat_mode: &'static str,
+    playback_order: &'static str,
 }
 
 impl Session {
@@ -73,6 +85,13 @@ impl Session {
             device_id: app.client.device_id,
             device_name: app.client.device,
             has_custom_device_name: false,
+            play_state: PlayState {
+                can_seek: false,
+                is_paused: false,
+                is_muted: false,
+                repeat_mode: "RepeatNone",
+                playback_order: "Default",
+            },
             is_active: true,
             last_activity_date: Date(wall_ms().cast_signed()),
             last_playback_check_in: Date(0),

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use serde_json::json;
+use vs_core::media::language::LanguageTag;
 use vsd_base::http::{problem::Reply, response::typed};
 
 use crate::{
@@ -56,4 +57,45 @@ pub(crate) async fn ping(_: AppRequest) -> Reply {
 
 pub(crate) async fn branding(_: AppRequest) -> Reply {
     reply(&json!({ "SplashscreenEnabled": false }))
+}
+
+/// Jellyfin for Kodi asks whether it can fetch the subtitles in a file.
+pub(crate) async fn encoding_options(_: AppRequest) -> Reply {
+    reply(&json!({ "EnableSubtitleExtraction": true }))
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "PascalCase")]
+struct Culture {
+    name: String,
+    display_name: String,
+    #[serde(rename = "TwoLetterISOLanguageName")]
+    short_code: String,
+    #[serde(rename = "ThreeLetterISOLanguageName")]
+    long_code: &'static str,
+    #[serde(rename = "ThreeLetterISOLanguageNames")]
+    long_codes: [&'static str; 1],
+}
+
+/// The languages that an app offers in its settings: all that have a code of two letters.
+pub(crate) async fn cultures(_: AppRequest) -> Reply {
+    let mut cultures = Vec::new();
+    for short_code in
+        ('a'..='z').flat_map(|first| ('a'..='z').map(move |second| format!("{first}{second}")))
+    {
+        if let Some(tag) = LanguageTag::parse(&short_code).filter(|tag| tag.primary() == short_code)
+        {
+            let long_code = tag.three_letter_code();
+            cultures.push(Culture {
+                name: tag.name(),
+                display_name: tag.name(),
+                short_code,
+                long_code,
+                long_codes: [long_code],
+            });
+        }
+    }
+
+    cultures.sort_by(|a, b| a.name.cmp(&b.name));
+    reply(&cultures)
 }

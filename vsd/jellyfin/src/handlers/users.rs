@@ -6,7 +6,10 @@ use vs_library::watching::SUBTITLES_OFF;
 use vsd_base::http::problem::{Reply, not_found};
 
 use crate::{
-    protocol::{ids::ItemId, values::reply},
+    protocol::{
+        ids::ItemId,
+        values::{EmptyList, reply},
+    },
     request::AppRequest,
     server::{SERVER_NAME, server_id},
 };
@@ -46,7 +49,7 @@ struct Configuration {
     my_media_excludes: Vec<ItemId>,
 }
 
-/// What an app offers to its user. The Kotlin SDK demands all of these fields.
+/// What an app offers to its user. Jellyfin always sends these fields, and the Kotlin SDK demands most.
 #[derive(Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
 struct Policy {
@@ -79,6 +82,16 @@ struct Policy {
     authentication_provider_id: &'static str,
     password_reset_provider_id: &'static str,
     sync_play_access: &'static str,
+    enable_collection_management: bool,
+    enable_subtitle_management: bool,
+    enable_lyric_management: bool,
+    blocked_tags: EmptyList,
+    allowed_tags: EmptyList,
+    access_schedules: EmptyList,
+    block_unrated_items: EmptyList,
+    enabled_folders: EmptyList,
+    enabled_devices: EmptyList,
+    enabled_channels: EmptyList,
 }
 
 impl Policy {
@@ -142,4 +155,8 @@ pub(crate) async fn own(request: AppRequest) -> Reply {
         return Err(not_found("such user").into());
     }
     reply(&user)
+}
+
+pub(crate) async fn list(request: AppRequest) -> Reply {
+    reply(&[User::of(&request)?])
 }

@@ -1,16 +1,18 @@
 //! Describes videos, series, folders and playlists as items, with keys for one log-in.
 
+use std::collections::BTreeMap;
+
 use vs_core::{error::Failure, manifest::TrackKind, natural::without_case_and_accents};
 use vs_library::{
     about::About,
     folder::FolderPath,
-    naming::{Naming, VideoKind},
+    naming::{Naming, SERIES_TAG_PREFIX, VideoKind},
     watching::{Languages, is_begun},
 };
 use vs_wire::v1;
 use vsd_access::item_keys::{ItemKeys, Purpose};
 use vsd_core_catalog::videos::{FolderSummary, SeasonSummary, SeriesSummary};
-use vsd_core_state::access::caller::TokenHolder;
+use vsd_core_state::{access::caller::TokenHolder, meta::table::VideoRecord};
 use vsd_library::videos::selection::{VisibleEntry, VisibleVideo};
 
 use super::{
@@ -28,6 +30,7 @@ use crate::{
     },
     protocol::{
         ids::{ItemId, Named},
+        item_paths::{other_path, series_path, video_path},
         values::{Date, Ticks},
     },
     request::AppRequest,
@@ -37,6 +40,8 @@ use crate::{
 /// The shapes of the tiles in which apps show an item's main picture.
 const UPRIGHT: f64 = 2.0 / 3.0;
 const WIDE: f64 = 16.0 / 9.0;
+
+const HD_LINES: u32 = 720;
 
 /// Describes the items of one answer.
 pub(crate) struct Describer<'a> {
@@ -109,7 +114,9 @@ impl<'a> Describer<'a> {
         let playable = self.playable(shown);
         let etag = playable.media_sources.as_ref().map(|[source]| source.e_tag.clone());
         Item {
-            etag: etag.unwrap_or_default(),
+            etag: etag.unwrap_or_else(|| format!("{id}{:x}", video.revision)),
+            path: video_path(video, &naming),
+            provider_ids: provider_ids(video, ""),
             parent_id: Some(season.unwrap_or_else(|| self.folder_id(&video.folder()))),
             media_type: "Video",
             user_data: user_data_of(shown),
@@ -131,8 +138,12 @@ impl<'a> Describer<'a> {
         let id = self.id_of(Named::Series, &series.name);
         Item {
             parent_id: Some(View::Series.id()),
+            path: series_path(&series.name, cover.map(|cover| &cover.video)),
+            provider_ids: cover
+                .map(|cover| provider_ids(&cover.video, SERIES_TAG_PREFIX))
+                .unwrap_or_default(),
             user_data: user_data_of_episodes(id, series.episodes, series.watched),
-            date_created: cover.map(|cover| Date(cover.video.created_ms.cast_signed())),
+            date_created: Some(created(cover)),
             recursive_item_count: Some(series.episodes),
             details: self
                 .details(cover.and_then(|cover| cover.video.facts.about_series.as_deref())),
@@ -151,6 +162,12 @@ impl<'a> Describer<'a> {
         let id = place.series_id.season(season.number);
         Item {
             parent_id: Some(place.series_id),
+            path: format!(
+                "{}/Season {}",
+                series_path(series, cover.map(|cover| &cover.video)),
+                season.number
+            ),
+            date_created: Some(created(cover)),
             user_data: user_data_of_episodes(id, season.episodes, season.watched),
             pictures: self.pictures(id, cover, UPRIGHT),
             in_series: Some(place),
@@ -162,6 +179,7 @@ impl<'a> Describer<'a> {
         let id = self.folder_id(&folder.path);
         Item {
             parent_id: Some(self.folder_id(&folder.path.parent())),
+            date_created: Some(created(cover)),
             pictures: self.pictures(id, cover, WIDE),
             ..self.container(id, ItemType::Folder, folder.path.name(), folder.videos)
         }
@@ -172,6 +190,7 @@ impl<'a> Describer<'a> {
         let videos = usize::try_from(playlist.videos).unwrap_or(usize::MAX);
         Item {
             parent_id: Some(View::Playlists.id()),
+            date_created: Some(created(cover)),
             media_type: "Video",
             run_time_ticks: Some(Ticks::of_ms(playlist.duration_ms)),
             pictures: self.pictures(id, cover, WIDE),
@@ -184,13 +203,18 @@ impl<'a> Describer<'a> {
             View::Films => (ItemType::CollectionFolder, Some("movies")),
             View::Series => (ItemType::CollectionFolder, Some("tvshows")),
             View::Playlists => (ItemType::CollectionFolder, Some("playlists")),
+            // Roku flattens a `UserView`, and JellyCon takes a view without a type for films and series.
+            View::Folders if self.request.client.is_roku() => (ItemType::CollectionFolder, None),
+            View::Folders if self.request.client.is_jellycon() => {
+                (ItemType::CollectionFolder, Some("homevideos"))
+            }
             // Android TV hides the type `folders`, and Swiftfin flattens a `CollectionFolder`.
             View::Folders => (ItemType::UserView, None),
         };
         Item {
             collection_type,
             is_folder: true,
-            display_preferences_id: Some(view.id()),
+            date_created: Some(created(cover)),
             pictures: self.pictures(view.id(), cover, WIDE),
             ..self.plain(view.id(), r#type, view.name())
         }
@@ -212,11 +236,17 @@ impl<'a> Describer<'a> {
         options: &PlaybackOptions,
         hls: Option<HlsTracks>,
     ) -> MediaSource {
-        let key = self.keys.make(self.login.token.hash, shown.video.id.0, Purpose::Media);
+        let key = self.media_key(shown);
 
         // Findroid plays a whole URL as it is given, while Android TV would drop such a source.
         let base_url = self.request.client.is_findroid().then(|| self.request.base_url());
-        Offer { shown, file, options, hls, key, base_url }.to_source()
+        // Beside HLS, JellyCon would fetch external subtitles without a key.
+        let hides_external = hls.is_some() && self.request.client.is_jellycon();
+        Offer { shown, file, options, hls, key, base_url, hides_external }.to_source()
+    }
+
+    pub(crate) fn media_key(&self, shown: &VisibleVideo) -> String {
+        self.keys.make(self.login.token.hash, shown.video.id.0, Purpose::Media)
     }
 
     /// What every item has.
@@ -227,6 +257,9 @@ impl<'a> Describer<'a> {
             r#type,
             name: name.to_owned(),
             sort_name: without_case_and_accents(name),
+            path: other_path(id, name),
+            etag: id.to_string(),
+            display_preferences_id: Some(id),
             media_type: "Unknown",
             location_type: "FileSystem",
             play_access: "Full",
@@ -238,7 +271,7 @@ impl<'a> Describer<'a> {
     fn container(&self, id: ItemId, r#type: ItemType, name: &str, children: usize) -> Item {
         Item {
             is_folder: true,
-            display_preferences_id: Some(id),
+            etag: format!("{id}{children:x}"),
             child_count: Some(children),
             recursive_item_count: Some(children),
             ..self.plain(id, r#type, name)
@@ -257,7 +290,13 @@ impl<'a> Describer<'a> {
             start_position_ticks: Ticks::of_ms(chapter.start_us / 1_000),
             image_date_modified: Date(0),
         });
+        let (width, height) =
+            file.video().map_or((0, 0), |video| (video.format.width, video.format.height));
         Playable {
+            video_type: "VideoFile",
+            width,
+            height,
+            is_hd: width.min(height) >= HD_LINES,
             can_download: file.bytes.is_some(),
             container: file.container[0].to_owned(),
             has_subtitles: file.streams.iter().any(|stream| stream.kind == StreamKind::Subtitle),
@@ -312,6 +351,10 @@ impl<'a> Describer<'a> {
             series_name: series.to_owned(),
             series_primary_image_tag: tag.clone(),
             series_thumb_image_tag: tag.clone(),
+            parent_thumb_item_id: series_id,
+            parent_thumb_image_tag: tag.clone(),
+            parent_primary_image_item_id: series_id,
+            parent_primary_image_tag: tag.clone(),
             parent_backdrop_item_id: series_id,
             parent_backdrop_image_tags: Vec::from_iter(tag),
             ..InSeries::default()
@@ -377,6 +420,7 @@ fn user_data_of(VisibleVideo { video, asset, progress, is_favourite }: &VisibleV
 fn user_data_of_episodes(id: ItemId, episodes: usize, watched: usize) -> UserData {
     UserData {
         played: watched == episodes,
+        played_percentage: (episodes > 0).then(|| (watched * 100).div_ceil(episodes) as u64),
         unplayed_item_count: Some(episodes - watched),
         ..unplayed(id)
     }
@@ -390,4 +434,18 @@ fn item_name(naming: &Naming) -> &str {
 
 fn season_name(number: u32) -> String {
     if number == 0 { "Specials".to_owned() } else { format!("Season {number}") }
+}
+
+fn created(cover: Option<&VisibleVideo>) -> Date {
+    Date(cover.map_or(0, |cover| cover.video.created_ms.cast_signed()))
+}
+
+fn provider_ids(video: &VideoRecord, tag_prefix: &str) -> BTreeMap<&'static str, String> {
+    let ids = ["Imdb", "Tmdb", "Tvdb"].into_iter().filter_map(|provider| {
+        Some((
+            provider,
+            video.tags.get(&format!("{tag_prefix}{}", provider.to_lowercase()))?.clone(),
+        ))
+    });
+    ids.collect()
 }

@@ -1,12 +1,14 @@
 //! An item as apps read it. Jellyfin has one shape for all kinds, with the fields of other kinds left out.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
 use crate::{
     media::source::{MediaSource, MediaStream},
     protocol::{
         ids::ItemId,
-        values::{Date, Ticks},
+        values::{Date, EmptyList, EmptyMap, Ticks},
     },
 };
 
@@ -37,6 +39,9 @@ pub(crate) struct Item {
     pub(crate) r#type: ItemType,
     pub(crate) name: String,
     pub(crate) sort_name: String,
+    pub(crate) path: String,
+    /// Such as `Imdb`, with the id of the item there.
+    pub(crate) provider_ids: BTreeMap<&'static str, String>,
     pub(crate) parent_id: Option<ItemId>,
     pub(crate) is_folder: bool,
     pub(crate) media_type: &'static str,
@@ -46,8 +51,7 @@ pub(crate) struct Item {
     pub(crate) date_created: Option<Date>,
     pub(crate) run_time_ticks: Option<Ticks>,
     /// The entity tag of the item's media source, since older releases of Swiftfin send this as the
-    /// `tag` of the stream. Empty without a source, since some clients fail if the field is
-    /// missing.
+    /// `tag` of the stream. Without a source, it only changes when the item does.
     pub(crate) etag: String,
 
     pub(crate) collection_type: Option<&'static str>,
@@ -66,6 +70,27 @@ pub(crate) struct Item {
     pub(crate) in_series: Option<InSeries>,
     #[serde(flatten)]
     pub(crate) playable: Option<Playable>,
+    #[serde(flatten)]
+    pub(crate) unused: Unused,
+}
+
+/// What Jellyfin always sends and V-Stack does not have. Some apps fail if a field is missing.
+#[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "PascalCase")]
+pub(crate) struct Unused {
+    image_blur_hashes: EmptyMap,
+    trickplay: EmptyMap,
+    tags: EmptyList,
+    taglines: EmptyList,
+    studios: EmptyList,
+    external_urls: EmptyList,
+    remote_trailers: EmptyList,
+    production_locations: EmptyList,
+    air_days: EmptyList,
+    locked_fields: EmptyList,
+    lock_data: bool,
+    can_delete: bool,
+    local_trailer_count: usize,
 }
 
 /// What the caller has done with an item.
@@ -143,6 +168,10 @@ pub(crate) struct InSeries {
     pub(crate) series_thumb_image_tag: Option<String>,
     pub(crate) parent_backdrop_item_id: ItemId,
     pub(crate) parent_backdrop_image_tags: Vec<String>,
+    pub(crate) parent_thumb_item_id: ItemId,
+    pub(crate) parent_thumb_image_tag: Option<String>,
+    pub(crate) parent_primary_image_item_id: ItemId,
+    pub(crate) parent_primary_image_tag: Option<String>,
 }
 
 /// What only a video has. Lists have its source only if the app asks for that.
@@ -151,6 +180,11 @@ pub(crate) struct InSeries {
 pub(crate) struct Playable {
     pub(crate) can_download: bool,
     pub(crate) container: String,
+    pub(crate) video_type: &'static str,
+    pub(crate) width: u32,
+    pub(crate) height: u32,
+    #[serde(rename = "IsHD")]
+    pub(crate) is_hd: bool,
     pub(crate) has_subtitles: bool,
     pub(crate) chapters: Vec<Chapter>,
     pub(crate) media_sources: Option<[MediaSource; 1]>,

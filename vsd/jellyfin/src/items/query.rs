@@ -19,6 +19,9 @@ use crate::{
 
 /// The most items of one answer. Its total tells an app that there are more.
 pub(crate) const PAGE_ITEMS_MAX: usize = 1_000;
+
+/// Programs that match a library with that of another server ask for all of it at once, and never for a second page.
+const MATCHED_ITEMS_MAX: usize = 10_000;
 /// Findroid searches with each letter that is typed, and names no limit.
 const MATCHES_DEFAULT: usize = 100;
 /// The most genres of one filter, each of which is compared with those of all films.
@@ -34,7 +37,16 @@ const UNMET_FILTERS: [&str; 5] = ["studioIds", "studios", "tags", "artistIds", "
 pub(crate) fn wanted_range(params: &Params) -> Result<Range<usize>, Failure> {
     let start: usize = params.parsed("startIndex")?.unwrap_or(0);
     let usual = if params.text("searchTerm").is_some() { MATCHES_DEFAULT } else { PAGE_ITEMS_MAX };
-    let limit = params.parsed("limit")?.unwrap_or(usual).min(PAGE_ITEMS_MAX);
+    let limit = match params.parsed::<usize>("limit")? {
+        Some(limit) => limit.min(PAGE_ITEMS_MAX),
+        None if params.lists("fields", "ProviderIds")
+            && !params.lists("fields", "MediaSources")
+            && usual == PAGE_ITEMS_MAX =>
+        {
+            MATCHED_ITEMS_MAX
+        }
+        None => usual,
+    };
     Ok(start..start.saturating_add(limit))
 }
 

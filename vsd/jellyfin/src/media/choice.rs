@@ -35,6 +35,15 @@ pub(crate) struct HlsTracks {
     pub(crate) has_subtitles: bool,
 }
 
+/// The tracks that HLS can have.
+#[derive(Debug)]
+pub(crate) struct Available {
+    /// What browsers are offered too. It comes first, since it is made in any case.
+    pub(crate) usual: Presentation,
+    /// That, and what would be encoded only for an app.
+    pub(crate) all: Presentation,
+}
+
 impl PlaybackOptions {
     /// Returns the default options, for an app that has sent none yet.
     pub(crate) fn usual(file: &File<'_>, languages: &Languages) -> Self {
@@ -68,7 +77,8 @@ impl PlaybackOptions {
             None => file.preferred_subtitles(languages, audio),
         };
 
-        let profile: DeviceProfile = params.object("DeviceProfile")?.unwrap_or_default();
+        let profile: DeviceProfile =
+            params.object("DeviceProfile")?.unwrap_or_else(|| DeviceProfile::of_query(params));
         let bps_max = params.parsed("MaxStreamingBitrate")?.or(profile.bps_max());
         let allows = |name| params.flag(name) != Some(false);
         Ok(Self {
@@ -93,12 +103,12 @@ impl PlaybackOptions {
             && self.profile.plays_file(&file.container, video, audio)
     }
 
-    /// `None` if the device decodes none of the video tracks.
-    pub(crate) fn hls_tracks(&self, file: &File<'_>, offered: &Presentation) -> Option<HlsTracks> {
-        let audio = self.hls_audio(file, offered);
+    /// `None` if the device decodes no video track, and none can be encoded.
+    pub(crate) fn hls_tracks(&self, file: &File<'_>, available: &Available) -> Option<HlsTracks> {
+        let audio = self.hls_audio(file, &available.all);
         let bps_left = self.bps_max.saturating_sub(audio.map_or(0, Stream::mean_bps));
-        let video = match offered.picture() {
-            Some(source) => self.hls_video(source, offered, bps_left)?,
+        let video = match available.all.picture() {
+            Some(source) => self.hls_video(source, available, bps_left)?,
             None => Vec::new(),
         };
 
@@ -114,7 +124,7 @@ impl PlaybackOptions {
     fn hls_video<'a>(
         &self,
         source: &'a Stream,
-        offered: &'a Presentation,
+        available: &'a Available,
         bps_max: u64,
     ) -> Option<Vec<&'a Stream>> {
         let is_wanted = |stream: &Stream| self.profile.wants_video_in_hls(&Format::in_hls(stream));
@@ -125,17 +135,30 @@ impl PlaybackOptions {
             return Some(vec![source]);
         }
 
-        let mut renditions = offered.video(Audience::Browsers);
-        renditions.retain(|stream| stream.rendition().is_some() && is_wanted(stream));
-        let fitting: Vec<_> = renditions.iter().copied().filter(|stream| fits(stream)).collect();
-        if !fitting.is_empty() {
-            return Some(fitting);
+        let mut usual = available.usual.video(Audience::Browsers);
+        usual.retain(|stream| stream.rendition().is_some() && is_wanted(stream) && fits(stream));
+        if !usual.is_empty() {
+            return Some(usual);
+        }
+        if self.allows_video_copy && self.profile.decodes(&Format::in_hls(source)) && fits(source) {
+            return Some(vec![source]);
         }
 
-        // Too high a bit rate is better than no video.
-        let is_decoded = is_wanted(source) || self.profile.decodes(&Format::in_hls(source));
-        let playable = renditions.into_iter().chain(is_decoded.then_some(source));
-        Some(vec![playable.min_by_key(|stream| stream.mean_bps())?])
+        // One size stands alone, so that only one is encoded.
+        let renditions = available.all.video_renditions();
+        if let Some(best) = renditions.iter().find(|stream| is_wanted(stream) && fits(stream)) {
+            return Some(vec![best]);
+        }
+
+        // Too high a bit rate is better than no video, and nearly every device plays the smallest H.264.
+        let playable = renditions.iter().copied().chain([source]).filter(|stream| {
+            let at_any_rate = Format { bps: 1, ..Format::in_hls(stream) };
+            self.profile.wants_video_in_hls(&at_any_rate) || self.profile.decodes(&at_any_rate)
+        });
+        let lightest = playable.min_by_key(|stream| stream.mean_bps());
+        Some(vec![
+            lightest.or_else(|| renditions.into_iter().min_by_key(|stream| stream.mean_bps()))?,
+        ])
     }
 
     /// The chosen audio as it is, or else as AAC if there is such a rendition.

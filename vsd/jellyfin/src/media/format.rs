@@ -28,7 +28,7 @@ pub(crate) struct Format {
     pub(crate) bps: u32,
 }
 
-/// The profile and the level of a video codec, as ffprobe names them.
+/// The profile and the level of a codec, as ffprobe names them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Coding {
     pub(crate) profile: &'static str,
@@ -107,10 +107,36 @@ impl Format {
             bps: mean_bps(track.bytes, track.duration_us / 1_000),
         }
     }
+
+    /// Such as `16:9`.
+    pub(crate) fn aspect_ratio(&self) -> Option<String> {
+        let divisor = (1..=self.width.min(self.height).min(u16::MAX.into()))
+            .rfind(|n| self.width.is_multiple_of(*n) && self.height.is_multiple_of(*n))?;
+        Some(format!("{}:{}", self.width / divisor, self.height / divisor))
+    }
+
+    pub(crate) fn channel_layout(&self) -> Option<&'static str> {
+        match self.channels {
+            1 => Some("mono"),
+            2 => Some("stereo"),
+            6 => Some("5.1"),
+            8 => Some("7.1"),
+            _ => None,
+        }
+    }
+
+    /// The profiles that have one bit depth all have chroma 4:2:0.
+    pub(crate) fn pixel_format(&self) -> Option<&'static str> {
+        match self.coding?.bit_depth {
+            8 => Some("yuv420p"),
+            10 => Some("yuv420p10le"),
+            _ => None,
+        }
+    }
 }
 
 impl Coding {
-    /// Reads the name that a playlist has for a video codec (RFC 6381), such as `avc1.640028`.
+    /// Reads the name that a playlist has for a codec (RFC 6381), such as `avc1.640028`.
     pub(super) fn parse(name: &str) -> Option<Self> {
         let number = |text: &str| text.trim_matches(char::is_alphabetic).parse().ok();
 
@@ -122,6 +148,10 @@ impl Coding {
             ["hvc1", "1", _, level, ..] => (("Main", 8), number(level)?),
             ["hvc1", "2", _, level, ..] => (("Main 10", 10), number(level)?),
             ["hvc1", "4", _, level, ..] => (("Rext", 0), number(level)?),
+            ["mp4a", "40", "1"] => (("Main", 0), 0),
+            ["mp4a", "40", "2"] => (("LC", 0), 0),
+            ["mp4a", "40", "5"] => (("HE-AAC", 0), 0),
+            ["mp4a", "40", "29"] => (("HE-AACv2", 0), 0),
             ["dvh1", ..] => (("Main 10", 10), 0),
             ["av01", "0", level, bits] => (("Main", number(bits)?), number(level)?),
             ["vp09", "00", level, bits] => (("Profile 0", number(bits)?), number(level)?),

@@ -4,6 +4,7 @@
 use serde::Deserialize;
 
 use super::format::Format;
+use crate::protocol::params::Params;
 
 /// The names for our HLS in the conditions of a profile.
 const HLS_CONTAINER: &[&str] = &["hls", "mp4"];
@@ -89,6 +90,41 @@ impl Names {
 }
 
 impl DeviceProfile {
+    /// Reads the codecs and the limits in the URL of a playlist that an app has built itself.
+    pub(crate) fn of_query(params: &Params) -> Self {
+        let Some(video) = params.text("VideoCodec") else { return Self::default() };
+        let conversion = Playable {
+            r#type: "Video".to_owned(),
+            container: Names::default(),
+            video: Names(video.to_owned()),
+            audio: Names(params.text("AudioCodec").unwrap_or_default().to_owned()),
+            channels_max: params.text("TranscodingMaxAudioChannels").unwrap_or_default().to_owned(),
+        };
+
+        let mut limits = CodecLimits { r#type: "Video".to_owned(), ..CodecLimits::default() };
+        for (name, property) in [
+            ("VideoBitrate", "VideoBitrate"),
+            ("MaxWidth", "Width"),
+            ("MaxHeight", "Height"),
+            ("MaxVideoBitDepth", "VideoBitDepth"),
+        ] {
+            limits.conditions.extend(params.text(name).map(|value| Condition {
+                property: property.to_owned(),
+                comparison: "LessThanEqual".to_owned(),
+                value: value.to_owned(),
+                is_required: String::new(),
+            }));
+        }
+
+        // Such an app has no key with which it could fetch subtitles as files.
+        let subtitles = vec![SubtitleFormat { format: "vtt".to_owned(), method: "Hls".to_owned() }];
+        Self { conversions: vec![conversion], limits: vec![limits], subtitles, ..Self::default() }
+    }
+
+    pub(crate) fn embeds_subtitles(&self) -> bool {
+        self.subtitles.iter().any(|format| format.method.eq_ignore_ascii_case("Embed"))
+    }
+
     pub(crate) fn bps_max(&self) -> Option<u64> {
         self.bps_max.parse().ok()
     }
@@ -180,6 +216,7 @@ fn property_of(format: &Format, property: &str) -> Option<String> {
     match property.to_ascii_lowercase().as_str() {
         // Android TV refuses a codec by demanding the profile `none`, so there always has to be one.
         "videoprofile" => Some(format.coding.map_or("unknown", |coding| coding.profile).to_owned()),
+        "audioprofile" => Some(format.coding?.profile.to_owned()),
         "videolevel" => known(format.coding?.level),
         "videobitdepth" => known(format.coding?.bit_depth),
         "videorangetype" => Some(format.range.name().to_owned()),

@@ -10,7 +10,11 @@ use super::{
     format::Range,
     profile::codec_names,
 };
-use crate::protocol::{ids::ItemId, values::Ticks};
+use crate::protocol::{
+    ids::ItemId,
+    item_paths::{other_path, video_path},
+    values::{EmptyList, EmptyMap, Ticks},
+};
 
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "PascalCase")]
@@ -51,6 +55,12 @@ pub(crate) struct MediaSource {
     requires_closing: bool,
     requires_looping: bool,
     supports_probing: bool,
+
+    // Jellyfin always sends these too.
+    use_most_compatible_transcoding_profile: bool,
+    media_attachments: EmptyList,
+    formats: EmptyList,
+    required_http_headers: EmptyMap,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -71,14 +81,22 @@ pub(crate) struct MediaStream {
     width: Option<u32>,
     height: Option<u32>,
     real_frame_rate: Option<f64>,
+    average_frame_rate: Option<f64>,
+    reference_frame_rate: Option<f64>,
+    aspect_ratio: Option<String>,
+    pixel_format: Option<&'static str>,
+    #[serde(rename = "IsAVC")]
+    is_avc: bool,
     profile: Option<&'static str>,
-    level: Option<u32>,
+    level: u32,
     bit_depth: Option<u32>,
-    video_range: Option<&'static str>,
-    video_range_type: Option<&'static str>,
+    video_range: &'static str,
+    video_range_type: &'static str,
     is_interlaced: bool,
 
     channels: Option<u32>,
+    channel_layout: Option<&'static str>,
+    audio_spatial_format: &'static str,
     sample_rate: Option<u32>,
 
     is_external: bool,
@@ -86,6 +104,9 @@ pub(crate) struct MediaStream {
     supports_external_stream: bool,
     delivery_method: Option<Delivery>,
     delivery_url: Option<String>,
+    is_external_url: bool,
+    /// For subtitles that are not in the file. Apps take the format from its ending.
+    path: Option<String>,
 }
 
 /// How an app gets subtitles.
@@ -111,13 +132,23 @@ pub(crate) struct Offer<'a> {
     pub(crate) key: String,
     /// The address of this port, for an app that needs the whole URL as the source's path.
     pub(crate) base_url: Option<String>,
+    /// Whether added subtitles are described like those in the file.
+    pub(crate) hides_external: bool,
 }
 
 impl Offer<'_> {
     pub(crate) fn to_source(&self) -> MediaSource {
-        let Self { shown: VisibleVideo { video, asset, .. }, file, options, hls, key, base_url } =
-            self;
+        let Self {
+            shown: VisibleVideo { video, asset, .. },
+            file,
+            options,
+            hls,
+            key,
+            base_url,
+            ..
+        } = self;
         let id = ItemId(video.id.0);
+        let naming = video.naming();
 
         // The key is in the path of a playlist, so that the relative URLs in that have it too.
         let hls_url = hls
@@ -129,7 +160,7 @@ impl Offer<'_> {
                 ("Http", format!("{base}/Videos/{id}/stream?static=true&tag={key}"))
             }
             // Apps show this path, and some would open it if it were a URL.
-            (None, _) => ("File", format!("/v-stack/{}", video.folder().join(&video.file_name))),
+            (None, _) => ("File", video_path(video, &naming)),
         };
 
         let subtitles =
@@ -138,7 +169,7 @@ impl Offer<'_> {
         MediaSource {
             id,
             e_tag: key.clone(),
-            name: video.naming().title,
+            name: naming.title,
             r#type: "Default",
             video_type: "VideoFile",
             protocol,
@@ -171,6 +202,7 @@ impl Offer<'_> {
     fn describe(&self, index: usize, stream: &FileStream<'_>) -> MediaStream {
         let format = &stream.format;
         let known = |number: u32| (number > 0).then_some(number);
+        let frame_rate = known(format.fps_milli).map(|milli| f64::from(milli) / 1_000.0);
         let range = (stream.kind == StreamKind::Video).then_some(format.range);
 
         let delivery = (stream.kind == StreamKind::Subtitle).then(|| self.delivery_of(index));
@@ -194,20 +226,30 @@ impl Offer<'_> {
             is_original: false,
             width: known(format.width),
             height: known(format.height),
-            real_frame_rate: known(format.fps_milli).map(|milli| f64::from(milli) / 1_000.0),
+            real_frame_rate: frame_rate,
+            average_frame_rate: frame_rate,
+            reference_frame_rate: frame_rate,
+            aspect_ratio: format.aspect_ratio(),
+            pixel_format: format.pixel_format(),
+            is_avc: format.codec == "h264",
             profile: format.coding.map(|coding| coding.profile),
-            level: format.coding.and_then(|coding| known(coding.level)),
+            level: format.coding.map_or(0, |coding| coding.level),
             bit_depth: format.coding.and_then(|coding| known(coding.bit_depth)),
-            video_range: range.map(|range| if range == Range::Sdr { "SDR" } else { "HDR" }),
-            video_range_type: range.map(Range::name),
+            video_range: range
+                .map_or("Unknown", |range| if range == Range::Sdr { "SDR" } else { "HDR" }),
+            video_range_type: range.map_or("Unknown", Range::name),
             is_interlaced: format.is_interlaced,
             channels: known(format.channels),
+            channel_layout: format.channel_layout(),
+            audio_spatial_format: "None",
             sample_rate: known(format.sample_rate),
-            is_external: stream.is_external,
+            is_external: stream.is_external && !self.hides_external,
             is_text_subtitle_stream: is_text,
             supports_external_stream: is_text,
             delivery_method: delivery,
             delivery_url,
+            is_external_url: false,
+            path: stream.is_external.then(|| self.subtitle_path(index, codec)),
         }
     }
 
@@ -231,7 +273,11 @@ impl Offer<'_> {
             |stream: &FileStream<'_>| profile.takes_subtitles(&stream.format.codec, "Embed");
 
         profile.plays_everything()
-            || self.file.streams[index..].iter().filter(is_in_file).any(|it| it.track.is_none())
+            || (profile.embeds_subtitles()
+                && self.file.streams[index..]
+                    .iter()
+                    .filter(is_in_file)
+                    .any(|it| it.track.is_none()))
             || self.file.streams.iter().filter(is_in_file).all(is_read)
     }
 
@@ -248,6 +294,12 @@ impl Offer<'_> {
                 self.key
             )),
         )
+    }
+
+    fn subtitle_path(&self, index: usize, codec: &str) -> String {
+        let language = self.file.streams[index].language.unwrap_or("und");
+        let extension = if codec == "webvtt" { "vtt" } else { "srt" };
+        other_path(ItemId(self.shown.video.id.0), &format!("{index}.{language}.{extension}"))
     }
 }
 

@@ -35,6 +35,14 @@ impl Client {
         self.app.starts_with("Findroid")
     }
 
+    pub(crate) fn is_jellycon(&self) -> bool {
+        self.app.contains("JellyCon")
+    }
+
+    pub(crate) fn is_roku(&self) -> bool {
+        self.app.contains("Roku")
+    }
+
     /// Returns a display name for the app and its device, such as `Findroid on Pixel 8`.
     pub(crate) fn label(&self) -> String {
         let app = if self.app.is_empty() { "A Jellyfin app" } else { &self.app };

@@ -2,6 +2,7 @@
 
 pub(crate) mod client;
 pub(crate) mod ids;
+pub(crate) mod item_paths;
 pub(crate) mod params;
 pub(crate) mod path;
 #[cfg(test)]

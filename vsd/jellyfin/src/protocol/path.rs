@@ -98,3 +98,13 @@ impl Variables {
 fn is_id(segment: &str) -> bool {
     segment.parse::<ItemId>().is_ok()
 }
+
+/// Returns the user whom the old spelling of a route names.
+pub(crate) fn user_in(path: &str) -> Option<ItemId> {
+    path.split('/')
+        .filter(|segment| !segment.is_empty())
+        .skip_while(|segment| !segment.eq_ignore_ascii_case("Users"))
+        .nth(1)?
+        .parse()
+        .ok()
+}

@@ -100,3 +100,10 @@ fn remove_nulls(value: &mut Value) {
         _ => {}
     }
 }
+
+/// A list that Jellyfin always sends, and for which V-Stack has nothing.
+pub(crate) type EmptyList = [(); 0];
+
+/// An object that Jellyfin always sends, and for which V-Stack has nothing.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+pub(crate) struct EmptyMap {}

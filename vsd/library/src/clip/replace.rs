@@ -20,7 +20,8 @@ use vsd_core_state::{
     meta::{
         Command, ContentReplacement, LibraryCommand, View,
         table::{
-            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord,
+            AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord, ViewerId,
+            receipts::{Receipt, Received},
             uploads::FILE_NAME_CHARS_MAX,
         },
     },
@@ -59,11 +60,32 @@ impl Clipper {
                 .video(clip)?
                 .ok_or(Rejection::from(Reason::NoVideo { video: clip }))?;
             let new = self.replacement(&state.view(), &video, &source, Some(uncut.plan.kept))?;
+            self.remember_uncut(&state.view(), &video, &uncut.asset).await?;
             self.commit(&call.repeatable(), new).await
         };
         replacing.await.map_err(|failure| {
             failure.because(format!("the clip is a private video of its own, {}", clip.short()))
         })
+    }
+
+    /// Lets a later upload recognise the uncut file, also once the trash has purged it.
+    async fn remember_uncut(
+        &self,
+        view: &View<'_>,
+        video: &VideoRecord,
+        asset: &AssetRecord,
+    ) -> Result<(), Failure> {
+        let Some((owner, sha256)) = view.owner(&video.access)?.zip(asset.sha256) else {
+            return Ok(());
+        };
+        if view.upgrade()?.supports(Feature::ListingRules) {
+            let receipts = vec![Receipt {
+                owner: ViewerId::of(&owner),
+                item: Received::File { sha256, video: video.id },
+            }];
+            self.uploader.meta().change_as_node(LibraryCommand::ReceiptsAdd { receipts }).await?;
+        }
+        Ok(())
     }
 
     /// Gives a video the content of one that the caller has uploaded for that.

@@ -56,6 +56,19 @@ impl library_server::Library for Adapter {
         reply(self.library.audiences(&call.caller, request).await)
     }
 
+    async fn list_related(
+        &self,
+        request: Request<v1::ListRelatedRequest>,
+    ) -> Reply<v1::RelatedVideos> {
+        let (call, request) = split(request)?;
+        reply(
+            self.library
+                .list_related(&call.caller, &request.videos)
+                .await
+                .map(|items| v1::RelatedVideos { items }),
+        )
+    }
+
     async fn find_files(
         &self,
         request: Request<v1::FindFilesRequest>,

@@ -90,12 +90,25 @@ impl meta_server::Meta for Adapter {
 
     async fn trash_video(&self, request: Request<v1::VideoRef>) -> Reply<v1::Video> {
         let (call, request) = split(request)?;
-        reply(self.library.change(&call, &request.video, Change::Trash, request.dry_run).await)
+        reply(
+            self.library
+                .change(&call, &request.video, Change::trash(request.with_related), request.dry_run)
+                .await,
+        )
     }
 
     async fn restore_video(&self, request: Request<v1::VideoRef>) -> Reply<v1::Video> {
         let (call, request) = split(request)?;
-        reply(self.library.change(&call, &request.video, Change::Restore, request.dry_run).await)
+        reply(
+            self.library
+                .change(
+                    &call,
+                    &request.video,
+                    Change::restore(request.with_related),
+                    request.dry_run,
+                )
+                .await,
+        )
     }
 
     async fn purge_video(&self, request: Request<v1::VideoRef>) -> Reply<v1::Video> {

@@ -25,14 +25,21 @@ use vsd_core_state::{
 };
 use vsd_meta::service::cluster_view::disk_usage;
 
-use super::sessions::Uploader;
+use super::{listing::rules_for, sessions::Uploader};
 use crate::saved_facts::facts_of;
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
 
 fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDuplicate, Failure> {
+    // Until an upgrade is finished, the trash is left alone only together with all else, and so not for a private upload.
+    let needs_leave = request.leave_trashed
+        && !request.private
+        && view.upgrade()?.supports(Feature::Library)
+        && !view.upgrade()?.supports(Feature::ListingRules);
+
     Ok(match request.on_duplicate() {
+        v1::OnDuplicate::Skip | v1::OnDuplicate::Show if needs_leave => OnDuplicate::Leave,
         v1::OnDuplicate::Skip => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
@@ -45,12 +52,14 @@ fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDupl
 /// Parses a client's request into the command that begins the upload.
 pub(super) fn begin_command(
     uploader: &Uploader,
+    caller: &Caller,
     request: v1::BeginRequest,
     access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
     let keeps_tus_metadata = state.view().upgrade()?.supports(Feature::UploadChanges);
     let described = amendment_of(&state.view(), &request)?;
+    let listing = rules_for(&state.view(), caller, &request)?;
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
@@ -94,6 +103,7 @@ pub(super) fn begin_command(
         keeps_unplayable: request.keep_unplayable
             && !request.drop_original
             && upgrade.supports(Feature::UnplayableFiles),
+        listing,
         upload: described.upload,
         video,
         access,

@@ -13,7 +13,7 @@ use vsd_core_media::upload::sidecar::sidecar_tracks;
 use vsd_core_state::meta::{Command, table::UploadRecord};
 
 use super::{
-    begin::upload_id, service::is_over, sessions::Uploader, sidecar::sidecar_from_wire,
+    begin::upload_id, listing, service::is_over, sessions::Uploader, sidecar::sidecar_from_wire,
     spool::blocking,
 };
 
@@ -73,6 +73,8 @@ impl Uploader {
         if let Some(proof) = self.prove_duplicate(&sha256, &record.options).await? {
             proof.wait().await?;
         }
+
+        listing::confine(self.meta(), &record, sha256).await?;
 
         // The sidecars are in the spool before the commit, since any later attempt needs them.
         let mut sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();

@@ -12,15 +12,20 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::{UploadId, VideoId},
     limit::APPEND_BYTES_MAX,
 };
 use vs_wire::{failure_from_status, v1};
 use vsd_base::{boxed, call::Call, opaque_debug};
-use vsd_core_state::{access::caller::Caller, meta::Command};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{Command, LibraryCommand},
+};
 
 use super::{
     begin::{access_of, amendment_of},
+    listing::rules_for,
     service::is_over,
     sessions::Uploader,
 };
@@ -145,6 +150,14 @@ impl UploadHandle<'_> {
     pub async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
         let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
         let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
+        let rules = rules_for(&self.uploader.meta().local().view(), &self.call.caller, &request)?;
+        if self.uploader.meta().local().view().upgrade()?.supports(Feature::ListingRules) {
+            self.uploader
+                .meta()
+                .change_as_node(LibraryCommand::ListingRulesSet { upload: self.id, rules })
+                .await?;
+        }
+
         let amend = Command::UploadAmend(Box::new(amendment));
         self.uploader.meta().change(&self.call.repeatable(), amend, false).await.map(drop)
     }

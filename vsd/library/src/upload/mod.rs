@@ -22,6 +22,7 @@ mod finish;
 pub mod handle;
 mod head_start;
 pub(crate) mod host;
+pub(crate) mod listing;
 mod running_proofs;
 mod service;
 pub mod sessions;

@@ -74,7 +74,7 @@ impl Uploader {
             }
         }
 
-        let mut begin = begin_command(self, request, access)?;
+        let mut begin = begin_command(self, &call.caller, request, access)?;
         let upload = begin.upload;
         check_programs(&self.options().media)?;
         if let Some(offered) = begin.offered_sha256.filter(|_| !begin.access.is_confined)

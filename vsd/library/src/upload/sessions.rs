@@ -57,6 +57,7 @@ use vsd_core_state::{
 use vsd_meta::Meta;
 
 use super::{
+    listing,
     running_proofs::DuplicateProofs,
     spool::{Spool, SpoolFile},
 };
@@ -486,6 +487,9 @@ fn fill_outcome(
     session.is_added = record.has_added_duplicate;
     if let Some(video) = view.video(record.video)? {
         session.title = video.naming().title;
+        session.is_trashed = video.trashed.is_some();
+        let notice = listing::notice(view, record, session, &video)?;
+        session.notices.extend(notice);
         session.is_of_another = session.deduplicated
             && record.access.is_confined
             && video.access.owner != record.access.owner;

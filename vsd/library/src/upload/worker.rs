@@ -1,9 +1,13 @@
 //! Finishes uploads in the background: those of this node, and those that another node has left.
 
-use std::{collections::hash_map::Entry, time::Instant};
+use std::{
+    collections::hash_map::Entry,
+    time::{Duration, Instant},
+};
 
 use vs_client::span::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
+use vs_library::naming::VideoKind;
 use vsd_base::boxed;
 use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_media::upload::{
@@ -18,7 +22,10 @@ use super::{
     sessions::{Uploader, UploaderOptions},
     spool::blocking,
 };
-use crate::copies::inherit_progress;
+use crate::{copies::inherit_progress, film_ages::update_film_ages};
+
+/// How often the ages of films are compared without a change that asks for it.
+const FILM_AGES_INTERVAL: Duration = Duration::from_secs(600);
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
@@ -43,6 +50,13 @@ impl Uploader {
                 }
             }
         });
+        uploader.inner.tasks.spawn(
+            uploader
+                .inner
+                .stop
+                .clone()
+                .run_until_cancelled_owned(check_film_ages(uploader.meta().clone())),
+        );
         Ok(uploader)
     }
 
@@ -105,8 +119,8 @@ impl Uploader {
                 Ok(UploadOutcome::Finished) => {
                     lock(&uploader.inner.processing_times).add(began.elapsed());
                     uploader.discard(upload);
-                    if let Err(failure) = uploader.inherit_progress(upload).await {
-                        tracing::debug!(%upload, %failure, "marks of copies were not taken over");
+                    if let Err(failure) = uploader.join_its_film(upload).await {
+                        tracing::debug!(%upload, %failure, "marks and ages of copies were not taken over");
                     }
                 }
                 Ok(UploadOutcome::Declined) => uploader.decline(upload),
@@ -117,12 +131,16 @@ impl Uploader {
         });
     }
 
-    /// The video of a finished upload may be a better copy of one that people have watched.
-    async fn inherit_progress(&self, upload: UploadId) -> Result<(), Failure> {
-        match read_record(self, upload).await? {
-            Some(record) => inherit_progress(self.meta(), record.video).await,
-            None => Ok(()),
+    /// The video of a finished upload may be a better copy of one that people have watched, or may share an age rating.
+    async fn join_its_film(&self, upload: UploadId) -> Result<(), Failure> {
+        let Some(record) = read_record(self, upload).await? else { return Ok(()) };
+        inherit_progress(self.meta(), record.video).await?;
+
+        let video = self.meta().local().view().video(record.video)?;
+        if video.is_some_and(|video| video.naming().kind != VideoKind::Clip) {
+            update_film_ages(self.meta()).await?;
         }
+        Ok(())
     }
 
     /// This node has no room for another node's upload: removes its files, so that others may try.
@@ -143,4 +161,13 @@ async fn read_record(
 
 fn warn_scan_failed(failure: &Failure) {
     tracing::warn!(%failure, "cannot look for unfinished uploads; will retry");
+}
+
+async fn check_film_ages(meta: Meta) {
+    loop {
+        if let Err(failure) = update_film_ages(&meta).await {
+            tracing::debug!(%failure, "the ages of films were not updated");
+        }
+        tokio::time::sleep(FILM_AGES_INTERVAL).await;
+    }
 }

@@ -25,7 +25,8 @@ use vsd_core_state::{
     meta::{
         View,
         table::{
-            AccountRecord, Placed, Principals, Scope, VideoAccess,
+            AccountRecord, Placed, Principals, Scope, VideoAccess, VideoRecord,
+            age_rating::AgeRating,
             verdict::{Admission, DenialReason, Verdict},
         },
     },
@@ -123,7 +124,7 @@ impl Library {
             let access = &VideoAccess { owner: caller.account(), viewers, is_confined: false };
             for typed in &request.new_in {
                 let folder = &audiences.rules.respell(&FolderPath::of_tag(typed));
-                tally.add(Placed { id: NO_VIDEO, folder, access, is_trashed: false });
+                tally.add(Placed::unrated(NO_VIDEO, folder, access));
             }
             Ok(tally.into_response())
         })
@@ -143,8 +144,8 @@ pub(super) const NO_VIDEO: VideoId = VideoId(uuid::Uuid::nil());
 /// Counts videos by their folder and by who sees them.
 struct Tally<'a> {
     audiences: &'a Audiences,
-    /// Videos with the same folder, owner and viewers are seen by the same accounts.
-    summaries: HashMap<(FolderPath, Option<AccountId>, Option<Principals>), String>,
+    /// Videos with the same folder, owner, viewers and rating are seen by the same accounts.
+    summaries: HashMap<(FolderPath, Option<AccountId>, Option<Principals>, AgeRating), String>,
     counts: BTreeMap<(FolderPath, String), u64>,
     accounts: BTreeSet<&'a str>,
     has_links: bool,
@@ -162,7 +163,12 @@ impl<'a> Tally<'a> {
     }
 
     fn add(&mut self, video: Placed<'_>) {
-        let key = (video.folder.clone(), video.access.owner, video.access.viewers.clone());
+        let key = (
+            video.folder.clone(),
+            video.access.owner,
+            video.access.viewers.clone(),
+            video.rating.get(),
+        );
         let of_accounts = self.summaries.entry(key).or_insert_with(|| {
             let audience = self.audiences.of(video);
             self.accounts.extend(audience.admitted().map(|account| account.name.as_str()));
@@ -204,6 +210,14 @@ fn summary(audience: &Audience<'_>) -> String {
         }
         _ => names_of(audience.admitted()),
     }
+}
+
+/// Says who sees a video, as in `admin and ana, and whoever has a link`.
+#[must_use]
+pub fn seen_by(audiences: &Audiences, video: &VideoRecord) -> String {
+    let folder = video.folder();
+    let placed = Placed::new(video, &folder);
+    with_links(&summary(&audiences.of(placed)), audiences.links_to(placed) > 0)
 }
 
 fn with_links(accounts: &str, has_links: bool) -> String {
@@ -267,6 +281,7 @@ fn cause_of(denial: DenialReason<'_>) -> &'static str {
         DenialReason::NotNamedByVideo => "video",
         DenialReason::NotNamedByFolder(_) => "folder",
         DenialReason::OutsideLimit => "limit",
+        DenialReason::AboveAge(_) => "age",
     }
 }
 
@@ -277,5 +292,9 @@ pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
         DenialReason::NotNamedByVideo => "is no viewer of the video".to_owned(),
         DenialReason::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
         DenialReason::OutsideLimit => "is limited to other folders".to_owned(),
+        DenialReason::AboveAge(Some(age)) => format!("has an age limit below {age}"),
+        DenialReason::AboveAge(None) => {
+            "has an age limit, and the video has no known age rating".to_owned()
+        }
     }
 }

@@ -21,6 +21,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         Command, LibraryCommand, View,
+        command::library::VideoChange,
         table::{Response, Scope, SettingName, VideoRecord, edit_basis::EditBasis},
     },
 };
@@ -30,13 +31,18 @@ use super::{
     folders::check_move,
     service::Library,
 };
+use crate::film_ages::update_film_ages;
 
 /// What is to be done with a video.
 #[derive(Clone, Debug)]
 pub enum Change {
     Edit(Box<Edit>),
     Trash,
+    /// Also trashes its copies, parts and extras.
+    TrashWithRelated,
     Restore,
+    /// Also restores those that were trashed with it.
+    RestoreWithRelated,
     Purge,
 }
 
@@ -67,8 +73,14 @@ impl Edit {
         }
     }
 
+    /// Whether the edit may change an age rating, or which film a video belongs to.
+    fn has_details(&self) -> bool {
+        self.title.is_some() || !self.facts.is_empty() || self.patch != VideoPatch::default()
+    }
+
     /// The folder that its tags move the video to, if they do.
-    fn new_folder(&self) -> Option<FolderPath> {
+    #[must_use]
+    pub fn new_folder(&self) -> Option<FolderPath> {
         let set = self.set_tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value));
         set.or_else(|| self.unset_tags.contains(FOLDER_TAG).then(FolderPath::default))
     }
@@ -191,12 +203,30 @@ impl Edit {
 }
 
 impl Change {
+    #[must_use]
+    pub fn trash(with_related: bool) -> Self {
+        if with_related { Self::TrashWithRelated } else { Self::Trash }
+    }
+
+    #[must_use]
+    pub fn restore(with_related: bool) -> Self {
+        if with_related { Self::RestoreWithRelated } else { Self::Restore }
+    }
+
+    fn for_relatives(&self) -> Option<VideoChange> {
+        match self {
+            Self::TrashWithRelated => Some(VideoChange::Trash),
+            Self::RestoreWithRelated => Some(VideoChange::Restore),
+            Self::Edit(_) | Self::Trash | Self::Restore | Self::Purge => None,
+        }
+    }
+
     fn into_command(self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
         let video = record.id;
         Ok(match self {
             Self::Edit(edit) => edit.into_command(view, record, None)?,
-            Self::Trash => Command::VideoTrash { video },
-            Self::Restore => Command::VideoRestore { video },
+            Self::Trash | Self::TrashWithRelated => Command::VideoTrash { video },
+            Self::Restore | Self::RestoreWithRelated => Command::VideoRestore { video },
             Self::Purge => Command::VideoPurge { video },
         })
     }
@@ -207,6 +237,22 @@ impl Library {
     /// before, and so is the video of a dry run.
     #[boxed]
     pub async fn change(
+        &self,
+        call: &Call,
+        name: &str,
+        change: Change,
+        dry_run: bool,
+    ) -> Result<v1::Video, Failure> {
+        let may_change_ages =
+            matches!(&change, Change::Edit(edit) if edit.has_details()) && !dry_run;
+        let changed = self.make_change(call, name, change, dry_run).await?;
+        if may_change_ages {
+            update_film_ages(&self.meta).await?;
+        }
+        Ok(changed)
+    }
+
+    async fn make_change(
         &self,
         call: &Call,
         name: &str,
@@ -238,7 +284,8 @@ impl Library {
             return Err(Failure::new(ErrorCode::Denied, what)
                 .hint("leave it in the trash, which empties itself, or ask an operator"));
         }
-        let is_removal = matches!(change, Change::Trash | Change::Purge);
+        let is_removal = matches!(change, Change::Trash | Change::TrashWithRelated | Change::Purge);
+        let for_relatives = change.for_relatives();
         let command = change.into_command(&state.view(), &record)?;
         let as_before = || self.describe_changed(&state.view(), &call.caller, &record);
         if dry_run {
@@ -249,7 +296,15 @@ impl Library {
             self.hand_progress_to_copies(&record).await?;
         }
 
-        let response = self.meta.propose_for(call, command).await?;
+        let response = match for_relatives {
+            Some(change) => {
+                let relatives = self.relatives(&call.caller, std::slice::from_ref(&record)).await?;
+                let ids = std::iter::once(record.id)
+                    .chain(relatives.iter().map(|relative| relative.video.id));
+                self.change_together(call, ids.map(|id| (id, change.clone())).collect()).await?
+            }
+            None => self.meta.propose_for(call, command).await?,
+        };
         let changed = self.changed_video(&call.caller, response).await?;
         Ok(changed.or(purged).unwrap_or_default())
     }

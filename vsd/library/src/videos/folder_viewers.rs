@@ -9,7 +9,11 @@ use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::find_viewers, system::wall_ms};
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
-    access::{caller::Caller, visibility::Visibility, widening::Widening},
+    access::{
+        caller::{Caller, TokenHolder},
+        visibility::Visibility,
+        widening::Widening,
+    },
     meta::{
         LibraryCommand, View,
         table::{AccountRecord, FolderRules, Grant, Placed, Principals},
@@ -135,22 +139,8 @@ fn effect_of(
         ));
     }
 
-    let mut channels = view.channels()?;
-    channels.retain(|channel| folder.contains(&channel.folder));
-    let has_covered = |playlist| {
-        covered.iter().any(|placed| view.playlist_has(playlist, placed.id).unwrap_or(true))
-    };
-    let is_link_into_it = |grant: &Grant| match grant {
-        Grant::PlaylistLink { playlist, .. } => has_covered(*playlist),
-        Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
-        Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
-        Grant::ChannelLink { channel, .. } => channels.iter().any(|it| it.id == *channel),
-        _ => false,
-    };
-    let mut links = view.tokens()?;
-    links.retain(|token| token.is_open_link(wall_ms()) && is_link_into_it(&token.grant));
-    if !links.is_empty() && viewers.is_some() {
-        warnings.push(format!("this does not end {} to it", counted(links.len(), "shared link")));
+    if viewers.is_some() {
+        warnings.extend(warnings_of_links(view, folder, &covered, &rules)?);
     }
 
     Ok(v1::SetFolderViewersResponse {
@@ -189,4 +179,46 @@ fn count_narrower(
         narrower += usize::from(is_narrower);
     }
     Ok(narrower)
+}
+
+/// Says which links lose videos under the new rules, and which still lead into the folder.
+fn warnings_of_links(
+    view: &View<'_>,
+    folder: &FolderPath,
+    covered: &[Placed<'_>],
+    rules: &FolderRules,
+) -> Result<Vec<String>, Failure> {
+    let rules_before = view.folder_rules()?;
+    let mut losing = 0_usize;
+    let mut open = 0_usize;
+    for token in view.tokens()?.into_iter().filter(|token| token.is_open_link(wall_ms())) {
+        let Some(account) = token.account.map(|id| view.account(id)).transpose()?.flatten() else {
+            continue;
+        };
+        let gets_later_videos = match &token.grant {
+            Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
+            Grant::ChannelLink { channel, .. } => {
+                view.channel(*channel)?.is_some_and(|channel| folder.contains(&channel.folder))
+            }
+            _ => false,
+        };
+
+        let link = TokenHolder { token, account };
+        let before = Visibility::of_link(view, &link, &rules_before)?;
+        let after = Visibility::of_link(view, &link, rules)?;
+        losing += usize::from(
+            covered.iter().any(|video| before.sees_placed(*video) && !after.sees_placed(*video)),
+        );
+        open +=
+            usize::from(gets_later_videos || covered.iter().any(|video| after.sees_placed(*video)));
+    }
+
+    let mut warnings = Vec::new();
+    if losing > 0 {
+        warnings.push(format!("this takes videos away from {}", counted(losing, "shared link")));
+    }
+    if open > 0 {
+        warnings.push(format!("this does not end {} to it", counted(open, "shared link")));
+    }
+    Ok(warnings)
 }

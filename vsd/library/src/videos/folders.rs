@@ -55,7 +55,10 @@ impl Library {
         let state = self.meta.read().await?;
         let folder = self.target_folder(caller, &request.folder).await?;
         let find = |name: &String| find_own_video(&state.view(), caller, name);
-        let records: Vec<_> = request.videos.iter().map(find).collect::<Result<_, _>>()?;
+        let mut records: Vec<_> = request.videos.iter().map(find).collect::<Result<_, _>>()?;
+        if request.with_related {
+            records.extend(self.moving_along(caller, &records, &folder).await?);
+        }
         if !request.may_widen {
             check_move(&state.view(), &records, &folder)?;
         }
@@ -221,7 +224,7 @@ fn plan_rename(
     // An upload may become a video before it is moved, so each step names both.
     for upload in catalog.open_upload_records(view)? {
         let folder = &folder_in(&upload.tags);
-        let before = Placed { id: upload.video, folder, access: &upload.access, is_trashed: false };
+        let before = Placed::unrated(upload.video, folder, &upload.access);
         let moved = rename.new_path(folder).filter(|_| rename.includes(upload.access.owner));
         plan.widening
             .compare(before, Placed { folder: moved.as_ref().unwrap_or(folder), ..before });
@@ -280,11 +283,11 @@ fn check_not_wider(view: &View<'_>, widening: Widening) -> Result<(), Failure> {
 
     let mut who = Vec::new();
     let accounts = view.accounts()?;
-    if gained.is_opened && accounts.iter().all(|account| account.only.is_none()) {
+    if gained.is_opened && accounts.iter().all(|account| !account.is_limited()) {
         who.push("every account".to_owned());
     } else {
         let is_named = |account: &&AccountRecord| {
-            gained.accounts.contains(&account.id) && (account.only.is_some() || !gained.is_opened)
+            gained.accounts.contains(&account.id) && (account.is_limited() || !gained.is_opened)
         };
         let named: Vec<_> = accounts.iter().filter(is_named).collect();
         who.extend(gained.is_opened.then(|| "every account without a limit".to_owned()));

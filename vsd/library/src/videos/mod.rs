@@ -32,6 +32,7 @@ pub mod playlists;
 pub(crate) mod positions;
 pub mod reader;
 pub mod redundancy;
+pub mod related;
 pub mod replicas;
 pub mod segments;
 pub mod selection;

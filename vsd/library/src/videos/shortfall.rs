@@ -33,7 +33,7 @@ pub fn shortfall_of_video(
     let folder = video.folder();
     let audience_in = |folder: &FolderPath, viewers: Option<&Principals>| {
         let access = &VideoAccess { viewers: viewers.cloned(), ..video.access.clone() };
-        audiences.of(Placed { id: video.id, folder, access, is_trashed: false })
+        audiences.of(Placed { access, is_trashed: false, ..Placed::new(video, folder) })
     };
 
     let after = audience_in(&folder, viewers);
@@ -71,7 +71,7 @@ pub(super) fn shortfall_of_folder(
     let mut audiences = Audiences::new(view, wall_ms())?;
     audiences.rules.set(folder, rule_owner, viewers.cloned(), 0);
     let access = &VideoAccess { owner: uploader, ..VideoAccess::default() };
-    let video = Placed { id: NO_VIDEO, folder, access, is_trashed: false };
+    let video = Placed::unrated(NO_VIDEO, folder, access);
 
     let Some(what) = describe(&blocked(&audiences.of(video), viewers)) else { return Ok(None) };
 
@@ -92,10 +92,10 @@ pub(super) fn shortfall_of_folder(
 }
 
 /// Returns the accounts that `viewers` includes but that cannot see the video. `None` includes
-/// every account, except those that an admin has limited to other folders.
+/// every account, except those that an admin has limited.
 fn blocked<'a>(audience: &Audience<'a>, viewers: Option<&Principals>) -> Vec<Blocked<'a>> {
     let is_meant = |(account, denial): &Blocked<'_>| match (viewers, denial) {
-        (None, DenialReason::OutsideLimit) => false,
+        (None, DenialReason::OutsideLimit | DenialReason::AboveAge(_)) => false,
         (None, _) => true,
         (Some(viewers), _) => account.named_in(viewers).is_some(),
     };

@@ -24,9 +24,12 @@ use vsd_core_media::{
     },
     packaging::presentation::{Presentation, Stream, rendition_version},
 };
-use vsd_core_state::meta::{
-    Command, PieceCommand, View,
-    table::{AssetRecord, Role, renditions::RenditionKey},
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        Command, PieceCommand, TableError, View,
+        table::{AssetRecord, Grant, Role, renditions::RenditionKey},
+    },
 };
 use vsd_meta::{Meta, service::cluster_view::ids_with_role};
 
@@ -47,16 +50,30 @@ const NOTICE_US: u64 = 45_000_000;
 impl Library {
     /// All that playlists list: the stored tracks, and the renditions that are made on request.
     pub fn offered(&self, media: &Media) -> Result<Presentation, Failure> {
+        self.with_offer(media, |offer, workers| offer.presentation(workers))
+    }
+
+    /// Like [`Self::offered`], with every size that a device may need.
+    pub fn offered_to_apps(&self, media: &Media) -> Result<Presentation, Failure> {
+        self.with_offer(media, |offer, workers| offer.presentation_for_apps(workers))
+    }
+
+    fn with_offer(
+        &self,
+        media: &Media,
+        present: fn(Offer<'_>, &[NodeId]) -> Result<Presentation, TableError>,
+    ) -> Result<Presentation, Failure> {
         let state = self.meta.local();
         let view = state.view();
         let asset = require_asset(&view, media.manifest().asset)?;
         let workers = if is_short_of_space(&*self.host)? { Vec::new() } else { self.workers() };
-        Ok(Offer { view, asset: &asset, stored: media.playable()? }.presentation(&workers)?)
+        Ok(present(Offer { view, asset: &asset, stored: media.playable()? }, &workers)?)
     }
 
     /// The rendition with this name and version, if it is one that is made on request.
     pub fn unfinished(
         &self,
+        caller: &Caller,
         media: &Media,
         name: &str,
         version: &str,
@@ -69,7 +86,10 @@ impl Library {
         }
 
         let offer = Offer { view, asset: &asset, stored: media.playable()? };
-        if !offer.includes(name)? {
+        let is_app = caller.holder().is_some_and(|holder| holder.token.grant == Grant::App);
+        let is_offered = offer.includes(name)?
+            || (is_app && offer.for_apps()?.iter().any(|other| other == name));
+        if !is_offered {
             return Ok(None);
         }
 

@@ -32,7 +32,10 @@ impl Catalog {
         copies.map(|copy| copy.id).collect()
     }
 
-    fn copies<'a>(&'a self, video: &'a VideoSummary) -> impl Iterator<Item = &'a VideoSummary> {
+    pub(super) fn copies<'a>(
+        &'a self,
+        video: &'a VideoSummary,
+    ) -> impl Iterator<Item = &'a VideoSummary> {
         let namesakes = video.work.into_iter().flat_map(|work| self.copy_index.sharing(work));
         let others = namesakes.take(COPIES_MAX).filter(|id| *id != video.id);
         others.filter_map(|id| self.video(id)).filter(|other| self.are_copies(video, other))

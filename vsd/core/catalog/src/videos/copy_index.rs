@@ -34,7 +34,7 @@ impl CopyIndex {
         self.shared.contains(&work).then(|| self.all_with(work)).into_iter().flatten()
     }
 
-    fn all_with(&self, work: WorkKey) -> impl Iterator<Item = VideoId> {
+    pub(super) fn all_with(&self, work: WorkKey) -> impl Iterator<Item = VideoId> {
         let all = (work, VideoId(Uuid::nil()))..=(work, VideoId(Uuid::max()));
         self.videos.range(all).map(|(_, video)| *video)
     }

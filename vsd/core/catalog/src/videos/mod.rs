@@ -14,6 +14,7 @@ pub mod listings;
 mod order;
 mod pager;
 mod ranked_search;
+pub mod related;
 mod searchable;
 pub mod selection;
 mod series;

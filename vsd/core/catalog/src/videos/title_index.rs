@@ -18,31 +18,37 @@ pub(super) struct TitleIndex {
     pub(super) films: ByName,
     /// By the name of what they belong to.
     pub(super) extras: ByName,
+    /// The films whose title differs from the name in their path, by that title.
+    pub(super) retitled: ByName,
 }
 
 impl TitleIndex {
     pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
-        if let Some((by_name, name)) = self.place_of(video) {
+        for (by_name, name) in self.places_of(video) {
             by_name.entry(name.clone()).or_default().insert(age);
         }
     }
 
     pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
-        if let Some((by_name, name)) = self.place_of(video)
-            && let Some(videos) = by_name.get_mut(name)
-            && videos.remove(&age)
-            && videos.is_empty()
-        {
-            by_name.remove(name);
+        for (by_name, name) in self.places_of(video) {
+            if let Some(videos) = by_name.get_mut(name)
+                && videos.remove(&age)
+                && videos.is_empty()
+            {
+                by_name.remove(name);
+            }
         }
     }
 
-    fn place_of<'a>(&mut self, video: &'a VideoSummary) -> Option<(&mut ByName, &'a NaturalKey)> {
+    fn places_of<'a>(&mut self, video: &'a VideoSummary) -> Vec<(&mut ByName, &'a NaturalKey)> {
         match &video.film {
-            Some(film) => Some((&mut self.films, &film.key)),
-            None if video.series().is_some() => Some((&mut self.series, &video.name_key)),
-            None if video.kind == VideoKind::Extra => Some((&mut self.extras, &video.name_key)),
-            None => None,
+            Some(film) if film.title_key != film.key => {
+                vec![(&mut self.films, &film.key), (&mut self.retitled, &film.title_key)]
+            }
+            Some(film) => vec![(&mut self.films, &film.key)],
+            None if video.series().is_some() => vec![(&mut self.series, &video.name_key)],
+            None if video.kind == VideoKind::Extra => vec![(&mut self.extras, &video.name_key)],
+            None => Vec::new(),
         }
     }
 }

@@ -15,7 +15,10 @@ use vs_library::{
     naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count, year_in},
 };
 use vsd_core_state::{
-    meta::table::{ClusterTime, Placed, VideoAccess, VideoRecord},
+    meta::table::{
+        ClusterTime, Placed, VideoAccess, VideoRecord,
+        age_rating::{AgeRating, LazyRating},
+    },
     recorded::VideoDates,
 };
 
@@ -42,6 +45,8 @@ pub struct VideoSummary {
     pub(super) dates: VideoDates,
     pub(super) local_date: DateCache,
     pub(super) kind: VideoKind,
+    pub(super) own_rating: AgeRating,
+    pub(super) film_age: Option<u8>,
     pub(super) film: Option<Box<Film>>,
     /// The details of the film, or of the series if the video is an episode.
     pub(super) details: Option<Box<Details>>,
@@ -198,6 +203,8 @@ impl VideoSummary {
             dates: VideoDates::of(record),
             local_date: DateCache::default(),
             kind: naming.kind,
+            own_rating: AgeRating::own(record, naming.kind),
+            film_age: record.film_age,
             film: Film::of(&naming).map(Box::new),
             details: Details::of(record, &naming).map(Box::new),
             is_live_photo: record.tags.contains_key(LIVE_PHOTO_TAG),
@@ -230,7 +237,8 @@ impl VideoSummary {
     #[must_use]
     pub fn placed(&self) -> Placed<'_> {
         let is_trashed = self.trashed_at.is_some();
-        Placed { id: self.id, folder: &self.folder, access: &self.access, is_trashed }
+        let rating = LazyRating::Known(self.own_rating.with_film_age(self.film_age));
+        Placed { id: self.id, folder: &self.folder, access: &self.access, is_trashed, rating }
     }
 
     pub(super) fn title_words(&self) -> &str {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use vs_core::media::{
-    picture::Picture,
+    picture::{Picture, is_turned},
     rendition::{LADDER, Rendition},
 };
 
@@ -31,8 +31,11 @@ pub(crate) fn source_of<'a>(
 
 /// The rendition that browsers get in place of a video track, if they cannot play that.
 pub(super) fn full_size_for(source: &Stream) -> Option<Rendition> {
-    let lines = lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0);
-    (!source.plays_in_browsers()).then_some(Rendition::H264 { lines })
+    (!source.plays_in_browsers()).then(|| full_size(source))
+}
+
+fn full_size(source: &Stream) -> Rendition {
+    Rendition::H264 { lines: lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0) }
 }
 
 /// The steps of the ladder that can help on a slow line. Players take the highest bit rate that they
@@ -44,6 +47,26 @@ pub(super) fn useful_steps(presentation: &Presentation) -> impl Iterator<Item = 
     });
     let lower = LADDER.into_iter().filter(move |(_, kbps)| *kbps < source_kbps);
     lower.map(|(lines, _)| Rendition::H264 { lines })
+}
+
+/// The renditions that an app can have made for a device that does not play a track: every size of H.264, and stereo AAC.
+pub(super) fn for_devices(presentation: &Presentation) -> Vec<String> {
+    let mut wanted = Vec::new();
+    if let Some(source) = presentation.picture() {
+        wanted.push(full_size(source));
+
+        // A finished rendition replaces a rotated source in browsers, so a small one would spoil it for them.
+        if !is_turned(&source.track.init) {
+            wanted.extend(LADDER.map(|(lines, _)| Rendition::H264 { lines }));
+        }
+    }
+
+    for Stream { track, .. } in presentation.audio(Audience::Source) {
+        if track.codec != "aac" || track.channels > 2 {
+            wanted.push(Rendition::Aac { source: track.name.clone() });
+        }
+    }
+    missing_renditions(presentation, wanted)
 }
 
 /// The names of the renditions that the video does not have yet: those of `wanted` that are not

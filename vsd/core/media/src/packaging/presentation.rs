@@ -226,9 +226,8 @@ impl Presentation {
     #[must_use]
     pub fn video(&self, audience: Audience) -> Vec<&Stream> {
         let Some(source) = self.picture() else { return Vec::new() };
-        let renditions =
-            self.of_kind(TrackKind::Video).filter(|stream| stream.rendition().is_some());
-        let mut offered: Vec<_> = renditions.filter(|_| audience != Audience::Source).collect();
+        let mut offered =
+            if audience == Audience::Source { Vec::new() } else { self.video_renditions() };
 
         // Renditions are upright, and a browser keeps the rotation that it has started with. So a
         // rotated source is not offered beside them.
@@ -240,14 +239,6 @@ impl Presentation {
             offered.clear();
         }
 
-        // Finished ones come first, then those that the workers keep up with, and the largest of each.
-        let missing_speed = |it: Unfinished| {
-            FAST_ENOUGH_PERCENT.saturating_sub(it.speed_percent.unwrap_or(u64::MAX))
-        };
-        offered.sort_by_key(|stream| {
-            (stream.unfinished.map(missing_speed), Reverse(stream.rendition()))
-        });
-
         if offered.is_empty()
             || (source.plays_in_browsers() && !is_turned)
             || (audience == Audience::All && source.plays_on_some_devices())
@@ -255,6 +246,21 @@ impl Presentation {
             offered.insert(0, source);
         }
         offered
+    }
+
+    /// Lists the renditions of the video: finished ones first, then those that the workers keep up with, and the largest of each.
+    #[must_use]
+    pub fn video_renditions(&self) -> Vec<&Stream> {
+        let mut renditions = Vec::from_iter(
+            self.of_kind(TrackKind::Video).filter(|stream| stream.rendition().is_some()),
+        );
+        let missing_speed = |it: Unfinished| {
+            FAST_ENOUGH_PERCENT.saturating_sub(it.speed_percent.unwrap_or(u64::MAX))
+        };
+        renditions.sort_by_key(|stream| {
+            (stream.unfinished.map(missing_speed), Reverse(stream.rendition()))
+        });
+        renditions
     }
 
     /// One stream for each audio track of the file, or two for [`Audience::All`]. The first one is the

@@ -208,6 +208,7 @@ mod tests {
             facts: Default::default(),
             has_added_duplicate: false,
             keeps_unplayable: false,
+            listing: Default::default(),
             tus_metadata: String::new(),
             repair: Default::default(),
             access: Default::default(),

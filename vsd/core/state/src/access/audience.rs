@@ -1,13 +1,17 @@
 //! The answer to "who can see this?", for every account and link.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
+use uuid::Uuid;
 use vs_core::id::{AccountId, VideoId};
 
 use super::{caller::TokenHolder, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{AccountRecord, FolderRules, Grant, Placed, verdict::Verdict},
+    table::{
+        AccountRecord, Directory, FolderRules, Grant, Placed, Principals,
+        verdict::{Admission, Verdict},
+    },
 };
 
 /// What decides who sees videos in one state. It is read once, and can then be asked about many
@@ -86,6 +90,59 @@ impl Audiences {
         own.count() + self.wider_links.iter().filter(|link| link.sees_placed(video)).count()
     }
 
+    /// Whether an account or a link to a folder reaches `video` but not `bound`, or a later account would. Only folders, owners
+    /// and viewers count.
+    #[must_use]
+    pub fn is_more_open(&self, video: Placed<'_>, bound: Placed<'_>) -> bool {
+        let [video, bound] = [video, bound].map(without_identity);
+        let [of_video, of_bound] = [video, bound].map(|placed| self.of(placed));
+
+        let mut verdicts = of_video.verdicts.iter().zip(&of_bound.verdicts);
+        (of_video.is_open && !of_bound.is_open)
+            || verdicts.any(|((_, own), (_, other))| {
+                own.is_ok_and(|why| why != Admission::Owner) && other.is_err()
+            })
+            || self
+                .wider_links
+                .iter()
+                .any(|link| link.sees_placed(video) && !link.sees_placed(bound))
+    }
+
+    /// Returns the viewers with which `video` is no more open than any of `bounds`, or than it is now. `None` if it needs none.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn confining_viewers(
+        &self,
+        view: &View<'_>,
+        video: Placed<'_>,
+        bounds: &[Placed<'_>],
+    ) -> Result<Option<Principals>, TableError> {
+        let Some(narrower) = bounds.iter().find(|bound| self.is_more_open(video, **bound)) else {
+            return Ok(None);
+        };
+
+        let mut kept_out = HashSet::new();
+        for placed in bounds.iter().chain([&video]) {
+            kept_out
+                .extend(self.of(without_identity(*placed)).kept_out().map(|account| account.id));
+        }
+
+        // Groups are kept where they can be, so that a new member gets both videos.
+        let wanted =
+            self.rules.viewers(view, &Directory::default(), narrower.folder, narrower.access)?;
+        let named = self.accounts.iter().filter(|account| {
+            wanted.as_ref().is_none_or(|viewers| account.named_in(viewers).is_some())
+        });
+        let (refused, allowed): (Vec<_>, Vec<_>) =
+            named.map(|account| account.id).partition(|id| kept_out.contains(id));
+        Ok(Some(
+            wanted
+                .filter(|_| refused.is_empty())
+                .unwrap_or_else(|| allowed.into_iter().map(Into::into).collect()),
+        ))
+    }
+
     /// `None` if it was removed.
     fn account(&self, id: Option<AccountId>) -> Option<&AccountRecord> {
         self.accounts.iter().find(|account| Some(account.id) == id)
@@ -102,4 +159,9 @@ impl<'a> Audience<'a> {
     pub fn kept_out(&self) -> impl Iterator<Item = &'a AccountRecord> {
         self.verdicts.iter().filter(|(_, verdict)| verdict.is_err()).map(|(account, _)| *account)
     }
+}
+
+/// Stands for any clip with the folder, the owner and the viewers of this video.
+fn without_identity(video: Placed<'_>) -> Placed<'_> {
+    Placed::unrated(VideoId(Uuid::nil()), video.folder, video.access)
 }

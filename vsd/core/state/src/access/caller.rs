@@ -107,6 +107,12 @@ impl Caller {
         self.holder().is_some_and(|holder| holder.token.grant.is_link())
     }
 
+    /// Whether the caller is a shared TV, which only watches.
+    #[must_use]
+    pub fn is_screen(&self) -> bool {
+        self.holder().is_some_and(|holder| matches!(holder.token.grant, Grant::Screen { .. }))
+    }
+
     #[must_use]
     pub fn account(&self) -> Option<AccountId> {
         self.holder().map(|holder| holder.account.id)
@@ -121,7 +127,7 @@ impl Caller {
             Self::Token(holder) => {
                 let is_granted = match &holder.token.grant {
                     Grant::Session => true,
-                    Grant::App => scope == Scope::Read,
+                    Grant::App | Grant::Screen { .. } => scope == Scope::Read,
                     Grant::Api { scopes } => scopes.iter().any(|own| own.includes(scope)),
                     Grant::Join { .. }
                     | Grant::Link { .. }
@@ -201,7 +207,9 @@ impl Caller {
         let name = &account.name;
         let role = account.role;
         let needed = scope.lowest_role();
-        if role < needed {
+        if self.is_screen() {
+            Err(denied("this TV is only for watching".to_owned()).hint("use a phone or a computer"))
+        } else if role < needed {
             Err(denied(format!("this needs the role {needed}, and {name} is {role}"))
                 .hint(format!("ask an admin for `vsctl user set {name} --role {needed}`")))
         } else {
@@ -259,7 +267,7 @@ impl Caller {
     pub fn may_make_playlists(&self) -> bool {
         let is_viewer =
             self.holder().is_some_and(|holder| holder.account.role == AccountRole::Viewer);
-        self.has(if is_viewer { Scope::Read } else { Scope::Upload })
+        !self.is_screen() && self.has(if is_viewer { Scope::Read } else { Scope::Upload })
     }
 
     /// A caller that sees the videos that this account sees. It is only for reading.

@@ -3,7 +3,11 @@
 use super::{caller::Caller, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{Placed, Scope, journal::About},
+    table::{
+        Placed, Scope,
+        age_rating::{AgeRating, LazyRating},
+        journal::About,
+    },
 };
 
 /// Whether the caller, who has this visibility, gets an event with this subject.
@@ -38,6 +42,7 @@ pub fn may_follow(
         folder: &then.folder,
         access: &then.access,
         is_trashed: now.is_none(),
+        rating: now.as_ref().map_or(LazyRating::Known(AgeRating::Unknown), LazyRating::Of),
     };
     Ok(visibility.sees_placed(placed_then) && now.is_none_or(|video| visibility.sees(&video)))
 }

@@ -39,6 +39,8 @@ pub struct Visibility {
     barriers: Barriers,
     /// For a link to a playlist: the videos that contributors have added, with what each of those may share.
     contributed: HashMap<VideoId, Option<Arc<Shareable>>>,
+    /// For a TV that hides private videos: the rules of all folders.
+    private_folders: Option<Barriers>,
 }
 
 #[derive(Clone, Debug)]
@@ -103,7 +105,8 @@ impl Visibility {
         let highest =
             if caller.has(Scope::Edit) { AccountRole::Editor } else { AccountRole::Uploader };
         account.role = account.role.min(highest);
-        Ok(Self::of_account(account, &rules))
+        let private_folders = token.hides_private.then(|| Barriers::new(rules.rules.iter()));
+        Ok(Self { private_folders, ..Self::of_account(account, &rules) })
     }
 
     fn of_account(account: AccountRecord, rules: &FolderRules) -> Self {
@@ -226,7 +229,12 @@ impl Visibility {
     }
 
     fn without_barriers(reach: Reach) -> Self {
-        Self { reach, barriers: Barriers::default(), contributed: HashMap::new() }
+        Self {
+            reach,
+            barriers: Barriers::default(),
+            contributed: HashMap::new(),
+            private_folders: None,
+        }
     }
 
     #[must_use]
@@ -258,12 +266,11 @@ impl Visibility {
             Reach::Everything => true,
             Reach::Account(account) => {
                 account.verdict(video, self.barriers.around(video.folder)).is_ok()
+                    && self.private_folders.as_ref().is_none_or(|rules| is_open(video, rules))
             }
             Reach::Link { .. } if let Some(shareable) = self.contributed.get(&video.id) => {
                 shareable.as_ref().is_some_and(|shareable| shareable.includes(video))
-                    && video.access.viewers.is_none()
-                    && !video.is_trashed
-                    && !self.barriers.around(video.folder).any(|rule| video.is_covered_by(rule))
+                    && is_open(video, &self.barriers)
             }
             Reach::Link { target, shareable } => {
                 target.includes(video)
@@ -294,6 +301,12 @@ impl Visibility {
     #[must_use]
     pub fn sees_playlist(&self, caller: &Caller, playlist: &PlaylistRecord) -> bool {
         match &self.reach {
+            _ if self.private_folders.is_some()
+                && playlist.viewers.is_some()
+                && !playlist.is_personal() =>
+            {
+                false
+            }
             _ if caller.viewer() == Some(playlist.owner) => true,
             _ if playlist.is_personal() => false,
             Reach::Nothing => false,
@@ -330,6 +343,13 @@ impl Visibility {
             Reach::Nothing | Reach::Link { .. } => false,
         }
     }
+}
+
+/// Whether a video is outside the trash, has no viewers, and is covered by none of these rules.
+fn is_open(video: Placed<'_>, rules: &Barriers) -> bool {
+    video.access.viewers.is_none()
+        && !video.is_trashed
+        && !rules.around(video.folder).any(|rule| video.is_covered_by(rule))
 }
 
 impl Shareable {

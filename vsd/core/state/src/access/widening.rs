@@ -8,7 +8,9 @@ use vs_library::folder::FolderPath;
 use super::{caller::TokenHolder, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{AccountRecord, FolderRename, FolderRules, Grant, Placed, Principals},
+    table::{
+        AccountRecord, FolderRename, FolderRules, Grant, Placed, Principals, age_rating::AgeRating,
+    },
 };
 
 /// Compares who sees videos before and after a change, and sums up who is new.
@@ -33,6 +35,7 @@ struct Move {
     to: FolderPath,
     owner: Option<AccountId>,
     viewers: Option<Principals>,
+    rating: AgeRating,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -138,6 +141,7 @@ impl Widening {
             to: after.folder.clone(),
             owner: before.access.owner,
             viewers: before.access.viewers.clone(),
+            rating: before.rating.get(),
         };
         let known = self.compared.get(&key).copied();
         let mut effect = known.unwrap_or_else(|| self.compare_accounts(before, after));

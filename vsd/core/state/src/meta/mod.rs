@@ -106,7 +106,7 @@ mod video_lookup;
 pub(crate) mod view;
 
 pub use crate::meta::command::access::{
-    AccessCommand, AccountChanges, ExternalProfile, MemberChanges, NewLimit,
+    AccessCommand, AccountChanges, ExternalProfile, MemberChanges, NewAgeLimit, NewLimit,
 };
 pub use crate::meta::command::channel::ChannelCommand;
 pub use crate::meta::command::events::EventsCommand;

@@ -214,6 +214,7 @@ pub fn begin(n: u8) -> UploadBegin {
         tus_metadata: String::new(),
         repairs: None,
         keeps_unplayable: false,
+        listing: Default::default(),
     }
 }
 

@@ -19,6 +19,8 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
  * @property {boolean} stored
  * @property {boolean} is_existing_video
  * @property {boolean} is_of_another
+ * @property {boolean} is_trashed
+ * @property {string} title
  * @property {string[]} warnings
  * @property {string[]} notices
  */
@@ -194,7 +196,7 @@ export class Transfer {
    * @param {string} id
    */
   async #findPlace(id) {
-    const answer = await this.#request(`/videos/${id}`, {}).catch(() => undefined);
+    const answer = await request(`/videos/${id}`, {}).catch(() => undefined);
     /** @type {{folder: string | null, audience: {summary: string} | null} | undefined} */
     const video = await answer?.json();
 
@@ -287,9 +289,13 @@ export class Transfer {
    * @param {ChosenVideo} video
    */
   async #addToKnownVideo(session, video) {
-    this.#remarks = ['it was in the library already'];
+    this.#remarks = [
+      session.is_of_another
+        ? 'it was in the library already, from somebody else'
+        : 'it was in the library already',
+    ];
     const { subtitles } = video;
-    if (subtitles.length === 0 || session.is_of_another) return;
+    if (subtitles.length === 0 || session.is_of_another || session.is_trashed) return;
 
     const options = { method: 'POST', body: formWith(subtitles) };
     await this.#request(`/videos/${session.video_id}/tracks`, options).catch((error) => {
@@ -298,10 +304,13 @@ export class Transfer {
   }
 
   /** @param {Session} session */
-  #showProcessing({ state, video_id: video, error, stored, warnings, notices }) {
+  #showProcessing(session) {
+    const { state, video_id: video, error, stored, warnings, notices } = session;
     if (video) need('a', HTMLAnchorElement, this.row).href = `/watch/${video}`;
 
-    if (ENDED_STATES.includes(state)) {
+    if (video && session.is_trashed) {
+      this.#offerRestore(video, session.title);
+    } else if (ENDED_STATES.includes(state)) {
       if (video) this.row.dataset.video = video;
       this.#remarks.push(...warnings, ...notices);
       this.#end(error ?? (video ? 'Ready' : 'Cancelled'), state === 'ready');
@@ -309,6 +318,34 @@ export class Transfer {
       const doing = stored ? 'Stored. Preparing the video…' : 'Storing the video. Keep your file…';
       this.#show(asSentence(error ?? doing), this.size);
     }
+  }
+
+  /**
+   * Ends the upload of a file that somebody has trashed or trimmed.
+   *
+   * @param {string} video
+   * @param {string} title
+   */
+  #offerRestore(video, title) {
+    this.#remarks = [];
+    this.#place = '';
+    this.#end(
+      `Not added: it is in the trash as “${title}”, and stays there. Keep your file if you still want it`,
+    );
+    this.row.dataset.outcome = 'trashed';
+
+    const button = need('.restore', HTMLButtonElement, this.row);
+    button.hidden = false;
+    button.addEventListener('click', async () => {
+      try {
+        await request(`/videos/${video}/restore`, { method: 'POST' });
+        button.hidden = true;
+        await this.#findPlace(video);
+        this.#end('Restored from the trash', true);
+      } catch (error) {
+        this.#show(error instanceof Refusal ? error.message : 'The library does not answer');
+      }
+    });
   }
 
   async #cancel() {

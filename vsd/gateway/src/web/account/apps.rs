@@ -1,29 +1,12 @@
 //! The page that tells how to connect one of Jellyfin's apps, and lists those that are logged in.
 
-use axum::{
-    extract::State,
-    response::{IntoResponse, Redirect},
-};
-use maud::{Markup, html};
-use schemars::JsonSchema;
-use serde::Deserialize;
-use vs_wire::{TokenKind, TokenStatus, v1};
+use axum::extract::State;
+use maud::html;
+use vs_wire::{TokenKind, TokenStatus};
 use vsd_base::{call::Call, http::problem::Reply};
 
-use crate::{
-    state::Shared,
-    web::parts::{
-        forms::{Fields, SMALL_FORM},
-        frame::Frame,
-        words::{DAY, date},
-    },
-};
-
-#[derive(Deserialize, JsonSchema)]
-pub(crate) struct EndedApp {
-    /// The id of the app's token.
-    id: String,
-}
+use super::devices::line_of;
+use crate::{state::Shared, web::parts::frame::Frame};
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let address = gateway.access.web_address.for_apps(call.host.as_ref().map(|used| used.host()));
@@ -63,32 +46,4 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         }
     };
     Ok(Frame::titled("Apps").narrow(&call, content))
-}
-
-fn line_of(app: &v1::TokenInfo) -> Markup {
-    html! {
-        li {
-            div {
-                strong dir="auto" { (app.label) }
-                p.muted {
-                    "As " (app.account)
-                    @if let Some(since) = date(app.created_at_ms, DAY) { " · since " (since) }
-                    @if let Some(until) = app.expires_at_ms.and_then(|at_ms| date(at_ms, DAY)) {
-                        " · until " (until)
-                    }
-                }
-            }
-            button name="id" value=(app.id) aria-label={ "Log out " (app.label) } { "Log out" }
-        }
-    }
-}
-
-pub(crate) async fn log_out(
-    State(gateway): Shared,
-    call: Call,
-    Fields(EndedApp { id }): Fields<EndedApp, SMALL_FORM>,
-) -> Reply {
-    let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: None };
-    gateway.access.revoke_token(&call, &request).await?;
-    Ok(Redirect::to("/apps").into_response())
 }

@@ -29,7 +29,7 @@ use vsd_base::{
 };
 use vsd_core_state::meta::table::Scope;
 
-use super::login::logged_in;
+use super::seats;
 use crate::{
     caching::NOT_STORED,
     state::{Gateway, Shared},
@@ -61,6 +61,20 @@ pub(crate) struct Approval {
     code: String,
     /// The account to log it in as. Only an admin names another than their own.
     account: String,
+    rights: Rights,
+    /// What a TV that only watches asks for before it switches to this account.
+    pin: String,
+}
+
+/// What the device may do. The page always sends it, so the default is for scripts.
+#[derive(Clone, Copy, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(rename = "DeviceRights")]
+enum Rights {
+    Watch,
+    WatchPrivate,
+    #[default]
+    All,
 }
 
 pub(crate) async fn begin(
@@ -98,7 +112,7 @@ pub(crate) async fn code_page(
     let content = match state {
         DeviceState::Approved(secret) => {
             let removal = [(header::SET_COOKIE, Cookie::Device.set("", 0, call.uses_tls))];
-            let sent_on = logged_in(&call, secret, &next);
+            let sent_on = seats::admit(&gateway, &call, &headers, secret, &next).await?;
             return Ok((NOT_STORED, AppendHeaders(removal), sent_on).into_response());
         }
         DeviceState::Waiting(code) => instructions(&gateway.access.link_base(&call).url, code),
@@ -155,6 +169,7 @@ pub(crate) async fn approval_page(
     };
 
     let code = Code::parse(&form.code)?;
+    let has_screens = gateway.access.has_shared_screens()?;
     let ago = span(Duration::from_millis(wall_ms().saturating_sub(asking.asked_at_ms)));
     let content = html! {
         .panel {
@@ -163,22 +178,16 @@ pub(crate) async fn approval_page(
         }
         form.fields method="post" action="/code" {
             input type="hidden" name="code" value=(form.code);
-            p {
-                "Go on only if you can see the code " b { (code) } " on your own screen. "
-                @if asking.is_app {
-                    "Whoever uses that app can then watch and download the account's videos."
-                } @else {
-                    "Whoever uses that device can then do all that the account can."
-                }
-            }
+            p { "Go on only if you can see the code " b { (code) } " on your own screen." }
             (account_field(&gateway, &call, &asking.account).await?)
+            (rights_fields(asking.is_app, has_screens))
             (buttons("Log it in", "/"))
         }
     };
     Ok(Frame::titled("Log this device in?").narrow(&call, content))
 }
 
-/// A TV is for the whole household, so an admin can give it an account that may do less.
+/// A TV is for the whole household, so an admin can add the others to it.
 async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Markup, Failure> {
     if !call.caller.has(Scope::Admin) {
         return Ok(html! { p { "It will be logged in as " b { (own) } "." } });
@@ -196,25 +205,54 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
                 }
             }
         }
-        p.muted { "For a TV that the whole household uses, choose an account that may do less." }
     })
+}
+
+fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
+    let all = if is_app {
+        "Watch and download all, also private videos"
+    } else {
+        "Do all that the account can"
+    };
+    html! {
+        fieldset {
+            legend { "Whoever uses that device can" }
+            @if has_screens {
+                label.row { input type="radio" name="rights" value="watch" checked; "Watch, but no private video or folder" }
+            }
+            @if has_screens && !is_app {
+                label.row { input type="radio" name="rights" value="watch_private"; "Watch, also what is private" }
+            }
+            label.row { input type="radio" name="rights" value="all" checked[!has_screens]; (all) }
+        }
+        @if has_screens && !is_app {
+            (seats::pin_field("A PIN, so that children cannot switch to this person (optional)", false))
+        }
+    }
 }
 
 pub(crate) async fn approve(
     State(gateway): Shared,
     call: Call,
-    Fields(Approval { code, account }): Fields<Approval, SMALL_FORM>,
+    Fields(Approval { code, account, rights, pin }): Fields<Approval, SMALL_FORM>,
 ) -> Response {
-    let request = v1::ApproveLoginRequest { code: code.clone(), account, dry_run: false };
+    let rights = match rights {
+        Rights::Watch => v1::DeviceRights::Watch,
+        Rights::WatchPrivate => v1::DeviceRights::WatchPrivate,
+        Rights::All => v1::DeviceRights::All,
+    };
+    let request = v1::ApproveLoginRequest {
+        code: code.clone(),
+        account,
+        rights: rights.into(),
+        pin,
+        dry_run: false,
+    };
     match gateway.access.approve_login(&call, request).await {
         Ok(approval) => {
             let content = html! {
                 p { (approval.device) " is now logged in as " b { (approval.account) } "." }
-                @if approval.is_app {
-                    p.muted { "To end that, log it out under " a href="/apps" { "Apps" } "." }
-                } @else {
-                    p.muted { "To end that, choose Menu and then Log out on that device." }
-                }
+                p.muted { "To end that, log it out under " a href="/devices" { "Devices" } "." }
                 a.button href="/" { "Back to the library" }
             };
             Frame::titled("The device is logged in").narrow(&call, content)

@@ -2,7 +2,7 @@
 
 use axum::{
     extract::State,
-    http::header,
+    http::{HeaderMap, header},
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
@@ -39,9 +39,16 @@ pub(crate) struct LoginForm {
 pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
+    headers: HeaderMap,
     Params(form): Params<LoginForm>,
 ) -> Response {
-    show(&gateway, &call, &form, Markup::default())
+    let is_shared_tv = Cookie::Seats.value_in(&headers, call.uses_tls).is_some();
+    show(
+        &gateway,
+        &call,
+        &form,
+        html! { @if is_shared_tv { a.button.primary href="/who" autofocus { "Choose who is watching" } } },
+    )
 }
 
 pub(crate) async fn login(

@@ -2,6 +2,7 @@
 
 pub(super) mod apps;
 pub(super) mod device;
+pub(super) mod devices;
 pub(super) mod groups;
 pub(super) mod login;
 pub(super) mod password;
@@ -9,4 +10,5 @@ pub(super) mod people;
 pub(crate) mod phones;
 pub(super) mod preview;
 pub(super) mod register;
+pub(super) mod seats;
 pub(super) mod sign_on;

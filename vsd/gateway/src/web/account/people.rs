@@ -1,6 +1,6 @@
 //! The page on which an admin invites people, changes their accounts and removes them.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use axum::{
     extract::State,
@@ -13,6 +13,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     unit::{human_bytes, parse_bytes},
 };
+use vs_library::age::AGE_MAX;
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsd_access::{accounts::AccountAction, issue::NewToken};
 use vsd_base::{
@@ -34,6 +35,10 @@ use crate::{
 };
 
 const INVITATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
+
+/// Each person has a list of folders, so it is short. Other folders are typed.
+const TOP_FOLDERS_MAX: u32 = 50;
+const SUBFOLDERS_MAX: u32 = 8;
 const ROLES: [(&str, &str); 5] = [
     ("viewer", "Viewer: watches"),
     ("uploader", "Uploader: watches, uploads and shares"),
@@ -56,7 +61,7 @@ enum PersonAction {
 #[serde(rename_all = "snake_case")]
 enum Reach {
     Everything,
-    /// The folders in the field `only`.
+    /// The folders in the fields `folder` and `only`.
     Limited,
 }
 
@@ -69,7 +74,12 @@ pub(crate) struct PersonForm {
     quota: Option<String>,
     display_name: Option<String>,
     reach: Option<Reach>,
-    /// One folder on each line.
+    /// The ticked folders.
+    #[serde(default)]
+    folder: Vec<String>,
+    /// The highest age rating, or empty for any.
+    age: Option<String>,
+    /// Further folders, one on each line.
     #[serde(default)]
     only: String,
     #[serde(default)]
@@ -80,6 +90,8 @@ pub(crate) struct PersonForm {
 struct Household {
     people: Vec<v1::Account>,
     groups: Vec<v1::Group>,
+    /// The folders that can be ticked.
+    folders: Vec<String>,
 }
 
 impl PersonForm {
@@ -87,7 +99,11 @@ impl PersonForm {
     fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
         let had = before.and_then(|person| person.only.as_ref());
         let lines = self.only.lines().map(str::trim).filter(|line| !line.is_empty());
-        let only = v1::Folders { paths: lines.map(str::to_owned).collect() };
+        let only = v1::Folders {
+            paths: BTreeSet::from_iter(lines.map(str::to_owned).chain(self.folder.clone()))
+                .into_iter()
+                .collect(),
+        };
         let old_name = before.map_or("", |person| &person.display_name);
 
         v1::AccountRequest {
@@ -122,7 +138,34 @@ async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure>
         return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
     }
     let groups = gateway.access.list_groups(&call.caller).await?;
-    Ok(Household { people: gateway.access.list_accounts().await?, groups })
+    Ok(Household {
+        people: gateway.access.list_accounts().await?,
+        groups,
+        folders: tickable_folders(gateway, call).await?,
+    })
+}
+
+/// Lists the folders at the top, and the subfolders of each that has few.
+async fn tickable_folders(gateway: &Gateway, call: &Call) -> Result<Vec<String>, Failure> {
+    let library = gateway.library();
+    let top = library
+        .browse(&call.caller, v1::BrowseRequest::of(v1::Shelf::Subfolders, "", TOP_FOLDERS_MAX))
+        .await?;
+
+    let mut paths = Vec::new();
+    for folder in top.folders() {
+        paths.push(folder.path.clone());
+        let below = library
+            .browse(
+                &call.caller,
+                v1::BrowseRequest::of(v1::Shelf::Subfolders, &folder.path, SUBFOLDERS_MAX),
+            )
+            .await?;
+        if below.total <= u64::from(SUBFOLDERS_MAX) && paths.len() < TOP_FOLDERS_MAX as usize {
+            paths.extend(below.folders().map(|folder| folder.path.clone()));
+        }
+    }
+    Ok(paths)
 }
 
 async fn apply(
@@ -134,6 +177,13 @@ async fn apply(
     let name = form.name.trim();
     let before = people.iter().find(|person| person.name.eq_ignore_ascii_case(name));
     let mut request = form.changes_to(name, before);
+    if let Some(typed) = &form.age
+        && let age = parse_age(typed)?
+        && age != before.and_then(|person| person.age_limit)
+    {
+        request.age_limit = age;
+        request.any_age = age.is_none();
+    }
 
     let action = match form.action {
         PersonAction::Add if before.is_some() => {
@@ -185,6 +235,11 @@ fn quota_text(person: &v1::Account) -> String {
     person.quota_bytes.map(human_bytes).unwrap_or_default()
 }
 
+fn parse_age(text: &str) -> Result<Option<u32>, Failure> {
+    let typed = Some(text.trim()).filter(|text| !text.is_empty());
+    typed.map(str::parse).transpose().map_err(|_| invalid("the age is no number"))
+}
+
 /// Parses a quota into bytes. An empty text gives 0, which stands for no quota in a request.
 fn parse_quota(text: &str) -> Result<u64, Failure> {
     match parse_bytes(text.trim()) {
@@ -220,10 +275,11 @@ async fn invite(
 }
 
 fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Markup) -> Response {
+    let ticked = typed.map(|form| &form.folder[..]).unwrap_or_default();
     let is_limited = typed.is_some_and(|form| form.reach == Some(Reach::Limited));
     let content = html! {
         (note)
-        @for person in &household.people { (person_form(person)) }
+        @for person in &household.people { (person_form(person, &household.folders)) }
         h2 { "Invite somebody" }
         form.fields method="post" aria-label="Invite somebody" {
             label {
@@ -232,7 +288,8 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
                     autocomplete="off" required;
             }
             (role_field(typed.and_then(|form| form.role.as_deref()).unwrap_or_default()))
-            (reach_fields(is_limited, typed.map_or("", |form| &form.only)))
+            (reach_fields(is_limited, &household.folders, ticked, typed.map_or("", |form| &form.only)))
+            (age_field(typed.and_then(|form| form.age.clone())))
             .row { button.primary name="action" value="add" { "Invite" } }
         }
         (groups::section(&household.groups, &household.people))
@@ -240,7 +297,7 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
     Frame::titled("People").narrow(call, content)
 }
 
-fn person_form(person: &v1::Account) -> Markup {
+fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
     let folders = person.only.as_ref().map(|only| &only.paths[..]).unwrap_or_default();
     html! {
         details.panel {
@@ -249,6 +306,7 @@ fn person_form(person: &v1::Account) -> Markup {
                 span.muted {
                     " · " (person.role)
                     @if person.only.is_some() { " · limited" }
+                    @if let Some(age) = person.age_limit { " · up to age " (age) }
                     @if person.used_bytes > 0 { " · " (human_bytes(person.used_bytes)) }
                     @if !person.issuer.is_empty() { " · single sign-on" }
                     @else if !person.has_password { " · no password yet" }
@@ -261,7 +319,8 @@ fn person_form(person: &v1::Account) -> Markup {
                     input name="display_name" value=(person.display_name) autocomplete="off" dir="auto";
                 }
                 (role_field(&person.role))
-                (reach_fields(person.only.is_some(), &folders.join("\n")))
+                (reach_fields(person.only.is_some(), tickable, folders, ""))
+                (age_field(person.age_limit.map(|age| age.to_string())))
                 label {
                     "Limit for uploads"
                     input name="quota" value=(quota_text(person))
@@ -278,7 +337,7 @@ fn person_form(person: &v1::Account) -> Markup {
     }
 }
 
-fn reach_fields(is_limited: bool, folders: &str) -> Markup {
+fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed: &str) -> Markup {
     html! {
         fieldset.audience {
             legend { "What they may see" }
@@ -291,10 +350,23 @@ fn reach_fields(is_limited: bool, folders: &str) -> Markup {
                 "Only some folders"
             }
             .chosen {
-                label { "Folders, one on each line" textarea name="only" rows="2" { (folders) } }
+                @for path in BTreeSet::from_iter(tickable.iter().chain(ticked)) {
+                    label.row { input type="checkbox" name="folder" value=(path) checked[ticked.contains(path)]; bdi { (path) } }
+                }
+                label { "Other folders, one on each line" textarea name="only" rows="1" { (typed) } }
                 p.muted { "They also see the videos for which you choose them by name." }
             }
         }
+    }
+}
+
+fn age_field(age: Option<String>) -> Markup {
+    html! {
+        label {
+            "Films and series up to the age of"
+            input type="number" name="age" min="0" max=(AGE_MAX) value=[age] placeholder="Any";
+        }
+        p.muted { "An age also hides those without a rating. It does not apply to clips." }
     }
 }
 

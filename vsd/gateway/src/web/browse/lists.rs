@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use axum::{extract::State, middleware::Next};
+use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -15,8 +15,7 @@ use vsd_base::{
         request::{InPath, Params},
     },
 };
-use vsd_core_media::{frames::seekable::Timeline, upload::naming::Batch};
-use vsd_core_state::meta::table::{Scope, folders::Folders};
+use vsd_core_state::meta::table::Scope;
 
 use super::{
     read::read_list,

@@ -11,6 +11,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{POSTER_TRACK, TrackKind},
     media::menu::labels,
+    text::counted,
 };
 use vs_library::artwork::Artwork;
 use vs_wire::v1::{self, Consistency};
@@ -20,11 +21,11 @@ use vsd_base::{
     http::{problem::Reply, request::InPath},
 };
 use vsd_core_state::meta::table::groups::GROUP_PREFIX;
-use vsd_library::videos::change::Change;
 
 use super::{
     audience::{Audience, audience_fields},
     edit_form::{VideoForm, fact_fields},
+    exposures,
     view_chart::view_chart,
 };
 use crate::{
@@ -34,6 +35,7 @@ use crate::{
         folder_field::folder_field,
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
+        related::{RelatedQuestion, related_list},
         seen_by, urls,
     },
 };
@@ -79,10 +81,27 @@ pub(crate) async fn save(
     if let Some(shortfall) = Box::pin(find_shortfall(&gateway, &call, &video, &form)).await {
         return Ok(ask_about_shortfall(&call, shortfall, form, &back));
     }
+    if form.with_related.is_none() && Box::pin(would_widen(&gateway, &call, &video, &form)).await {
+        let related =
+            &gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
+        if !related.is_empty() {
+            let consequence = related
+                .iter()
+                .any(|video| video.is_narrower)
+                .then_some("a video that is more private stays so");
+            return Ok(RelatedQuestion {
+                title: "Show it to more people",
+                consequence,
+                chosen: 1,
+                related,
+                back: &back,
+            }
+            .ask(&call, &form));
+        }
+    }
+
     let Err(failure) = Box::pin(apply(&gateway, &call, &video, &form)).await else {
-        // An editor may have shut itself out.
-        let is_seen = gateway.library().find(&call.caller, &video.id).await.is_ok();
-        return Ok(Redirect::to(if is_seen { &back } else { "/" }).into_response());
+        return Ok(Redirect::to(&page_after(&gateway, &call, &video, &form).await?).into_response());
     };
 
     // The next attempt starts from the video as it is now.
@@ -109,15 +128,49 @@ async fn apply(
 
     let before = VideoForm::of(video);
     let edit = form.changes_to(&before)?;
-    match form.new_viewers(&before) {
-        Some(viewers) => {
-            gateway.access.edit_video_and_viewers(call, &video.id, edit, viewers).await
-        }
-        None => {
-            let change = Change::Edit(Box::new(edit));
-            gateway.library().change(call, &video.id, change, false).await.map(drop)
-        }
+    gateway
+        .access
+        .edit_film(
+            call,
+            &video.id,
+            edit,
+            form.new_viewers(&before),
+            form.with_related != Some(false),
+        )
+        .await
+}
+
+/// Whether the form lets somebody new see the video. An invalid form is refused later, with its fields.
+async fn would_widen(gateway: &Gateway, call: &Call, video: &v1::Video, form: &VideoForm) -> bool {
+    let before = VideoForm::of(video);
+    let Ok(edit) = form.changes_to(&before) else { return false };
+    gateway
+        .access
+        .would_widen(&call.caller, &video.id, &edit, form.new_viewers(&before).as_ref())
+        .await
+        .unwrap_or(true)
+}
+
+/// Where a saved form leads: to the video, or first to the ways that a change of its audience has left open.
+async fn page_after(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    form: &VideoForm,
+) -> Result<String, Failure> {
+    // An editor may have shut itself out.
+    if gateway.library().find(&call.caller, &video.id).await.is_err() {
+        return Ok("/".to_owned());
     }
+
+    let before = VideoForm::of(video);
+    let changes_audience = form.new_viewers(&before).is_some() || form.folder != before.folder;
+    if changes_audience
+        && !gateway.access.list_exposures(&call.caller, &video.id).await?.items.is_empty()
+    {
+        return Ok(exposures::url(&video.id));
+    }
+    Ok(urls::watch_page(call, &video.id))
 }
 
 /// What keeps the viewers of the form from the video. An invalid form is refused later, with its
@@ -135,6 +188,7 @@ async fn find_shortfall(
         viewers: form.viewer.clone(),
         move_to: Some(form.folder.trim().to_owned()),
         dry_run: true,
+        with_related: false,
     };
     gateway.access.set_viewers(call, request).await.ok()?.shortfall
 }
@@ -222,6 +276,9 @@ async fn forms(
         video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
     let seen_by = seen_by::audience(gateway.library().audience(&call.caller, &video.id)?.as_ref());
     let back = urls::watch_page(call, &video.id);
+    let related =
+        gateway.library().list_related(&call.caller, std::slice::from_ref(&video.id)).await?;
+    let exposed = gateway.access.list_exposures(&call.caller, &video.id).await?.items.len();
     let history = gateway.library().view_history(&call.caller, &video.id)?;
 
     Ok(html! {
@@ -236,6 +293,19 @@ async fn forms(
             (audience)
             @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
             (seen_by)
+            @if exposed > 0 {
+                p.note { "Others can still watch it in " a href=(exposures::url(&video.id)) { (counted(exposed, "way")) } "." }
+            }
+            @if !related.is_empty() {
+                details {
+                    summary { "A new folder and new viewers also apply to " (counted(related.len(), "related video")) }
+                    (related_list(&related))
+                    label.row {
+                        input type="checkbox" name="with_related" value="false" checked[form.with_related == Some(false)];
+                        "Change only " bdi { (video.file_name) }
+                    }
+                }
+            }
             (buttons("Save", &back))
         }
         (files(gateway, call, &video.id)?)

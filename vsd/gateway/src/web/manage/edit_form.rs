@@ -70,6 +70,8 @@ pub(crate) struct VideoForm {
     /// Whether to set the viewers although some of them will not see it.
     #[serde(default)]
     pub(super) anyway: bool,
+    /// Whether copies, parts and extras are meant too. Without it, they follow, and a page asks before it opens them.
+    pub(super) with_related: Option<bool>,
 }
 
 impl VideoForm {
@@ -110,6 +112,7 @@ impl VideoForm {
             viewer,
             confirmed: false,
             anyway: false,
+            with_related: None,
         }
     }
 

@@ -4,6 +4,7 @@ mod audience;
 pub(crate) mod dates;
 pub(super) mod edit;
 pub(super) mod edit_form;
+pub(super) mod exposures;
 pub(super) mod folder;
 pub(super) mod playlist;
 pub(super) mod playlists;

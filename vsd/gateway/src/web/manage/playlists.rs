@@ -132,7 +132,7 @@ fn new_playlist_form(call: &Call, videos: &[String]) -> Markup {
             @for video in videos { input type="hidden" name="video" value=(video); }
             label { "Name of the playlist" input name="name" required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             @if call.caller.account().is_some() {
-                label.row { input type="checkbox" name="private" value="true"; "Other accounts do not see it" }
+                label.row { input type="checkbox" name="private" value="true" checked; "Other accounts do not see it" }
             }
             .row { button.primary { "Make the playlist" } }
         }

@@ -2,7 +2,7 @@
 
 use axum::{
     extract::State,
-    response::{IntoResponse, Redirect},
+    response::{IntoResponse, Redirect, Response},
 };
 use maud::html;
 use schemars::JsonSchema;
@@ -29,6 +29,7 @@ use crate::{
         folder_field::folder_field,
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
+        related::RelatedQuestion,
         urls::{changed_folder_page, on_this_site},
     },
 };
@@ -74,6 +75,8 @@ pub(crate) struct Selection {
     /// The page to return to.
     #[serde(default)]
     back: String,
+    /// Whether copies, parts and extras are meant too. Without it, a page asks before it trashes or opens them.
+    with_related: Option<bool>,
 }
 
 pub(crate) async fn act(
@@ -232,6 +235,13 @@ async fn check_one(
 }
 
 async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
+    if selection.action == Action::Trash
+        && let Some(question) =
+            ask_about_related(gateway, call, selection, "Move to the trash", None).await?
+    {
+        return Ok(question);
+    }
+
     let back = selection.back.as_str();
     let (change, next_page) = match (selection.action, &selection.value) {
         (Action::Date, _) => return Ok(dates::ask_about(call, &selection.video, back)),
@@ -249,8 +259,8 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
 
         (Action::Tag, Some(tags)) => (adding(tags), back),
         // The list may be gone with its last video, and the trash has the way back.
-        (Action::Trash, _) => (Change::Trash, TRASH_PAGE),
-        (Action::Restore, _) => (Change::Restore, back),
+        (Action::Trash, _) => (Change::trash(selection.with_related == Some(true)), TRASH_PAGE),
+        (Action::Restore, _) => (Change::restore(selection.with_related != Some(false)), back),
         (Action::Purge, _) => (Change::Purge, back),
         (Action::Watched | Action::Unwatched | Action::Playlist | Action::Empty, _) => {
             unreachable!("`act` does these")
@@ -295,6 +305,7 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
         folder: folder.to_owned(),
         may_widen: selection.confirmed,
         dry_run: false,
+        with_related: selection.with_related != Some(false),
     };
     match gateway.library().move_videos(call, request).await {
         Ok(_) => {
@@ -303,8 +314,35 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
         }
         Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
             let confirmed = Selection { confirmed: true, ..selection.clone() };
-            Ok(Question::about_move(&refusal, &selection.back).ask(call, &confirmed))
+            let plain = Question::about_move(&refusal, &selection.back);
+            let with_list =
+                ask_about_related(gateway, call, &confirmed, plain.title, Some(plain.consequence))
+                    .await?;
+            Ok(with_list.unwrap_or_else(|| plain.ask(call, &confirmed)))
         }
         Err(failure) => Err(failure.into()),
     }
+}
+
+/// Returns the page that lists related videos, unless there are none or it was answered.
+async fn ask_about_related(
+    gateway: &Gateway,
+    call: &Call,
+    selection: &Selection,
+    title: &str,
+    consequence: Option<&str>,
+) -> Result<Option<Response>, Failure> {
+    if selection.with_related.is_some() {
+        return Ok(None);
+    }
+
+    let related = &gateway.library().list_related(&call.caller, &selection.video).await?;
+    let question = RelatedQuestion {
+        title,
+        consequence,
+        chosen: selection.video.len(),
+        related,
+        back: &selection.back,
+    };
+    Ok((!related.is_empty()).then(|| question.ask(call, selection)))
 }

@@ -20,14 +20,12 @@ use vs_wire::{
     TokenKind, TokenStatus,
     v1::{self, create_token_request::Grant},
 };
-use vsd_access::issue::NewToken;
+use vsd_access::{issue::NewToken, tokens::DOWNLOAD_NOTICE};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
     system::wall_ms,
 };
-use vsd_core_state::meta::table::videos::Videos;
-use vsd_events::sinks::notify::channel::Channel;
 use vsd_library::videos::shared_together::usual_name;
 
 use super::edit::own_video;
@@ -242,6 +240,7 @@ pub(super) async fn ask_about(gateway: &Gateway, call: &Call, videos: &[String])
 
 async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
     let target = form.target(gateway, call).await?;
+    let related = gateway.library().list_related(&call.caller, &form.video).await?;
     let has_several = form.video.len() > 1;
     let title = if has_several {
         format!("Share {}", counted(form.video.len(), "video"))
@@ -253,7 +252,7 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
     let content = html! {
         @if call.caller.account().is_some() {
             @for note in &target.notes { p.note.sentence { (note) "." } }
-            (options(form, &target))
+            (options(form, &target, &related))
         } @else if has_several {
             form.fields method="post" action="/share" {
                 (what_is_shared(form, &target.title))
@@ -290,7 +289,7 @@ fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
     }
 }
 
-fn options(form: &ShareForm, target: &Target) -> Markup {
+fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> Markup {
     // The address of a channel is meant to last.
     let usual_days = if form.kind() != SharedKind::Channel { DEFAULT_DAYS } else { 0 };
 
@@ -308,6 +307,7 @@ fn options(form: &ShareForm, target: &Target) -> Markup {
         }
         form.fields method="post" action="/share" {
             (what_is_shared(form, &target.title))
+            (related_fields(related))
             label {
                 "The link works"
                 select name="days" {
@@ -321,6 +321,7 @@ fn options(form: &ShareForm, target: &Target) -> Markup {
                 input name="whom" maxlength="40" placeholder="Optional";
             }
             label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
+            p.muted.sentence { (DOWNLOAD_NOTICE) "." }
             @if form.t > 0 {
                 label.row {
                     input type="checkbox" name="t" value=(form.t);
@@ -334,6 +335,24 @@ fn options(form: &ShareForm, target: &Target) -> Markup {
                 }
             }
             (buttons("Create link", &target.page))
+        }
+    }
+}
+
+/// Offers the parts and extras of a film.
+fn related_fields(related: &[v1::RelatedVideo]) -> Markup {
+    html! {
+        @if !related.is_empty() {
+            fieldset #related {
+                legend { "Share together with it, as a playlist" }
+                @for video in related {
+                    label.row {
+                        input type="checkbox" name="video" value=(video.id)
+                            checked[video.is_shared_along()] disabled[video.is_narrower];
+                        bdi { (video.label()) }
+                    }
+                }
+            }
         }
     }
 }

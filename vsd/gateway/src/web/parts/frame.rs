@@ -10,6 +10,7 @@ use vsd_base::call::Call;
 use vsd_core_state::{access::caller::Caller, meta::table::Scope};
 
 use super::{assets::asset_url, urls::may_be_embedded};
+use crate::caching::NOT_STORED;
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
                       media-src 'self' blob: data:; form-action 'self'; base-uri 'none'";
@@ -38,8 +39,9 @@ const MENU_PAGES: [Destination; 5] = [
     ("Status", "/status", Scope::Operate),
 ];
 /// The pages that only a library with accounts has.
-const ACCOUNT_PAGES: [Destination; 6] = [
+const ACCOUNT_PAGES: [Destination; 7] = [
     ("Log a TV in", "/code", Scope::Read),
+    ("Devices", "/devices", Scope::Read),
     ("Apps", "/apps", Scope::Read),
     ("Phones", "/phones", Scope::Upload),
     ("Shared links", "/links", Scope::Upload),
@@ -109,6 +111,8 @@ impl<'a> Frame<'a> {
 
         (
             [(header::CONTENT_SECURITY_POLICY, self.policy() + ancestors)],
+            // On a shared TV, Back must not show the pages of the person before.
+            call.caller.is_screen().then_some(NOT_STORED),
             slot.map(Extension),
             Html(page.0),
         )
@@ -170,7 +174,11 @@ impl<'a> Frame<'a> {
                     nav aria-label="More" {
                         (self.links(call, &MENU_PAGES))
                         @if let Some(name) = name {
-                            (self.links(call, &ACCOUNT_PAGES))
+                            @if call.caller.is_screen() {
+                                a href="/who" { "Switch person" }
+                            } @else {
+                                (self.links(call, &ACCOUNT_PAGES))
+                            }
                             form method="post" action="/logout" { button { "Log out " bdi { (name) } } }
                         }
                     }

@@ -33,6 +33,7 @@ use vsd_library::videos::change::{Change, Edit};
 use super::parts::{
     forms::Fields,
     frame::Frame,
+    related::RelatedQuestion,
     share_link::{oembed_link, preview},
     urls::{self, ClipList},
 };
@@ -144,6 +145,8 @@ pub(crate) struct PageForm {
     /// The revision that the page has shown.
     #[serde(default)]
     revision: u64,
+    /// Whether copies, parts and extras are meant too. Without it, a page asks before it trashes them.
+    with_related: Option<bool>,
 }
 
 pub(crate) async fn change(
@@ -152,9 +155,24 @@ pub(crate) async fn change(
     InPath(name): InPath,
     Fields(form): Fields<PageForm>,
 ) -> Reply {
+    if form.action == "trash" && form.with_related.is_none() {
+        let related =
+            &gateway.library().list_related(&call.caller, std::slice::from_ref(&name)).await?;
+        if !related.is_empty() {
+            let question = RelatedQuestion {
+                title: "Move to the trash",
+                consequence: None,
+                chosen: 1,
+                related,
+                back: &urls::watch_page(&call, &name),
+            };
+            return Ok(question.ask(&call, &[("action", "trash")]));
+        }
+    }
+
     let change = match form.action.as_str() {
-        "trash" => Change::Trash,
-        "restore" => Change::Restore,
+        "trash" => Change::trash(form.with_related == Some(true)),
+        "restore" => Change::restore(form.with_related != Some(false)),
         "save" => Change::Edit(Box::new(Edit {
             title: form.title,
             // Browsers send the lines of a text area with CRLF.

@@ -1,5 +1,6 @@
 //! The rules of the library, on one node in a temporary folder.
 
+mod ages;
 mod albums;
 mod audience;
 mod changes;
@@ -12,6 +13,7 @@ mod limits;
 mod lists;
 mod names;
 mod playlists;
+mod related;
 mod support;
 mod timeline;
 mod titles;

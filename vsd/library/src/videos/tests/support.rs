@@ -68,6 +68,7 @@ fn token(account: AccountId, grant: Grant) -> TokenRecord {
         made_by: None,
         refreshes: None,
         frame_sites: Vec::new(),
+        hides_private: false,
     }
 }
 

@@ -109,7 +109,7 @@ async fn a_video_in_the_trash_gets_no_new_tracks() {
 
     refused(library.add_track(&anybody(), subtitles("Hallo")).await, ErrorCode::Conflict);
 
-    let video = v1::VideoRef { video: "Tide".to_owned(), dry_run: false };
+    let video = v1::VideoRef { video: "Tide".to_owned(), dry_run: false, with_related: false };
     let text = refused(library.reprocess(&anybody(), video).await, ErrorCode::Conflict);
     assert!(text.contains("in the trash"), "{text}");
 }

@@ -17,7 +17,7 @@ use vsd_core_state::meta::{
 
 use super::{audio, h264, plan::Plan};
 use crate::{
-    encode::ladder::{full_size_for, missing_renditions, useful_steps},
+    encode::ladder::{for_devices, full_size_for, missing_renditions, useful_steps},
     packaging::{
         codec::Codec,
         pieces::Piece,
@@ -56,7 +56,28 @@ impl Offer<'_> {
         Ok(all)
     }
 
-    /// Whether a playlist may have named this rendition. No other one is made on request.
+    /// Like [`Self::presentation`], with the further renditions that apps can ask for.
+    pub fn presentation_for_apps(&self, workers: &[NodeId]) -> Result<Presentation, TableError> {
+        let mut all = self.presentation(workers)?;
+        for name in self.for_apps()? {
+            let can_be_made = !workers.is_empty() && self.asset.rendition(&name).failure.is_none();
+            if can_be_made
+                && all.stream(&name).is_none()
+                && let Some(plan) = Plan::of(self.stored, &name)
+            {
+                all.streams.push(self.stream(&plan, workers)?);
+            }
+        }
+        Ok(all)
+    }
+
+    /// The names of the renditions that are made if an app asks for them.
+    pub fn for_apps(&self) -> Result<Vec<String>, TableError> {
+        let has_pieces = self.view.upgrade()?.supports(Feature::Pieces) && self.asset.is_finished();
+        Ok(if has_pieces { for_devices(self.stored) } else { Vec::new() })
+    }
+
+    /// Whether a playlist may have named this rendition. Only apps can have another one made.
     pub fn includes(&self, name: &str) -> Result<bool, TableError> {
         let unfinished = self.unfinished()?;
 

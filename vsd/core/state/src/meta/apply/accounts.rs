@@ -7,6 +7,7 @@ use vs_library::folder::FolderPath;
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
+    NewAgeLimit,
     command::access::{AccountChanges, ExternalProfile, NewLimit},
     table::{
         accounts::{
@@ -70,6 +71,7 @@ impl ApplyContext<'_, '_> {
             role_issued_s: None,
             display_name: None,
             only: None,
+            age_limit: None,
             groups: BTreeSet::new(),
         };
         self.txn.put::<Accounts>(&id, &account);
@@ -93,7 +95,12 @@ impl ApplyContext<'_, '_> {
             Some(NewLimit::Everything) => account.only = None,
             None => {}
         }
-        if account.only.is_some() && account.role >= AccountRole::Operator {
+        match changes.age_limit {
+            Some(NewAgeLimit::UpTo(age)) => account.age_limit = Some(age),
+            Some(NewAgeLimit::Lifted) => account.age_limit = None,
+            None => {}
+        }
+        if account.is_limited() && account.role >= AccountRole::Operator {
             return reject(Reason::LimitedOperator);
         }
 

@@ -18,7 +18,7 @@ use crate::meta::table::{
     response::Response,
     uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
     verdict::Placed,
-    videos::{self, FIRST_REVISION, UploadedAgain, VideoRecord},
+    videos::{self, UploadedAgain, VideoRecord},
 };
 
 /// The most videos that can share an asset. It is limited because one command has to move all of
@@ -75,19 +75,21 @@ impl ApplyContext<'_, '_> {
         videos: Vec<VideoRecord>,
         upload: &UploadRecord,
     ) -> Result<Option<VideoRecord>, ApplyError> {
-        let uploader = self.view().owner(&upload.access)?;
+        // Age ratings depend on the rules for names, which differ between builds.
+        let uploader =
+            self.view().owner(&upload.access)?.filter(|account| account.age_limit.is_none());
         let Some(mut uploader) = uploader.filter(|_| upload.access.viewers.is_none()) else {
             return Ok(None);
         };
         // The upload of an operator is confined if its token may not see everything.
-        uploader.role = uploader.role.min(AccountRole::Uploader);
+        uploader.role = uploader.role.min(upload.listing.role.unwrap_or(AccountRole::Uploader));
 
         let rules = self.view().folder_rules()?.rules;
         let is_seen = |video: &VideoRecord| {
-            video.trashed.is_none()
+            (video.trashed.is_none() || upload.listing.leaves_trashed)
                 && uploader.verdict(Placed::new(video, &video.folder()), &rules).is_ok()
         };
-        Ok(videos.into_iter().find(is_seen))
+        Ok(videos.into_iter().filter(is_seen).min_by_key(|video| video.trashed.is_some()))
     }
 
     /// Ends an upload whose content the library already has, and deletes the asset that it was
@@ -207,7 +209,9 @@ impl ApplyContext<'_, '_> {
     ) -> Result<bool, ApplyError> {
         let is_only_shown = upload.on_duplicate == OnDuplicate::Show
             && self.view().video(id)?.is_some_and(|video| !may_be_answered_with(upload, &video));
-        if upload.on_duplicate == OnDuplicate::Leave || is_only_shown {
+        let stays_trashed =
+            upload.listing.leaves_trashed && self.require_video(id)?.trashed.is_some();
+        if upload.on_duplicate == OnDuplicate::Leave || is_only_shown || stays_trashed {
             return Ok(false);
         }
         let was_trashed = self.restore(id)?;
@@ -297,23 +301,15 @@ impl ApplyContext<'_, '_> {
             owner.video_bytes = owner.video_bytes.saturating_add(bytes);
         })?;
 
-        let video = VideoRecord {
-            id: upload.video,
+        let mut video = VideoRecord {
             asset,
-            title: upload.title.clone(),
-            description: upload.description.clone(),
-            tags: upload.tags.clone(),
-            file_name: upload.file_name.clone(),
             created_ms: self.wall_ms,
-            revision: FIRST_REVISION,
-            trashed: None,
-            views: 0,
-            viewed_ms: None,
             listed_index: self.view().upgrade()?.supports(Feature::AgeIndex).then_some(self.index),
-            file_modified_ms: upload.file_modified_ms,
-            access: upload.access.clone(),
-            facts: upload.facts.clone(),
+            ..upload.to_video()
         };
+        if let Some(confinement) = &upload.listing.confinement {
+            video.access.viewers.get_or_insert_with(|| confinement.viewers());
+        }
         self.add_video(&video)?;
         Ok(video.id)
     }

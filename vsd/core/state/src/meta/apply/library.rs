@@ -14,7 +14,7 @@ use super::{
     videos::VideoChanges,
 };
 use crate::meta::{
-    command::library::LibraryCommand,
+    command::library::{LibraryCommand, VideoChange},
     table::{
         accounts::{Accounts, Principals},
         events::EventKind,
@@ -63,6 +63,11 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
             LibraryCommand::SkipsSet { viewer, skips } => self.skips_set(*viewer, skips)?,
             LibraryCommand::PurgedSourcesAdd { sources } => self.purged_sources_add(sources)?,
+            LibraryCommand::VideosChange { changes } => return self.videos_change(changes),
+            LibraryCommand::FilmAgesSet { ages } => self.film_ages_set(ages)?,
+            LibraryCommand::ListingRulesSet { upload, rules } => {
+                self.listing_rules_set(*upload, rules)?
+            }
             LibraryCommand::DatesSet { changes } => self.dates_set(changes)?,
             LibraryCommand::Sent { sender, change } => self.change_sent(sender, change)?,
             LibraryCommand::ReceiptsAdd { receipts } => self.add_receipts(receipts)?,
@@ -84,6 +89,24 @@ impl ApplyContext<'_, '_> {
             self.move_video(video, folder)?;
         }
         Ok(())
+    }
+
+    fn videos_change(&mut self, changes: &[(VideoId, VideoChange)]) -> ApplyResult {
+        check_count(Subject::Videos, changes.len(), PAGE_ITEMS_MAX as usize)?;
+
+        let mut first_response = None;
+        for (id, change) in changes {
+            let response = match change {
+                VideoChange::Trash => self.video_trash(*id)?,
+                VideoChange::Restore => self.video_restore(*id)?,
+                VideoChange::Viewers(viewers) => self.viewers_set(*id, viewers.as_ref())?,
+                VideoChange::Move(folder) => {
+                    self.videos_move(&[*id], folder).map(|()| Response::Done)?
+                }
+            };
+            first_response.get_or_insert(response);
+        }
+        Ok(first_response.unwrap_or(Response::Done))
     }
 
     pub(super) fn move_video(

@@ -125,6 +125,7 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<Chats>(&video, &ChatRecord { mode, ..ChatRecord::default() });
 
         self.add_video(&VideoRecord {
+            film_age: None,
             id: video,
             asset,
             title: new.title.clone(),

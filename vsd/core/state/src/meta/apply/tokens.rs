@@ -71,13 +71,17 @@ impl ApplyContext<'_, '_> {
             return check_count(Subject::Tokens, tokens.len() + 1, TOKENS_MAX);
         }
 
-        // The oldest token that has ended goes first, and otherwise the oldest session. An app is older
+        // The oldest token that has ended goes first, and otherwise the oldest session. An app or a TV is older
         // than most sessions while it is still in use, so it goes last.
         let oldest = own
             .into_iter()
             .filter(|token| token.ended_ms(now_ms).is_some() || token.grant.is_login())
             .min_by_key(|token| {
-                (token.ended_ms(now_ms).is_none(), token.grant == Grant::App, token.created_ms)
+                (
+                    token.ended_ms(now_ms).is_none(),
+                    matches!(token.grant, Grant::App | Grant::Screen { .. }),
+                    token.created_ms,
+                )
             });
         let Some(oldest) = oldest else {
             return reject(Reason::TooMany { what: Subject::Tokens, limit: ACCOUNT_TOKENS_MAX });

@@ -6,7 +6,7 @@
 use vs_core::{id::UploadId, limit::DESCRIPTION_CHARS_MAX};
 
 use super::{
-    context::{ApplyContext, ApplyResult, check_text, reject},
+    context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
     uploads::{check_options, check_redundancy, check_tags, check_title},
 };
 use crate::meta::{
@@ -16,7 +16,7 @@ use crate::meta::{
         layouts,
         rejection::{Reason, Subject},
         response::Response,
-        uploads::{UploadPhase, Uploads},
+        uploads::{ListingRules, UploadPhase, Uploads},
     },
 };
 
@@ -53,6 +53,17 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Uploads>(&upload.id, &upload);
         Ok(Response::Done)
+    }
+
+    pub(super) fn listing_rules_set(
+        &mut self,
+        id: UploadId,
+        rules: &ListingRules,
+    ) -> Result<(), ApplyError> {
+        let (mut upload, _) = self.require_open_upload(id)?;
+        upload.listing = rules.clone();
+        self.txn.put::<Uploads>(&id, &upload);
+        Ok(())
     }
 
     pub(crate) fn upload_repin(&mut self, id: UploadId) -> ApplyResult {

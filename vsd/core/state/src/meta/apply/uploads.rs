@@ -118,6 +118,7 @@ impl ApplyContext<'_, '_> {
             repair: UploadRepair { target: begin.repairs, ..UploadRepair::default() },
             has_added_duplicate: false,
             keeps_unplayable: begin.keeps_unplayable,
+            listing: begin.listing.clone(),
         })
     }
 

@@ -95,6 +95,19 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    pub(super) fn film_ages_set(
+        &mut self,
+        ages: &[(VideoId, Option<u8>)],
+    ) -> Result<(), ApplyError> {
+        check_count(Subject::Videos, ages.len(), PAGE_ITEMS_MAX as usize)?;
+        for &(id, film_age) in ages {
+            if let Some(video) = self.view().video(id)? {
+                self.txn.put::<Videos>(&id, &VideoRecord { film_age, ..video });
+            }
+        }
+        Ok(())
+    }
+
     pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&Principals>) -> ApplyResult {
         let mut video = self.require_video(id)?;
         if video.access.viewers.as_ref() == viewers {

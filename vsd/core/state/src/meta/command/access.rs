@@ -164,11 +164,17 @@ pub struct AccountChanges {
     pub display_name: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<NewLimit>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub age_limit: Option<NewAgeLimit>,
 }
 
 impl AccountChanges {
     /// The command version that they need.
     pub(super) fn version(&self) -> u32 {
+        if self.age_limit.is_some() {
+            return 24;
+        }
+
         let is_editor = self.role == Some(AccountRole::Editor);
         if is_editor || self.display_name.is_some() || self.limit.is_some() { 16 } else { 8 }
     }
@@ -181,6 +187,13 @@ pub enum NewLimit {
     Everything,
     /// Only these folders, and the videos that name the account as a viewer.
     Only(BTreeSet<FolderPath>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NewAgeLimit {
+    Lifted,
+    UpTo(u8),
 }
 
 /// A change of the members of a group.

@@ -26,6 +26,7 @@ use crate::meta::table::{
     receipts::Receipt,
     sent::{Sender, SentFile, SentName},
     sources::PurgedSource,
+    uploads::ListingRules,
     watching::{Progress, ViewerId},
 };
 
@@ -107,6 +108,27 @@ pub enum LibraryCommand {
     ReceiptsAdd {
         receipts: Vec<Receipt>,
     },
+    /// Makes all of these changes or none. They are at most a page, and the response is that of the first.
+    VideosChange {
+        changes: Vec<(VideoId, VideoChange)>,
+    },
+    /// Sets `film_age` of at most a page of videos, which is no edit. Deleted videos are ignored.
+    FilmAgesSet {
+        ages: Vec<(VideoId, Option<u8>)>,
+    },
+    /// Replaces the rules of an open upload.
+    ListingRulesSet {
+        upload: UploadId,
+        rules: ListingRules,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum VideoChange {
+    Trash,
+    Restore,
+    Move(FolderPath),
+    Viewers(Option<Principals>),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -197,6 +219,9 @@ impl LibraryCommand {
         match self {
             Self::VideoEdit { cleared, .. } if !cleared.is_empty() => 24,
             Self::DatesSet { .. } | Self::Sent { .. } | Self::ReceiptsAdd { .. } => 24,
+            Self::VideosChange { .. } | Self::FilmAgesSet { .. } | Self::ListingRulesSet { .. } => {
+                24
+            }
             Self::VideoEdit { facts, .. } if facts.needs_dates() => 24,
             Self::ContentReplace(new) if new.facts.needs_dates() => 24,
             Self::SkipsSet { .. } | Self::PurgedSourcesAdd { .. } => 21,

@@ -58,7 +58,7 @@ use super::{
         notes::KnownBackup,
         renditions::{EncoderId, RenditionKey},
         settings::SettingName,
-        uploads::{OnDuplicate, Redundancy, TrackOptions},
+        uploads::{ListingRules, OnDuplicate, Redundancy, TrackOptions},
     },
 };
 
@@ -515,6 +515,7 @@ impl Command {
         // There is no wildcard, so that a new command has to name its version.
         match self {
             Self::ClusterSizeAccept => 24,
+            Self::UploadBegin(begin) if !begin.listing.is_default() => 24,
             Self::BackupNote(backup) if backup.is_on_own_disk => 24,
             Self::UploadBegin(begin) if begin.keeps_unplayable || begin.facts.needs_dates() => 24,
             _ if self.source().is_some_and(|source| source.date.is_some()) => 24,
@@ -768,6 +769,8 @@ pub struct UploadBegin {
     /// Whether a file that ffmpeg cannot read becomes a failed video, and is not rejected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_unplayable: bool,
+    #[serde(default, skip_serializing_if = "ListingRules::is_default")]
+    pub listing: ListingRules,
 }
 
 /// The parameters of an upload that may still change while its bytes arrive.

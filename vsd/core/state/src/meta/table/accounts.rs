@@ -177,6 +177,9 @@ pub struct AccountRecord {
     /// The groups that it is a member of. They are kept here, so that one read tells what it sees.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub groups: BTreeSet<GroupId>,
+    /// The highest age rating of the films and episodes of others that it sees.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub age_limit: Option<u8>,
 }
 
 impl AccountRecord {
@@ -211,11 +214,17 @@ impl AccountRecord {
         self.only.as_ref().is_none_or(|only| only.iter().any(|own| own.contains(folder)))
     }
 
+    /// Whether the account is limited to folders or by age.
+    #[must_use]
+    pub fn is_limited(&self) -> bool {
+        self.only.is_some() || self.age_limit.is_some()
+    }
+
     /// The role that it gets if the provider reports this one. Only an admin lifts a limit, so an
     /// account that has one does not become an operator.
     #[must_use]
     pub fn role_within_limit(&self, reported: AccountRole) -> AccountRole {
-        if self.only.is_some() { reported.min(AccountRole::Editor) } else { reported }
+        if self.is_limited() { reported.min(AccountRole::Editor) } else { reported }
     }
 
     /// The bytes that count against its quota.

@@ -57,7 +57,7 @@ impl ChannelRecord {
     #[must_use]
     pub fn as_video(&self) -> Placed<'_> {
         let Self { folder, access, .. } = self;
-        Placed { id: VideoId(Uuid::nil()), folder, access, is_trashed: false }
+        Placed::unrated(VideoId(Uuid::nil()), folder, access)
     }
 
     /// The tags of its streams.

@@ -1,6 +1,7 @@
 //! The tables, one file each: the record, its key and its indexes.
 
 pub mod accounts;
+pub mod age_rating;
 pub mod aging;
 pub mod alarms;
 pub mod assets;

@@ -23,7 +23,7 @@ pub struct Receipt {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Received {
-    /// A file that has come over WebDAV.
+    /// A file that has come over WebDAV, or that a video had before it was trimmed.
     File {
         sha256: Hash,
         video: VideoId,

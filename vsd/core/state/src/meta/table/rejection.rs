@@ -75,7 +75,7 @@ reasons! {
     InvalidAccountName { limit: usize } = Invalid,
         "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
     LastAdmin = Conflict, "this is the last admin";
-    LimitedOperator = Conflict, "an operator or an admin cannot be limited to folders";
+    LimitedOperator = Conflict, "an operator or an admin cannot be limited to folders or by age";
     LimitedToTop = Invalid, "a limit to the top folder would keep nothing out";
     InvalidDisplayName { limit: usize } = Invalid,
         "a display name has at most {limit} characters, all of which can be seen";
@@ -401,7 +401,7 @@ impl Reason {
             ),
             Self::LimitedOperator => (
                 "they see every video".to_owned(),
-                "choose the role editor or a lower one, or lift the limit with `--everything`"
+                "choose the role editor or a lower one, or lift the limit with `--everything --age none`"
                     .to_owned(),
             ),
             Self::TokenUsed => ("it is for one node".to_owned(), "vsctl node token".to_owned()),

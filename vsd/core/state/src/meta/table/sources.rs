@@ -48,12 +48,7 @@ impl PurgedSource {
     /// Returns a placeholder video for visibility checks: the record applies to callers who would see that video.
     #[must_use]
     pub fn as_video(&self) -> Placed<'_> {
-        Placed {
-            id: VideoId(Uuid::nil()),
-            folder: &self.folder,
-            access: &self.access,
-            is_trashed: false,
-        }
+        Placed::unrated(VideoId(Uuid::nil()), &self.folder, &self.access)
     }
 }
 

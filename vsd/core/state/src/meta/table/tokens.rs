@@ -48,13 +48,16 @@ pub enum Grant {
     App,
     /// Lets a phone add videos to a folder over WebDAV. It has no scope. The label is the name of the phone.
     Phone { folder: FolderPath },
+    /// The log-in of one person in the browser of a shared TV. It has the scope `read`, and only watches. `pin` is a keyed hash
+    /// of what the TV has to send in order to switch to this person.
+    Screen { pin: Option<Hash> },
 }
 
 impl Grant {
     /// Whether somebody has got it by logging in, so that it ends when the password changes.
     #[must_use]
     pub fn is_login(&self) -> bool {
-        matches!(self, Self::Session | Self::App)
+        matches!(self, Self::Session | Self::App | Self::Screen { .. })
     }
 
     #[must_use]
@@ -88,7 +91,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
-            Self::Phone { .. } => 24,
+            Self::Phone { .. } | Self::Screen { .. } => 24,
             Self::App => 22,
             Self::PlaylistLink { .. } => 21,
             Self::ChannelLink { .. } => 20,
@@ -120,6 +123,9 @@ pub struct TokenRecord {
     /// For a link: the only sites that may frame its player. Without any, all may.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub frame_sites: Vec<FrameSite>,
+    /// For a TV: it gets nothing that has viewers, is in a folder with viewers, or is in the trash.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hides_private: bool,
 }
 
 impl TokenRecord {
@@ -136,13 +142,16 @@ impl TokenRecord {
             made_by: None,
             refreshes: None,
             frame_sites: Vec::new(),
+            hides_private: false,
         }
     }
 
-    /// The command version that a node needs to decode its grant and its sites.
+    /// The command version that a node needs to decode it.
     #[must_use]
     pub fn version(&self) -> u32 {
-        if self.frame_sites.is_empty() {
+        if self.hides_private {
+            24
+        } else if self.frame_sites.is_empty() {
             self.grant.version()
         } else {
             self.grant.version().max(20)

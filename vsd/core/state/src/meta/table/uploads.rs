@@ -10,7 +10,10 @@ use vs_core::{
 };
 use vs_library::naming::VideoFacts;
 
-use super::{accounts::VideoAccess, clock::ClusterTime, rejection::Reason};
+use super::{
+    AccountRole, Principals, VideoRecord, accounts::VideoAccess, clock::ClusterTime,
+    rejection::Reason, videos::FIRST_REVISION,
+};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -75,6 +78,47 @@ pub enum OnDuplicate {
     /// As [`Self::Skip`]. If the uploader has no such video but sees one of another account, answer
     /// with that one, and leave it as it is.
     Show,
+}
+
+/// Keeps an upload from undoing what somebody has done on purpose. It needs command version 24.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ListingRules {
+    /// Whether a duplicate that is in the trash stays there.
+    pub leaves_trashed: bool,
+    /// For [`OnDuplicate::Show`]: the role that the uploader's token allows, if that is above `uploader`.
+    pub role: Option<AccountRole>,
+    /// Whether the upload is from a backup, and so has the viewers that it had there.
+    pub is_restore: bool,
+    /// The viewers of the new video. Unlike those of a private upload, they do not apply to a duplicate.
+    pub confinement: Option<Confinement>,
+}
+
+impl ListingRules {
+    #[must_use]
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Why a new video is private although its upload is not.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Confinement {
+    /// The file is a copy, a part or an extra of a film that only these see.
+    AsFilm(Principals),
+    /// The file is what a video was before it was trimmed.
+    Uncut,
+}
+
+impl Confinement {
+    #[must_use]
+    pub fn viewers(&self) -> Principals {
+        match self {
+            Self::AsFilm(viewers) => viewers.clone(),
+            Self::Uncut => Principals::new(),
+        }
+    }
 }
 
 /// How far an upload has come.
@@ -170,6 +214,8 @@ pub struct UploadRecord {
     /// Whether a file that ffmpeg cannot read becomes a failed video, and is not rejected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_unplayable: bool,
+    #[serde(default, skip_serializing_if = "ListingRules::is_default")]
+    pub listing: ListingRules,
 }
 
 /// How an upload takes the place of an asset that cannot be read.
@@ -211,6 +257,29 @@ impl UploadRecord {
     #[must_use]
     pub fn is_only_spooled(&self) -> bool {
         matches!(self.phase, UploadPhase::Receiving | UploadPhase::Received { .. })
+    }
+
+    /// Returns the video that the upload describes, before it is listed.
+    #[must_use]
+    pub fn to_video(&self) -> VideoRecord {
+        VideoRecord {
+            id: self.video,
+            asset: self.asset,
+            title: self.title.clone(),
+            description: self.description.clone(),
+            tags: self.tags.clone(),
+            file_name: self.file_name.clone(),
+            created_ms: self.begun_ms,
+            revision: FIRST_REVISION,
+            trashed: None,
+            views: 0,
+            viewed_ms: None,
+            listed_index: None,
+            file_modified_ms: self.file_modified_ms,
+            access: self.access.clone(),
+            facts: self.facts.clone(),
+            film_age: None,
+        }
     }
 }
 
@@ -280,6 +349,7 @@ mod tests {
         UploadRecord {
             has_added_duplicate: false,
             keeps_unplayable: false,
+            listing: Default::default(),
             facts: Default::default(),
             tus_metadata: text.to_owned(),
             repair: UploadRepair { renditions: vec![text.to_owned()], ..UploadRepair::default() },

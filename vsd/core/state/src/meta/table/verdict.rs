@@ -8,6 +8,7 @@ use vs_library::folder::FolderPath;
 
 use super::{
     accounts::{AccountRecord, AccountRole, VideoAccess},
+    age_rating::{AgeRating, LazyRating},
     folders::FolderRule,
     videos::VideoRecord,
 };
@@ -19,13 +20,26 @@ pub struct Placed<'a> {
     pub folder: &'a FolderPath,
     pub access: &'a VideoAccess,
     pub is_trashed: bool,
+    pub rating: LazyRating<'a>,
 }
 
 impl<'a> Placed<'a> {
     /// The video as it would be in this folder.
     #[must_use]
     pub fn new(video: &'a VideoRecord, folder: &'a FolderPath) -> Self {
-        Self { id: video.id, folder, access: &video.access, is_trashed: video.trashed.is_some() }
+        Self {
+            id: video.id,
+            folder,
+            access: &video.access,
+            is_trashed: video.trashed.is_some(),
+            rating: LazyRating::Of(video),
+        }
+    }
+
+    /// Something that is judged like a clip outside the trash, such as an upload or a channel.
+    #[must_use]
+    pub fn unrated(id: VideoId, folder: &'a FolderPath, access: &'a VideoAccess) -> Self {
+        Self { id, folder, access, is_trashed: false, rating: LazyRating::EXEMPT }
     }
 
     #[must_use]
@@ -59,6 +73,8 @@ pub enum DenialReason<'a> {
     NotNamedByFolder(&'a FolderPath),
     /// The account is limited to other folders, and the video does not name it.
     OutsideLimit,
+    /// The account has an age limit, and the video is rated for this higher age or not at all.
+    AboveAge(Option<u8>),
 }
 
 impl AccountRecord {
@@ -94,6 +110,13 @@ impl AccountRecord {
             if admission == Admission::Open {
                 admission = Admission::NamedByFolder(entry, &rule.folder);
             }
+        }
+
+        if let Some(limit) = self.age_limit
+            && let rating = video.rating.get()
+            && rating > AgeRating::From(limit)
+        {
+            return Err(DenialReason::AboveAge(rating.age()));
         }
         Ok(admission)
     }

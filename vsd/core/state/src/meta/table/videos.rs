@@ -67,6 +67,10 @@ pub struct VideoRecord {
     pub access: VideoAccess,
     #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
     pub facts: VideoFacts,
+    /// The age that other videos give this one: its film if it is an extra, or else its copies and parts. Nodes derive it
+    /// while an account has an age limit, so that one record still tells who sees a video.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub film_age: Option<u8>,
 }
 
 impl VideoRecord {
@@ -349,6 +353,7 @@ mod tests {
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
+            film_age: None,
             facts: Default::default(),
             access: Default::default(),
             viewed_ms: None,

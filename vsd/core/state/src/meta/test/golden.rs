@@ -23,8 +23,8 @@ use vs_core::{
 
 use super::{
     access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
-    events, family, groups, kinds, ladder, library, live, notifiers, pieces, playlists, recovery,
-    restore, tiers,
+    events, family, groups, kinds, ladder, library, live, living_room, notifiers, pieces,
+    playlists, recovery, restore, tiers,
 };
 use crate::{
     meta::{
@@ -393,6 +393,10 @@ fn commands_of_all_releases_still_decode() {
         include_bytes!("../golden/commands-v24-cleared-facts.bin"),
     );
     assert_written_as(&family::entries(), include_bytes!("../golden/commands-v24-family.bin"));
+    assert_written_as(
+        &living_room::entries(),
+        include_bytes!("../golden/commands-v24-living-room.bin"),
+    );
 }
 
 #[test]

@@ -287,7 +287,7 @@ fn the_viewers_that_a_backup_gives_a_video_let_in_the_same_accounts() {
         for folder in &folders(&PATHS) {
             let viewers = rules.viewers(&meta.view(), &Directory::default(), folder, access);
             let saved = &VideoAccess { viewers: viewers.expect("readable"), ..access.clone() };
-            let video = Placed { id: video_id(1), folder, access, is_trashed: false };
+            let video = Placed::unrated(video_id(1), folder, access);
 
             for person in [ANA, BEN].map(|n| record(&meta, n)) {
                 assert_eq!(

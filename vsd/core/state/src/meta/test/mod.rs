@@ -19,6 +19,7 @@ mod kinds;
 mod ladder;
 mod library;
 pub mod live;
+mod living_room;
 mod nodes;
 mod notifiers;
 mod organisation;

@@ -54,6 +54,7 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     for n in 0..2_100 {
         let (title, description, tags) = Default::default();
         let video = VideoRecord {
+            film_age: None,
             facts: Default::default(),
             access: Default::default(),
             viewed_ms: None,

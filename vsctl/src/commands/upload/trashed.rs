@@ -1,0 +1,52 @@
+//! The files of a batch whose videos are in the trash, because somebody has trashed or trimmed them.
+
+use std::collections::BTreeSet;
+
+use clap::ValueEnum;
+use vs_client::rpc;
+use vs_core::{
+    error::Failure,
+    text::{counted, sanitize},
+};
+use vs_wire::v1;
+use vsctl_terminal::app::App;
+
+use crate::commands::widening::agrees;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum OnTrashed {
+    Restore,
+    Skip,
+}
+
+/// Asks once whether to restore these videos if `asks`, and otherwise says that they stay in the trash.
+pub(super) async fn settle(
+    videos: &BTreeSet<String>,
+    asks: bool,
+    app: &App,
+) -> Result<(), Failure> {
+    if videos.is_empty() {
+        return Ok(());
+    }
+
+    let what = counted(videos.len(), "video");
+    if !asks
+        || !agrees(
+            &format!(
+                "somebody has trashed or trimmed {what} of this upload; restore from the trash?"
+            ),
+            app,
+        )
+        .await?
+    {
+        app.ui.message(&format!("! the trash will delete {what} of this upload for good; to keep all: --on-trashed restore"));
+        return Ok(());
+    }
+
+    for video in videos {
+        let request = v1::VideoRef { video: video.clone(), ..Default::default() };
+        let restored = app.mutate(request, rpc!(meta.restore_video)).await?;
+        app.ui.message(&format!("✓ restored {}", sanitize(&restored.title)));
+    }
+    Ok(())
+}

@@ -1,0 +1,126 @@
+//! The videos that are shown as one: the copies of a film or an episode, and the parts, editions and extras of a film.
+//!
+//! All of this includes the trash, and ignores who sees what.
+
+use std::collections::BTreeSet;
+
+use vs_core::{id::VideoId, natural::NaturalKey};
+use vs_library::naming::VideoKind;
+use vsd_core_state::meta::table::VideoRecord;
+
+use super::{store::Catalog, title_index::ByName, video::VideoSummary};
+
+/// What a video is to another one. They sort in the order of watching.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Relation {
+    Part,
+    Edition,
+    Extra,
+    Copy,
+}
+
+impl Catalog {
+    /// Lists the videos of the same owner that are shown together with this one. An extra has none.
+    #[must_use]
+    pub fn related<'a>(&'a self, video: &'a VideoSummary) -> Vec<(Relation, &'a VideoSummary)> {
+        let mut related = Vec::from_iter(self.copies(video).map(|copy| (Relation::Copy, copy)));
+
+        if let Some(film) = &video.film {
+            for other in self.named(&self.titles.films, &film.key) {
+                // A video of the same cut that is no copy is another film with this name.
+                let Some(cut) =
+                    other.film.as_ref().map(|it| &it.cut).filter(|cut| **cut != film.cut)
+                else {
+                    continue;
+                };
+                related.push((
+                    if cut.edition == film.cut.edition {
+                        Relation::Part
+                    } else {
+                        Relation::Edition
+                    },
+                    other,
+                ));
+            }
+            related.extend(self.extras_of(video).map(|extra| (Relation::Extra, extra)));
+        }
+
+        related.retain(|(_, other)| other.access.owner == video.access.owner);
+        related.sort_by(|(a, one), (b, other)| a.cmp(b).then_with(|| one.cmp_by_name(other)));
+        related
+    }
+
+    /// Lists the videos of any owner that a video may be a copy, a part or an extra of. It goes by names alone, so the video
+    /// need not be in the catalog.
+    #[must_use]
+    pub fn works_of(&self, video: &VideoRecord) -> Vec<&VideoSummary> {
+        self.works_named_by(&VideoSummary::new(video))
+    }
+
+    /// Lists the extras of a film, of any owner.
+    pub fn extras_of<'a>(
+        &'a self,
+        video: &'a VideoSummary,
+    ) -> impl Iterator<Item = &'a VideoSummary> {
+        let names = video.film.iter().flat_map(|film| BTreeSet::from([&film.key, &film.title_key]));
+        names.flat_map(|name| self.named(&self.titles.extras, name))
+    }
+
+    /// Lists the videos whose `film_age` is out of date, with the right value.
+    #[must_use]
+    pub fn outdated_film_ages(&self) -> Vec<(VideoId, Option<u8>)> {
+        let ages = self.videos().map(|video| (video, self.film_age_for(video)));
+        ages.filter(|(video, age)| video.film_age != *age)
+            .map(|(video, age)| (video.id, age))
+            .collect()
+    }
+
+    fn film_age_for(&self, video: &VideoSummary) -> Option<u8> {
+        match video.kind {
+            VideoKind::Clip => None,
+            VideoKind::Extra => {
+                let works = self.works_named_by(video).into_iter();
+                works
+                    .map(|work| work.own_rating.with_film_age(self.film_age_for(work)))
+                    .max()?
+                    .age()
+            }
+            // Another edition may have another rating.
+            VideoKind::Film | VideoKind::Episode => {
+                let mut same_edition = self.related(video);
+                same_edition
+                    .retain(|(relation, _)| matches!(relation, Relation::Copy | Relation::Part));
+                let strictest =
+                    same_edition.iter().filter_map(|(_, other)| other.own_rating.age()).max();
+                strictest.filter(|_| strictest > video.own_rating.age())
+            }
+        }
+    }
+
+    fn works_named_by(&self, video: &VideoSummary) -> Vec<&VideoSummary> {
+        let titles = &self.titles;
+        let mut works: Vec<_> = match (&video.film, video.kind) {
+            (Some(film), _) => self.named(&titles.films, &film.key).collect(),
+            (None, VideoKind::Extra) => [&titles.films, &titles.retitled, &titles.series]
+                .into_iter()
+                .flat_map(|index| self.named(index, &video.name_key))
+                .collect(),
+            (None, _) => video
+                .work
+                .into_iter()
+                .flat_map(|work| self.copy_index.all_with(work))
+                .filter_map(|id| self.video(id))
+                .collect(),
+        };
+        works.retain(|work| work.id != video.id && work.kind != VideoKind::Extra);
+        works
+    }
+
+    fn named<'a>(
+        &'a self,
+        index: &'a ByName,
+        name: &NaturalKey,
+    ) -> impl Iterator<Item = &'a VideoSummary> + use<'a> {
+        index.get(name).into_iter().flatten().filter_map(|age| self.video_of_age(age))
+    }
+}
