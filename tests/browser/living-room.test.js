@@ -100,6 +100,7 @@ async function shareTv(phone, tv, privateVideo) {
 
   for (const [account, pin] of [['admin', PIN], ['tom']]) {
     await openMenu(tv, 'Switch person');
+    assert.equal(await statusOf(tv, privateVideo), 401);
     await press(tv, 'Add a person');
     await confirm(phone, tv, account, pin);
   }

@@ -4,9 +4,10 @@
 pub const AGE_MAX: u8 = 21;
 
 /// The ratings that have no number, or whose number is not their age.
-const NAMED_RATINGS: [(&[&str], u8); 5] = [
+const NAMED_RATINGS: [(&[&str], u8); 6] = [
     (&["G", "U", "UC", "AL", "ALL", "TP", "TV-G", "TV-Y"], 0),
     (&["PG", "TV-PG"], 10),
+    (&["UA"], 12),
     (&["M", "MA"], 15),
     (&["R", "TV-MA"], 17),
     (&["NC-17", "NC17", "X", "XXX"], 18),
@@ -15,8 +16,12 @@ const NAMED_RATINGS: [(&[&str], u8); 5] = [
 /// Returns the lowest age that a rating allows. Of several ratings, the strictest known one counts.
 #[must_use]
 pub fn lowest_age(rating: &str) -> Option<u8> {
-    // Kodi adds the reasons for a rating, which may have numbers.
     let rating = rating.to_ascii_uppercase();
+
+    // India and Portugal write a slash within one rating.
+    let rating = rating.replace("U/A", "UA").replace("M/", "M");
+
+    // Kodi adds the reasons for a rating, which may have numbers.
     let ratings = rating.split(" FOR ").next()?.split(['/', ',', ';', '|']);
     ratings.filter_map(age_of_one).max()
 }
@@ -50,6 +55,8 @@ mod tests {
             ("FSK 12", 12),
             ("GB-PG", 10),
             ("12A", 12),
+            ("U/A", 12),
+            ("M/6", 6),
             ("R18+", 18),
             ("US:PG / DE:16", 16),
             ("Rated R for 2 scenes", 17),

@@ -20,6 +20,7 @@ use super::{
     ls::LsArgs,
     names::{NameMatch, match_name},
     playlist_videos::find_videos,
+    related::RelatedArgs,
     video::{self, PurgeArgs, RestoreArgs, RmArgs, VideoCommand},
 };
 use crate::completion;
@@ -58,6 +59,8 @@ pub(crate) enum Shortcut {
         /// Ids, unique prefixes, exact titles or @last
         #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
         ids: Vec<String>,
+        #[command(flatten)]
+        related: RelatedArgs,
     },
     #[command(
         after_help = "Examples:\n  vsctl restore 8f3\n  vsctl trash -q | xargs vsctl restore"
@@ -96,7 +99,7 @@ pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
                 verb => VideoCommand::Edit(Box::new(tag_edit(verb, id, changes)?)),
             }
         }
-        Shortcut::Trash { ids } => trash_command(ids, app).await?,
+        Shortcut::Trash { ids, related } => trash_command(ids, related, app).await?,
         Shortcut::Restore(args) => VideoCommand::Restore(args),
         Shortcut::Purge(args) => VideoCommand::Purge(args),
     };
@@ -133,14 +136,18 @@ impl Verb {
     }
 }
 
-async fn trash_command(words: Vec<String>, app: &App) -> Result<VideoCommand, Failure> {
+async fn trash_command(
+    words: Vec<String>,
+    related: RelatedArgs,
+    app: &App,
+) -> Result<VideoCommand, Failure> {
     let Some((first, rest)) = words.split_first() else {
         return Ok(VideoCommand::Ls(LsArgs::in_trash(words)));
     };
 
     let ids = rest.to_vec();
     match Verb::of(first, rest.first(), app).await? {
-        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related: Default::default() })),
+        None => Ok(VideoCommand::Rm(RmArgs { ids: words, related })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
             Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` removes nothing"))
@@ -149,10 +156,8 @@ async fn trash_command(words: Vec<String>, app: &App) -> Result<VideoCommand, Fa
         }
         Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video is named")
             .hint(format!("vsctl trash {first} ID…"))),
-        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related: Default::default() })),
-        Some(Verb::Restore) => {
-            Ok(VideoCommand::Restore(RestoreArgs { ids, related: Default::default() }))
-        }
+        Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related })),
+        Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids, related })),
     }
 }
 

@@ -223,7 +223,7 @@ impl AccessService {
     async fn warnings_of_limit(&self, account: AccountRecord) -> Result<Vec<String>, Failure> {
         let name = account.name.clone();
         let folders = account.only.clone().unwrap_or_default();
-        let caller = Caller::looking_as(account);
+        let caller = Caller::looking_as(AccountRecord { age_limit: None, ..account });
 
         let mut warnings = Vec::new();
         for folder in folders {

@@ -18,7 +18,7 @@ use vsd_core_state::{
     access::{audience::Audiences, caller::Caller, visibility::Visibility},
     meta::{
         AccessCommand, View,
-        table::{Grant, Placed, Principals, TokenRecord, VideoRecord},
+        table::{Directory, Grant, Placed, Principals, TokenRecord, VideoRecord},
     },
 };
 use vsd_library::videos::{audience::seen_by, find::find_own_video, related::path_of};
@@ -39,6 +39,7 @@ enum Remedy {
     EndLink(Hash),
     LeavePlaylist(PlaylistId, VideoId),
     Confine(VideoId, Principals),
+    LeaveFolderLinks(VideoId, Principals),
 }
 
 impl AccessService {
@@ -73,7 +74,7 @@ impl AccessService {
                 Remedy::EndLink(hash) => {
                     self.meta.change(call, AccessCommand::TokenRevoke { hash }, false).await?;
                 }
-                Remedy::Confine(video, viewers) => {
+                Remedy::LeaveFolderLinks(video, viewers) | Remedy::Confine(video, viewers) => {
                     self.meta
                         .change(
                             call,
@@ -130,9 +131,15 @@ impl AccessService {
                 video: &video,
             };
 
-            let mut exposures = search.other_videos(alike)?;
-            for shared in relatives.iter().map(|relative| &relative.video).chain([&video]) {
-                exposures.extend(search.links_to(shared)?);
+            let mut exposures = search.other_videos(alike.clone())?;
+
+            alike.extend(relatives.iter().map(|relative| relative.video.id).chain([video.id]));
+            for id in alike {
+                if let Some(shared) = view.video(id)?.filter(|shared| {
+                    caller.may_change(&shared.access) && search.visibility.sees(shared)
+                }) {
+                    exposures.extend(search.links_to(&shared)?);
+                }
             }
             Ok((video.id, exposures))
         })
@@ -236,13 +243,27 @@ impl Search<'_> {
             .flatten()
             .map(|maker| maker.name)
             .unwrap_or_default();
+
+        // The link of a folder is still wanted too, and plays no video that has viewers of its own.
+        if let Grant::FolderLink { folder, .. } = &link.grant {
+            let viewers = self.audiences.rules.viewers(
+                self.view,
+                &Directory::default(),
+                &shared.folder(),
+                &shared.access,
+            )?;
+            return Ok(Exposure {
+                id: format!("{id}/{}", shared.id),
+                what: format!("a link of {maker} to the folder {folder} plays {played}"),
+                remedy: Some(Remedy::LeaveFolderLinks(shared.id, viewers.unwrap_or_default())),
+            });
+        }
+
         let may_end = may_manage(self.caller, link);
-        let what = match &link.grant {
-            Grant::FolderLink { folder, .. } => {
-                format!("a link of {maker} to the whole folder {folder} plays {played}")
-            }
-            _ if may_end => format!("the link “{}” of {maker} plays {played}", link.label),
-            _ => format!("a link of {maker} plays {played}"),
+        let what = if may_end {
+            format!("the link “{}” of {maker} plays {played}", link.label)
+        } else {
+            format!("a link of {maker} plays {played}")
         };
         Ok(Exposure { id, what, remedy: may_end.then_some(Remedy::EndLink(link.hash)) })
     }
@@ -254,6 +275,7 @@ impl Exposure {
             Some(Remedy::EndLink(_)) => "end that link",
             Some(Remedy::LeavePlaylist(..)) => "take it out of that playlist",
             Some(Remedy::Confine(..)) => "make that video as private",
+            Some(Remedy::LeaveFolderLinks(..)) => "hide it from links to its folders",
             None => "",
         };
         v1::Exposure { id: self.id, what: self.what, remedy: remedy.to_owned() }

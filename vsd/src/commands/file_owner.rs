@@ -6,7 +6,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use nix::unistd::{User, geteuid};
+use nix::{
+    errno::Errno,
+    unistd::{AccessFlags, User, access, geteuid},
+};
 use vs_client::cli::marker::NodeMarker;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_base::config::Config;
@@ -110,6 +113,27 @@ impl Drop for FileOwner {
             }
         }
     }
+}
+
+/// Refuses a data directory that belongs to another user, and that this one may not write to.
+pub(super) fn check_access(data_dir: &Path) -> Result<(), Failure> {
+    let Ok(owner) = fs::metadata(data_dir).map(|dir| dir.uid()) else { return Ok(()) };
+    let user = geteuid().as_raw();
+    if owner == user
+        || access(data_dir, AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK)
+            != Err(Errno::EACCES)
+    {
+        return Ok(());
+    }
+
+    Err(Failure::new(
+        ErrorCode::DataDir,
+        format!("cannot use {}: permission denied", data_dir.display()),
+    )
+    .because(format!("it belongs to uid {owner}, and vsd runs as uid {user}"))
+    .hint(format!(
+        "run vsd as uid {owner}; or, if that user does not need it, `sudo chown -R {user} DIR`"
+    )))
 }
 
 fn entries(dir: &Path) -> impl Iterator<Item = PathBuf> {

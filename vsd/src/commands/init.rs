@@ -19,7 +19,7 @@ use vsd_store::storage::{disk::ReadOnlyDisk, topology::Topology};
 
 use super::{
     config_flags::{ConfigFlags, host_port},
-    file_owner::FileOwner,
+    file_owner::{FileOwner, check_access},
 };
 
 /// How long a person waits for the cluster to admit the node.
@@ -53,6 +53,7 @@ pub(crate) struct RejoinArgs {
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
+    check_access(&config.node.data_dir)?;
     let owner = match &args.user {
         Some(name) => FileOwner::named(&config, name)?,
         None => FileOwner::of_data_dir(&config),

@@ -81,7 +81,7 @@ use vsd_store::{
 };
 
 use super::{
-    file_owner::FileOwner,
+    file_owner::{FileOwner, check_access},
     node_info::local_node_info,
     routers::{NodeCounters, routers},
     services::{Parts, start_services},
@@ -119,6 +119,7 @@ pub(crate) fn main(
     let _traces = start_traces(config);
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
+    check_access(&config.node.data_dir)?;
     let _owner = FileOwner::of_data_dir(config);
 
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();

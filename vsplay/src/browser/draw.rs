@@ -121,7 +121,9 @@ fn message_of(state: &State) -> Option<String> {
     match &state.mode {
         Mode::Confirming { question, .. } => Some(format!("{question}. Go on? [y/N]")),
         Mode::Searching | Mode::Browsing => state.message.as_ref().or(notice).cloned(),
-        Mode::Choosing(choice) => Some(format!("{} these too?", choice.what)),
+        Mode::Choosing(choice) => {
+            Some(format!("{} these too? [a]ll, [o]nly what I have chosen, [n]othing", choice.what))
+        }
         Mode::Editing { .. } | Mode::Help => None,
     }
 }
@@ -222,9 +224,11 @@ fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static
         Mode::Editing { field, videos, text } => {
             return editor_lines(*field, videos.len(), text, columns, theme);
         }
-        Mode::Choosing(_) => vec!["a all", "o only what I have chosen", "n nothing"],
+
         Mode::Searching => vec![&enter, "ctrl-w delete word"],
-        Mode::Browsing | Mode::Confirming { .. } => vec!["type to search", &enter, "? help"],
+        Mode::Browsing | Mode::Confirming { .. } | Mode::Choosing(_) => {
+            vec!["type to search", &enter, "? help"]
+        }
     };
     if !state.selected.is_empty() {
         keys.push("esc deselect");

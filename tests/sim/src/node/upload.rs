@@ -150,6 +150,11 @@ impl UploadHost for SimUploadHost {
 
     async fn acquire_slot(&self) {}
 
+    /// The simulation has no accounts.
+    async fn review_audience(&self) -> Result<(), Failure> {
+        Ok(())
+    }
+
     fn cancel(&self) {
         self.is_stopped.change(|is_stopped| *is_stopped = true);
     }

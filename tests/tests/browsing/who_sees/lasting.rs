@@ -125,7 +125,23 @@ impl Home {
                 vsctl(admin, &format!("video viewers {id} --nobody"))
                     .ok()
                     .says(&["720p", "trailer", "Album"]);
+
+                let name = format!("{}{}", work.name, RELATIVES[0]);
+                let copy = admin
+                    .ls(&[])
+                    .into_iter()
+                    .find(|video| {
+                        admin.show(text(&video["id"])).to_string().contains(&format!("{name}.mp4"))
+                    })
+                    .expect("the film has a copy");
+                let link = Issued::by(admin, &["share", text(&copy["id"])]);
                 must(admin, &format!("video viewers {id} --nobody --close-all"));
+                assert_eq!(
+                    self.library
+                        .ask("GET", &format!("{}/source.m3u8", link.path()), &[], "")
+                        .status,
+                    401
+                );
                 &[]
             }
             Deliberate::MoveAway => {

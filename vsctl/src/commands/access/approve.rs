@@ -122,7 +122,7 @@ pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
         + match rights {
             DeviceRights::Watch => ", to watch what is not private",
             DeviceRights::WatchPrivate => ", to watch",
-            DeviceRights::All => "",
+            DeviceRights::All => ", with all rights of that account",
         };
 
     if !app.dry_run {

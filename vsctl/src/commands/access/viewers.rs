@@ -1,5 +1,7 @@
 //! `vsctl video viewers`: chooses the accounts that see a video.
 
+use std::collections::HashSet;
+
 use clap::{ArgGroup, Args};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
@@ -90,7 +92,9 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
 
     let what = sanitize(&format!("the viewers of {}", video.title));
     app.report_change(&format!("set {what}"), &format!("set {what}"));
-    related.report(app);
+    if related.are_meant || !args.close_all {
+        related.report(app);
+    }
     if !args.everyone && !app.dry_run {
         offer_to_close(&video.id, args.close_all, &related, app).await?;
     }
@@ -108,7 +112,7 @@ async fn offer_to_close(
     app: &App,
 ) -> Result<(), Failure> {
     let mut request = v1::ExposuresRequest { video: video.to_owned(), ids: Vec::new() };
-    let exposures = match app.query(request.clone(), rpc!(access.list_exposures)).await {
+    let mut exposures = match app.query(request.clone(), rpc!(access.list_exposures)).await {
         // An editor may have shut itself out.
         Err(failure)
             if !closes_all
@@ -119,33 +123,52 @@ async fn offer_to_close(
         listed => listed?.items,
     };
 
-    let mut closable = 0;
+    // A copy that becomes private may have links, which are exposures only then.
+    let mut named = HashSet::new();
+    let mut closed = 0;
+    loop {
+        exposures.retain(|exposure| named.insert(exposure.id.clone()));
+        request.ids = choose_exposures(&exposures, closes_all, related, app).await?;
+        if request.ids.is_empty() {
+            break;
+        }
+        closed += request.ids.len();
+        exposures = app.mutate(request.clone(), rpc!(access.close_exposures)).await?.items;
+    }
+
+    if closed > 0 {
+        app.ui.message(&format!("✓ closed {} to watch it", counted(closed, "way")));
+    } else if !app.ui.asks() && exposures.iter().any(|exposure| !exposure.remedy.is_empty()) {
+        app.ui.message("  to close these, repeat the command with --close-all");
+    }
+    Ok(())
+}
+
+/// Names the exposures, and returns the ids of those that are to be closed.
+async fn choose_exposures(
+    exposures: &[v1::Exposure],
+    closes_all: bool,
+    related: &Related,
+    app: &App,
+) -> Result<Vec<String>, Failure> {
+    let mut chosen = Vec::new();
     for v1::Exposure { id, what, remedy } in exposures {
-        app.ui.message(&format!("! {}", sanitize(&what)));
+        app.ui.message(&format!("! {}", sanitize(what)));
         if remedy.is_empty() {
             app.ui.message("  only its owner or an admin can change that");
             continue;
         }
 
-        closable += 1;
-        let was_asked = related.videos.iter().any(|video| video.id == id);
+        let was_asked = related.videos.iter().any(|video| video.id == *id);
         if closes_all
             || (app.ui.asks()
                 && !was_asked
-                && agrees(&format!("{}?", sanitize(&remedy)), app).await?)
+                && agrees(&format!("{}?", sanitize(remedy)), app).await?)
         {
-            request.ids.push(id);
+            chosen.push(id.clone());
         }
     }
-
-    let closed = request.ids.len();
-    if closed > 0 {
-        app.mutate(request, rpc!(access.close_exposures)).await?;
-        app.ui.message(&format!("✓ closed {} to watch it", counted(closed, "way")));
-    } else if closable > 0 && !app.ui.asks() {
-        app.ui.message("  to close these, repeat the command with --close-all");
-    }
-    Ok(())
+    Ok(chosen)
 }
 
 /// What to do instead of a change that would not let in all whom it names: the move that would, if

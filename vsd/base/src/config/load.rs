@@ -102,7 +102,14 @@ impl Values {
     fn add_file(&mut self, path: &Path) -> Result<(), Failure> {
         let text = read(path)?;
         let file: Table = toml::from_str(&text).map_err(|error| {
-            let failure = config_error(&format!("{}: {}", path.display(), error.message()));
+            let mut failure = config_error(&format!("{}: {}", path.display(), error.message()));
+            if let Some(line) = error.span().and_then(|span| line_with_odd_space(&text, span.start))
+            {
+                failure = failure.hint(format!(
+                    "line {line} has a no-break space or the like; type a plain space there"
+                ));
+            }
+
             error
                 .to_string()
                 .lines()
@@ -160,6 +167,15 @@ fn without_type_names(message: &str) -> String {
     }
 }
 
+/// Returns the number of the line with this byte, if that has a space that is none to TOML, as text from a web page may.
+fn line_with_odd_space(text: &str, at: usize) -> Option<usize> {
+    let index = text.get(..at)?.matches('\n').count();
+    text.lines()
+        .nth(index)?
+        .contains(|c: char| c.is_whitespace() && !c.is_ascii())
+        .then_some(index + 1)
+}
+
 /// Section and name of a key that exists.
 fn split_known(key: &str) -> Result<(&str, &str), String> {
     let keys = Config::keys();
@@ -188,6 +204,8 @@ fn parse_value(key: &str, text: &str) -> Result<Value, String> {
         Value::Boolean(_) => {
             Value::Boolean(text.parse().map_err(|_| format!("`{text}` is neither true nor false"))?)
         }
+        // An IPv6 address begins with a bracket too, but is no TOML.
+        Value::Array(_) if let Ok(list @ Value::Array(_)) = text.trim().parse() => list,
         Value::Array(_) => text
             .split(',')
             .map(str::trim)
@@ -357,5 +375,24 @@ mod tests {
             shown(from("", &[], &[("storage.compact_rate", "1B/s")])).contains("at least 64KiB/s")
         );
         assert!(shown(from("", &[], &[("storage.scrub_interval", "31d")])).contains("at most 30d"));
+    }
+
+    #[test]
+    fn a_list_may_be_spelled_as_in_the_file() {
+        assert_eq!(
+            parse_value("gateway.proxies", r#"["127.0.0.1"]"#),
+            parse_value("gateway.proxies", "127.0.0.1")
+        );
+    }
+
+    #[test]
+    fn a_no_break_space_is_found_in_the_line_of_the_error() {
+        let text = "[node]\nname =\u{a0}\"a\"\n";
+        let at = toml::from_str::<Table>(text)
+            .expect_err("it is invalid")
+            .span()
+            .expect("it has a place")
+            .start;
+        assert_eq!([at, 0].map(|at| line_with_odd_space(text, at)), [Some(2), None]);
     }
 }

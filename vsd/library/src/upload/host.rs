@@ -25,6 +25,7 @@ use vsd_core_media::upload::{
 
 use super::{
     arriving::ArrivingFile,
+    listing::confine_again,
     sessions::{BUDGET_UNIT, HeadStartState, LiveSession, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
@@ -149,6 +150,10 @@ impl UploadHost for DaemonUploadHost {
         let spool = self.uploader.spool().clone();
         let upload = self.upload;
         blocking(move || spool.read_sidecars(upload)).await
+    }
+
+    async fn review_audience(&self) -> Result<(), Failure> {
+        confine_again(self.uploader.meta(), self.upload).await
     }
 
     async fn create_spool(&self) -> Result<SpoolFile, Failure> {

@@ -1,7 +1,7 @@
 //! Keeps an upload from showing what somebody has hidden: a copy of a private film, or the uncut file of a trimmed video.
 
 use tokio::task::block_in_place;
-use vs_core::{error::Failure, feature::Feature, hash::Hash};
+use vs_core::{error::Failure, feature::Feature, hash::Hash, id::UploadId, limit::PAGE_ITEMS_MAX};
 use vs_library::naming::VideoKind;
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};
@@ -10,10 +10,10 @@ use vsd_core_state::{
     meta::{
         LibraryCommand, View,
         table::{
-            AccountRecord, OnDuplicate, Placed, Principals, Scope, UploadRecord, VideoRecord,
-            ViewerId,
+            OnDuplicate, Placed, Principals, Scope, UploadRecord, VideoRecord, ViewerId,
             receipts::{ReceiptKey, Received},
             uploads::{Confinement, ListingRules},
+            videos::folder_in,
         },
     },
 };
@@ -52,19 +52,18 @@ pub(crate) async fn confine(
 ) -> Result<(), Failure> {
     let state = meta.local();
     let view = state.view();
-    let has_own_viewers = upload.access.viewers.is_some() || upload.listing.is_restore;
-    let Some(owner) = view.owner(&upload.access)?.filter(|_| !has_own_viewers) else {
-        return Ok(());
-    };
-    if !view.upgrade()?.supports(Feature::ListingRules) {
-        return Ok(());
-    }
-
-    let is_routine = upload.listing.leaves_trashed || upload.on_duplicate == OnDuplicate::Leave;
-    let confinement = if is_routine && was_trimmed(&view, &owner, sha256)? {
+    let Some(uploader) = &uploader_to_confine(&view, upload)? else { return Ok(()) };
+    let visibility = Visibility::new(&view, uploader)?;
+    let is_routine = upload.on_duplicate == OnDuplicate::Leave
+        || (upload.listing.leaves_trashed && upload.on_duplicate != OnDuplicate::New);
+    let confinement = if is_routine && was_trimmed(&view, &visibility, sha256)? {
         Some(Confinement::Uncut)
+    } else if is_routine
+        && let Some(viewers) = viewers_of_same_file(&view, &visibility, upload, sha256)?
+    {
+        Some(Confinement::AsFilm(viewers))
     } else {
-        viewers_of_film(meta, owner, &upload.to_video()).await?.map(Confinement::AsFilm)
+        viewers_of_film(meta, uploader, &upload.to_video()).await?.map(Confinement::AsFilm)
     };
 
     if confinement != upload.listing.confinement {
@@ -74,21 +73,90 @@ pub(crate) async fn confine(
     Ok(())
 }
 
-/// Whether a video of this account had these bytes, and has others now. The trash may have purged them long ago.
-fn was_trimmed(view: &View<'_>, owner: &AccountRecord, sha256: Hash) -> Result<bool, Failure> {
-    let Some(Received::File { video, .. }) =
-        view.received(ViewerId::of(owner), ReceiptKey::File(sha256))?
-    else {
-        return Ok(false);
+/// Makes an upload private that is about to become a video, if its film was narrowed since [`confine`].
+pub(super) async fn confine_again(meta: &Meta, id: UploadId) -> Result<(), Failure> {
+    let state = meta.local();
+    let view = state.view();
+    let Some(upload) = view.upload(id)? else { return Ok(()) };
+    if upload.listing.confinement.is_some() || view.video(upload.video)?.is_some() {
+        return Ok(());
+    }
+
+    if let Some(uploader) = uploader_to_confine(&view, &upload)?
+        && let Some(viewers) = viewers_of_film(meta, &uploader, &upload.to_video()).await?
+    {
+        let rules =
+            ListingRules { confinement: Some(Confinement::AsFilm(viewers)), ..upload.listing };
+        meta.change_as_node(LibraryCommand::ListingRulesSet { upload: id, rules }).await?;
+    }
+    Ok(())
+}
+
+/// Returns `None` for an upload that has viewers of its own, and for a library that confines no uploads.
+fn uploader_to_confine(view: &View<'_>, upload: &UploadRecord) -> Result<Option<Caller>, Failure> {
+    let has_own_viewers = upload.access.viewers.is_some() || upload.listing.is_restore;
+    if has_own_viewers || !view.upgrade()?.supports(Feature::ListingRules) {
+        return Ok(None);
+    }
+    Ok(view.owner(&upload.access)?.map(Caller::looking_as))
+}
+
+/// Whether a video that the uploader sees had these bytes, and has others now. The trash may have purged them long ago.
+fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result<bool, Failure> {
+    for account in view.accounts()? {
+        if let Some(Received::File { video, .. }) =
+            view.received(ViewerId::of(&account), ReceiptKey::File(sha256))?
+            && view
+                .video(video)?
+                .is_some_and(|video| video.facts.replaced_ms.is_some() && visibility.sees(&video))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Returns the viewers that keep a new video as hidden as another account has made the same file, by viewers or the trash.
+fn viewers_of_same_file(
+    view: &View<'_>,
+    visibility: &Visibility,
+    upload: &UploadRecord,
+    sha256: Hash,
+) -> Result<Option<Principals>, Failure> {
+    let Some(asset) = view.asset_with_content(&sha256, &upload.options)? else { return Ok(None) };
+    let mut others = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
+    others.retain(|other| other.access.owner != upload.access.owner && visibility.sees(other));
+    let Some(other) = others.iter().min_by_key(|other| other.trashed.is_some()) else {
+        return Ok(None);
     };
-    Ok(view.video(video)?.is_some_and(|video| video.facts.replaced_ms.is_some()))
+    if other.trashed.is_some() {
+        return Ok(Some(Principals::new()));
+    }
+
+    let audiences = Audiences::new(view, wall_ms())?;
+    let folders = [folder_in(&upload.tags), other.folder()];
+    let bound = Placed::new(other, &folders[1]);
+    if audiences.of(bound).is_open {
+        return Ok(None);
+    }
+    Ok(audiences.confining_viewers(
+        view,
+        Placed::unrated(upload.video, &folders[0], &upload.access),
+        &[bound],
+    )?)
+}
+
+fn is_uncut_file(view: &View<'_>, upload: &UploadRecord) -> Result<bool, Failure> {
+    let sha256 = view.asset(upload.asset)?.and_then(|asset| asset.sha256);
+    let Some((owner, sha256)) = view.owner(&upload.access)?.zip(sha256) else { return Ok(false) };
+    was_trimmed(view, &Visibility::new(view, &Caller::looking_as(owner))?, sha256)
 }
 
 /// Returns the viewers that a new video needs in order to be no more open than its film. Only a film that the uploader
 /// sees counts, so that the upload reveals no other.
 async fn viewers_of_film(
     meta: &Meta,
-    owner: AccountRecord,
+    uploader: &Caller,
     video: &VideoRecord,
 ) -> Result<Option<Principals>, Failure> {
     let kind = video.naming().kind;
@@ -99,7 +167,7 @@ async fn viewers_of_film(
     let (state, catalog) = meta.catalog().await?;
     block_in_place(|| {
         let view = state.view();
-        let visibility = Visibility::new(&view, &Caller::looking_as(owner))?;
+        let visibility = Visibility::new(&view, uploader)?;
         let mut films =
             Vec::from_iter(catalog.works_of(video).into_iter().map(|film| film.placed()));
         films.retain(|film| visibility.sees_placed(*film));
@@ -130,11 +198,12 @@ pub(super) fn notice(
         _ if session.restored && view.security()?.is_some() => "it has come back from the trash",
         _ if session.deduplicated && !session.is_added => return Ok(None),
         Some(Confinement::AsFilm(_)) => {
-            "it is private, since the library has more of it that fewer people see"
+            "it is private, since it is a copy or an extra of a video that fewer people see"
         }
         Some(Confinement::Uncut) => {
             "it is private, since it is the uncut file of a video that was trimmed"
         }
+        None if is_uncut_file(view, upload)? => "it is the uncut file of a video that was trimmed",
         None => return Ok(None),
     };
     Ok(Some(format!("{what}; it is seen by {}", seen_by(&Audiences::new(view, wall_ms())?, video))))

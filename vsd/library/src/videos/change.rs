@@ -246,8 +246,10 @@ impl Library {
         let may_change_ages =
             matches!(&change, Change::Edit(edit) if edit.has_details()) && !dry_run;
         let changed = self.make_change(call, name, change, dry_run).await?;
-        if may_change_ages {
-            update_film_ages(&self.meta).await?;
+
+        // The edit is made, and the next periodic update catches up.
+        if may_change_ages && let Err(failure) = update_film_ages(&self.meta).await {
+            tracing::warn!(%failure, "the age rating of a film has not reached its copies and extras yet");
         }
         Ok(changed)
     }
@@ -298,7 +300,8 @@ impl Library {
 
         let response = match for_relatives {
             Some(change) => {
-                let relatives = self.relatives(&call.caller, std::slice::from_ref(&record)).await?;
+                let relatives =
+                    self.shown_relatives(&call.caller, std::slice::from_ref(&record)).await?;
                 let ids = std::iter::once(record.id)
                     .chain(relatives.iter().map(|relative| relative.video.id));
                 self.change_together(call, ids.map(|id| (id, change.clone())).collect()).await?

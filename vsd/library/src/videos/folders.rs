@@ -63,6 +63,11 @@ impl Library {
             check_move(&state.view(), &records, &folder)?;
         }
 
+        if request.with_related && !request.dry_run {
+            let (named, moving) = records.split_at(request.videos.len());
+            self.confine_relatives(call, named, moving, &folder).await?;
+        }
+
         let ids: Vec<_> = records.iter().map(|video| video.id).collect();
         if !request.dry_run {
             let named: Vec<_> = ids.iter().map(|id| id.short()).collect();

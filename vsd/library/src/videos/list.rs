@@ -132,7 +132,9 @@ impl Library {
         let mut cursor = Cursor::new(&state.view(), &request)?;
 
         // A limited account may see few of many videos, so it too is served from the catalog.
-        let is_limited = caller.holder().is_some_and(|holder| holder.account.only.is_some());
+        let is_limited = caller
+            .holder()
+            .is_some_and(|holder| holder.account.is_limited() || holder.token.hides_private);
         let has_text = !request.words.is_empty()
             || !request.title_prefix.is_empty()
             || !request.id_prefix.is_empty();

@@ -20,7 +20,7 @@ use vsd_core_state::{
     meta::{
         AccessCommand, Command, LibraryCommand,
         command::library::VideoChange,
-        table::{Placed, Response, VideoRecord},
+        table::{Placed, Principals, Response, VideoRecord},
     },
 };
 
@@ -33,6 +33,8 @@ pub struct Relative {
     relation: Relation,
     /// Whether somebody sees the named video but not this one.
     is_narrower: bool,
+    /// Whether it is in the trash and the named video is not. It then only ever loses viewers, in case it is restored.
+    is_left_in_trash: bool,
 }
 
 impl Library {
@@ -55,7 +57,7 @@ impl Library {
             .iter()
             .map(|name| find_own_video(&state.view(), caller, name))
             .collect::<Result<Vec<_>, _>>()?;
-        Ok(self.relatives(caller, &videos).await?.iter().map(Relative::to_wire).collect())
+        Ok(self.shown_relatives(caller, &videos).await?.iter().map(Relative::to_wire).collect())
     }
 
     /// Returns the relatives that the caller sees. They have the same owner, so whoever may change the videos may change them.
@@ -78,17 +80,65 @@ impl Library {
                 let Some(summary) = catalog.video(named.id) else { continue };
                 for (relation, other) in catalog.related(summary) {
                     if let Some(video) = view.video(other.id)?
-                        && video.trashed == named.trashed
+                        && (video.trashed == named.trashed || named.trashed.is_none())
                         && visibility.sees(&video)
                         && listed.insert(video.id)
                     {
                         let is_narrower = audiences.is_more_open(summary.placed(), other.placed());
-                        relatives.push(Relative { video, relation, is_narrower });
+                        let is_left_in_trash = video.trashed != named.trashed;
+                        relatives.push(Relative { video, relation, is_narrower, is_left_in_trash });
                     }
                 }
             }
             Ok(relatives)
         })
+    }
+
+    /// Returns the relatives without those that were trashed earlier.
+    pub(super) async fn shown_relatives(
+        &self,
+        caller: &Caller,
+        videos: &[VideoRecord],
+    ) -> Result<Vec<Relative>, Failure> {
+        let mut relatives = self.relatives(caller, videos).await?;
+        relatives.retain(|relative| !relative.is_left_in_trash);
+        Ok(relatives)
+    }
+
+    /// Before a move that takes films from somebody, takes those relatives from them too that the move alone would not.
+    pub(super) async fn confine_relatives(
+        &self,
+        call: &Call,
+        films: &[VideoRecord],
+        moving: &[VideoRecord],
+        to: &FolderPath,
+    ) -> Result<(), Failure> {
+        let state = self.meta.local();
+        let audiences = Audiences::new(&state.view(), wall_ms())?;
+
+        let mut changes = Vec::new();
+        for film in films {
+            let after = Placed::new(film, to);
+            if !audiences.is_more_open(Placed::new(film, &film.folder()), after) {
+                continue;
+            }
+
+            for Relative { video, .. } in
+                self.relatives(&call.caller, std::slice::from_ref(film)).await?
+            {
+                let moves = moving.iter().chain(films).any(|other| other.id == video.id);
+                let folder = if moves { to } else { &video.folder() };
+                let viewers = audiences.confining_viewers(
+                    &state.view(),
+                    Placed::new(&video, folder),
+                    &[after],
+                )?;
+                changes
+                    .extend(viewers.map(|viewers| (video.id, VideoChange::Viewers(Some(viewers)))));
+            }
+        }
+        self.change_together(&call.repeatable(), changes).await?.into_result()?;
+        Ok(())
     }
 
     /// Returns the relatives that follow these videos into a folder.
@@ -98,7 +148,7 @@ impl Library {
         videos: &[VideoRecord],
         to: &FolderPath,
     ) -> Result<Vec<VideoRecord>, Failure> {
-        let mut relatives = self.relatives(caller, videos).await?;
+        let mut relatives = self.shown_relatives(caller, videos).await?;
         let audiences = Audiences::new(&self.meta.local().view(), wall_ms())?;
         relatives.retain(|Relative { video, is_narrower, .. }| {
             !(*is_narrower
@@ -126,10 +176,15 @@ impl Library {
         let audiences = Audiences::new(&view, wall_ms())?;
 
         let mut changes = Vec::new();
-        for Relative { video, is_narrower, .. } in relatives {
+        for Relative { video, is_narrower, is_left_in_trash, .. } in relatives {
             let own_folder = video.folder();
-            let folder = if film_folder == *former_folder { &own_folder } else { &film_folder };
-            let access = if sets_viewers { &film.access } else { &video.access };
+            let folder = if film_folder == *former_folder || *is_left_in_trash {
+                &own_folder
+            } else {
+                &film_folder
+            };
+            let access =
+                if sets_viewers && !is_left_in_trash { &film.access } else { &video.access };
 
             let mut bounds = vec![Placed::new(&film, &film_folder)];
             if *is_narrower {
@@ -142,11 +197,16 @@ impl Library {
             )?;
             let viewers = confining.or_else(|| access.viewers.clone());
 
+            // Made one by one, they must not open it in between.
+            let moves = *folder != own_folder;
+            if moves && viewers != video.access.viewers {
+                changes.push((video.id, VideoChange::Viewers(Some(Principals::new()))));
+            }
+            if moves {
+                changes.push((video.id, VideoChange::Move(folder.clone())));
+            }
             if viewers != video.access.viewers {
                 changes.push((video.id, VideoChange::Viewers(viewers)));
-            }
-            if *folder != own_folder {
-                changes.push((video.id, VideoChange::Move(folder.clone())));
             }
         }
         self.change_together(&call.repeatable(), changes).await?.into_result()?;

@@ -459,6 +459,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         self.writer.report_stage(ProcessingStage::Storing { bytes: self.bytes });
         let track = unless_cancelled(self.host, self.store_original(&source.container)).await??;
 
+        self.host.review_audience().await?;
         let stored = Command::OriginalStored {
             upload: self.record.id,
             ballot: self.ballot(),
@@ -654,6 +655,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
         let mut tracks = conversion.tracks_with(sidecars);
         tracks.push(rest);
+        self.host.review_audience().await?;
         let commit = Command::CommitDerived {
             upload: self.record.id,
             ballot: self.ballot(),
@@ -674,6 +676,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let failure = failure.map(|why| why.chars().take(REASON_CHARS_MAX).collect());
         let upload = self.record.id;
         let ballot = self.ballot();
+        self.host.review_audience().await?;
         self.propose(Command::Commit { upload, ballot, tracks, source, failure }).await.map(drop)
     }
 

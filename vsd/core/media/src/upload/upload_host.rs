@@ -43,6 +43,9 @@ pub trait UploadHost: MediaHost {
     /// What the client sent with the file.
     fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
 
+    /// Has the library decide anew who sees the video, since its film may have become private while the upload waited.
+    fn review_audience(&self) -> impl Future<Output = Result<(), Failure>> + Send;
+
     /// Creates the file in the spool, and replaces an old one.
     fn create_spool(&self) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
 

@@ -301,9 +301,10 @@ impl Visibility {
     #[must_use]
     pub fn sees_playlist(&self, caller: &Caller, playlist: &PlaylistRecord) -> bool {
         match &self.reach {
-            _ if self.private_folders.is_some()
-                && playlist.viewers.is_some()
-                && !playlist.is_personal() =>
+            _ if self
+                .private_folders
+                .as_ref()
+                .is_some_and(|rules| is_private_playlist(playlist, rules)) =>
             {
                 false
             }
@@ -350,6 +351,13 @@ fn is_open(video: Placed<'_>, rules: &Barriers) -> bool {
     video.access.viewers.is_none()
         && !video.is_trashed
         && !rules.around(video.folder).any(|rule| video.is_covered_by(rule))
+}
+
+/// Whether a playlist that somebody has made has viewers, or is the album of a folder with one of these rules.
+fn is_private_playlist(playlist: &PlaylistRecord, rules: &Barriers) -> bool {
+    let is_of_private_folder =
+        playlist.album.folder.as_ref().is_some_and(|folder| rules.around(folder).next().is_some());
+    !playlist.is_personal() && (playlist.viewers.is_some() || is_of_private_folder)
 }
 
 impl Shareable {

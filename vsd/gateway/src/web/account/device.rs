@@ -215,7 +215,7 @@ fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
         "Do all that the account can"
     };
     html! {
-        fieldset {
+        fieldset.audience {
             legend { "Whoever uses that device can" }
             @if has_screens {
                 label.row { input type="radio" name="rights" value="watch" checked; "Watch, but no private video or folder" }

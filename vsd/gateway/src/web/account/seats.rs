@@ -29,7 +29,8 @@ use crate::{
 
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct SeatForm {
-    /// The name of an account that is logged in on this TV.
+    /// The name of an account that is logged in on this TV. Without one, the TV forgets who is watching.
+    #[serde(default)]
     name: String,
     /// A page asks for it if it is needed and left out.
     pin: Option<String>,
@@ -61,7 +62,10 @@ pub(crate) async fn switch(
 ) -> Reply {
     let seats = gateway.access.seats(seats_cookie(&call, &headers))?;
     let Some(seat) = seats.iter().find(|seat| seat.account.name == form.name) else {
-        return Ok(Redirect::to("/who").into_response());
+        let removal = [(header::SET_COOKIE, Cookie::Session.set("", 0, call.uses_tls))];
+        return Ok(
+            (call.caller.is_screen().then_some(removal), Redirect::to("/who")).into_response()
+        );
     };
     if seat.has_pin() && form.pin.is_none() {
         return Ok(ask_for_pin(&call, seat, Markup::default()));

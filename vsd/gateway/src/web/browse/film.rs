@@ -72,7 +72,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         (related(&call, "Extras", &extras))
         (people(about))
         div.row.closing {
-            @if call.caller.viewer().is_some() { (keep_buttons(film, &detail, &format!("/film/{}", film.id))) }
+            @if call.caller.viewer().is_some() { (keep_buttons(&call, film, &detail, &format!("/film/{}", film.id))) }
             @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open its folder" } }
             @if state.may_change(&call.caller, &film.id) {
                 a.button href={ "/share?video=" (film.id) } { "Share" }

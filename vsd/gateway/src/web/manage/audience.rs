@@ -53,14 +53,15 @@ pub(super) async fn audience_fields(
         }
     };
 
-    let has_limits = accounts.iter().any(|account| account.only.is_some());
+    let has_limits =
+        accounts.iter().any(|account| account.only.is_some() || account.age_limit.is_some());
     let is_chosen = audience == Some(Audience::Chosen);
     Ok(html! {
         fieldset.audience {
             legend { "Who may see it" }
             label.row {
                 input type="radio" name="audience" value="everyone" checked[!is_chosen];
-                "Everyone with an account" @if has_limits { ", as far as their own folders allow" }
+                "Everyone with an account" @if has_limits { ", as far as their own limits allow" }
             }
             label.row {
                 input type="radio" name="audience" value="chosen" checked[is_chosen];

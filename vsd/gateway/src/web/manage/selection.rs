@@ -21,7 +21,7 @@ use vsd_base::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 use vsd_library::videos::change::{Change, Edit};
 
-use super::{dates, edit::own_video, playlists, share};
+use super::{dates, edit::own_video, exposures, playlists, share};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
@@ -308,6 +308,17 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
         with_related: selection.with_related != Some(false),
     };
     match gateway.library().move_videos(call, request).await {
+        Ok(_)
+            if let [only] = &selection.video[..]
+                && gateway
+                    .access
+                    .list_exposures(&call.caller, only)
+                    .await
+                    .is_ok_and(|open| !open.items.is_empty()) =>
+        {
+            let video = gateway.library().find(&call.caller, only).await?.id;
+            Ok(Redirect::to(&exposures::url(&video.to_string())).into_response())
+        }
         Ok(_) => {
             Ok(Redirect::to(&changed_folder_page(FolderPath::of_tag(folder).as_str()))
                 .into_response())

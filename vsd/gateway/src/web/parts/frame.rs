@@ -175,7 +175,7 @@ impl<'a> Frame<'a> {
                         (self.links(call, &MENU_PAGES))
                         @if let Some(name) = name {
                             @if call.caller.is_screen() {
-                                a href="/who" { "Switch person" }
+                                form method="post" action="/who" { button { "Switch person" } }
                             } @else {
                                 (self.links(call, &ACCOUNT_PAGES))
                             }

@@ -2,11 +2,17 @@
 
 use maud::{Markup, html};
 use vs_wire::v1::{self, PlaylistKind};
+use vsd_base::call::Call;
 
 use super::urls::with_query;
 
 /// With script they change nothing else of the page, so the video plays on (`assets/keep.js`).
-pub(crate) fn keep_buttons(video: &v1::Video, detail: &v1::VideoDetail, back: &str) -> Markup {
+pub(crate) fn keep_buttons(
+    call: &Call,
+    video: &v1::Video,
+    detail: &v1::VideoDetail,
+    back: &str,
+) -> Markup {
     let toggle = |kind: PlaylistKind, label: &str, is_in: bool| {
         html! {
             form.keep method="post" action={ "/playlist/" (kind.name()) } data-playlist=(kind.name()) {
@@ -20,6 +26,8 @@ pub(crate) fn keep_buttons(video: &v1::Video, detail: &v1::VideoDetail, back: &s
     html! {
         (toggle(PlaylistKind::Favourites, "Favourite", video.is_favourite))
         (toggle(PlaylistKind::WatchLater, "Watch later", detail.is_for_later))
-        a.button href=(with_query("/playlist", &[("video", &video.id), ("back", back)])) { "Add to playlist" }
+        @if call.caller.may_make_playlists() {
+            a.button href=(with_query("/playlist", &[("video", &video.id), ("back", back)])) { "Add to playlist" }
+        }
     }
 }

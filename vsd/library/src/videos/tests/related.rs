@@ -141,3 +141,20 @@ async fn viewers_of_a_subfolder_say_that_a_link_loses_it() {
     let effect = home.library.limit_folder(&home.ana, "Kids/Inferno (2020)", Some(&[])).await;
     assert_eq!(effect.warnings, ["this takes videos away from 1 shared link"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_in_the_trash_does_not_come_back_more_open_than_its_film() {
+    for is_moved in [false, true] {
+        let home = &Household::new().await;
+        let inferno = Inferno::add(home).await;
+        change(home, &inferno.copy, Change::Trash).await;
+        if is_moved {
+            move_all(home, &inferno.film, "Films").await;
+        } else {
+            show_all_to(home, &inferno.film, Some(&[])).await;
+        }
+
+        change(home, &inferno.copy, Change::Restore).await;
+        assert_eq!(inferno.seen_by(home, &home.tom), [false; 3]);
+    }
+}
