@@ -212,7 +212,8 @@ speech: test-build
 
 import: test-build
 	@.dev/servers.sh install yt-dlp
-	@$(CARGO) $(BLACK_BOX) --ignored library::import::
+	@command -v ip > /dev/null || { echo "ip is missing: apt-get install --no-remove iproute2"; exit 1; }
+	@unshare --map-root-user --net sh -c 'ip link set lo up && $(CARGO) $(BLACK_BOX) --ignored library::import::'
 
 apps: need-tests test-build
 	@.dev/servers.sh install jellyfin-clients && .dev/servers.sh install mpv

@@ -68,6 +68,7 @@ pub(crate) enum Commands {
     #[command(alias = "create")]
     Upload(Box<upload::UploadArgs>),
     Import(import::ImportArgs),
+    Export(backup::export::ExportArgs),
     #[command(alias = "list")]
     Ls(ls::LsArgs),
     /// Find videos by title, description, tags or file name
@@ -196,6 +197,7 @@ impl Commands {
         match self {
             Self::Upload(_)
             | Self::Import(_)
+            | Self::Export(_)
             | Self::Download(_)
             | Self::Clip(_)
             | Self::Session(session::SessionCommand::Resume(_)) => true,
@@ -258,6 +260,7 @@ impl Commands {
     pub(crate) async fn run(self, app: &App) -> anyhow::Result<Exit> {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,
+            Self::Export(args) => Box::pin(backup::export::run(args, app)).await,
             Self::Import(args) => Box::pin(import::run(args, app)).await,
             Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,
             Self::Search(args) => search::ranked::run(args, app).await,

@@ -1,21 +1,13 @@
 //! Writes the files of a backup into a folder, named by title. It needs no
 //! cluster.
-//!
-//! Invariant: a file gets its name when it is verified and durable, and never replaces another.
 
 use std::{
-    collections::HashSet,
-    fs::{DirBuilder, File, Permissions},
-    io::Read,
-    os::unix::fs::{DirBuilderExt, PermissionsExt},
+    fs::File,
     path::{Path, PathBuf},
-    time::{Duration, SystemTime},
 };
 
-use tempfile::NamedTempFile;
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hasher,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::picture::poster_codec,
     text::sanitize,
@@ -23,25 +15,29 @@ use vs_core::{
 use vs_library::{file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
-use vsctl_transfer::download::{
-    file::has_content, names::paths_by_title, salvage::salvaged_name, sink::file_error,
-};
+use vsctl_transfer::download::{names::paths_by_title, salvage::salvaged_name, sink::file_error};
 
 use crate::{
-    format::contents::{Backup, Record, SalvagedTrack, TrackFile, lower_case},
+    export::{
+        describe::WrittenVideo,
+        folder::{ExportFolder, LibraryTables},
+    },
+    format::contents::{Backup, Record, SalvagedTrack, TrackFile},
     joined::join_tracks_of,
     medium::{scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
     selection::Selection,
+    tables::{access_file::SavedAccess, playlists, sources},
     verify::check_whole,
+    written_files::{Destination, TakenPaths, content_of, create_beside, publish},
 };
 
 struct Extractor<'a> {
     backup: &'a Backup,
     to: &'a Path,
     context: &'a Context,
-    /// The paths that this run has given to a file, in lower case.
-    taken: HashSet<String>,
+    taken: TakenPaths,
+    export: Option<ExportFolder<'a>>,
     /// What was written for the present video.
     written_bytes: u64,
 }
@@ -52,17 +48,20 @@ enum Origin<'a> {
     Local(&'a Path, Content),
 }
 
-/// Extracts the selected videos. Returns why the backup is not complete, if it is not.
+/// Extracts the selected videos, with `as_export` as `vsctl export` would. Returns why the backup is not complete, if it is not.
 pub async fn run(
     backup: &Backup,
     selection: &Selection,
     to: &Path,
+    as_export: bool,
     report: &mut Report<'_>,
     context: &Context,
 ) -> Result<Option<Failure>, Failure> {
     let selected = selection.of(backup)?;
 
-    let mut extractor = Extractor { backup, to, context, taken: HashSet::new(), written_bytes: 0 };
+    let export = as_export.then(|| ExportFolder::open(to, context)).transpose()?;
+    let mut extractor =
+        Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };
     for record in selected.records(context)? {
         match Box::pin(extractor.extract(&record)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
@@ -80,6 +79,14 @@ pub async fn run(
     if selection.videos.is_empty() {
         report.add_unreadable(&backup.unreadable);
     }
+    if let Some(export) = extractor.export {
+        let tables = LibraryTables {
+            folders: SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default(),
+            playlists: playlists::read(backup)?,
+            removed_sources: sources::read(backup)?,
+        };
+        export.finish(tables, report)?;
+    }
     Ok(selected.incompleteness(context))
 }
 
@@ -88,7 +95,9 @@ impl Extractor<'_> {
     async fn extract(&mut self, record: &Record) -> Result<Outcome, Failure> {
         self.written_bytes = 0;
         let mut failure = self.extract_salvaged(record).await.err();
-        let main_path = match self.extract_media(record).await {
+        let media = self.extract_media(record).await;
+        let has_media = media.is_ok();
+        let main_path = match media {
             Ok(path) => path,
             Err(failed) if failed.code != ErrorCode::Integrity => return Err(failed),
             Err(failed) => {
@@ -97,10 +106,23 @@ impl Extractor<'_> {
             }
         };
 
+        let mut beside = Vec::new();
         for file in record.files.iter().filter(|file| file.is_addable()) {
-            if let Err(failed) = self.extract_sidecar(record, file, &main_path).await {
-                failure.get_or_insert(failed);
+            match self.extract_sidecar(record, file, &main_path).await {
+                Ok(path) => beside.push(TrackFile { path, ..file.clone() }),
+                Err(failed) => _ = failure.get_or_insert(failed),
             }
+        }
+
+        if let Some(export) = self.export.as_mut().filter(|_| has_media && !self.context.dry_run) {
+            let sha256 = match record.original() {
+                Some(original) => original.sha256.clone(),
+                None => content_of(&main_path)?.sha256.to_string(),
+            };
+            export.add(
+                record,
+                &WrittenVideo { path: main_path, sha256, beside, ..WrittenVideo::default() },
+            )?;
         }
 
         failure.map_or_else(|| check_whole(record), Err)?;
@@ -159,7 +181,7 @@ impl Extractor<'_> {
         record: &Record,
         file: &TrackFile,
         main_path: &Path,
-    ) -> Result<(), Failure> {
+    ) -> Result<PathBuf, Failure> {
         let kind = TrackKind::from_name(&file.kind).unwrap_or(TrackKind::Subtitle);
         let mut codec = "webvtt";
         if kind == TrackKind::Poster {
@@ -173,7 +195,7 @@ impl Extractor<'_> {
             details: file.details.clone(),
             ..Track::new(file.track.clone(), kind, codec)
         };
-        self.write(record, Origin::Backup(file), paths_beside(main_path, &track)).await.map(drop)
+        self.write(record, Origin::Backup(file), paths_beside(main_path, &track)).await
     }
 
     /// The paths that the file of this track may get. `file_name` gives an original its extension.
@@ -200,24 +222,16 @@ impl Extractor<'_> {
         &mut self,
         record: &Record,
         origin: Origin<'_>,
-        mut paths: impl Iterator<Item = PathBuf>,
+        paths: impl Iterator<Item = PathBuf>,
     ) -> Result<PathBuf, Failure> {
         let content = match origin {
             Origin::Backup(file) => file.content()?,
             Origin::Local(_, content) => content,
         };
 
-        let path = loop {
-            let path = paths.next().expect("there is a path for every number");
-            if !self.taken.insert(lower_case(&path)) {
-                continue;
-            }
-            if path.symlink_metadata().is_err() {
-                break path;
-            }
-            if has_content(&path, content.bytes, content.sha256).await {
-                return Ok(path);
-            }
+        let path = match self.taken.take(paths, content).await {
+            Destination::Free(path) => path,
+            Destination::Present(path) => return Ok(path),
         };
 
         if !self.context.dry_run {
@@ -237,47 +251,5 @@ impl Extractor<'_> {
         }
         self.written_bytes += content.bytes;
         Ok(path)
-    }
-}
-
-/// Only the owner may enter the folders that are made for it, since a backup has private videos too.
-fn create_beside(path: &Path) -> Result<NamedTempFile, Failure> {
-    let folder = path.parent().unwrap_or(path);
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(folder).and_then(|()| {
-        let mut builder = tempfile::Builder::new();
-        builder.prefix(".vsctl-").suffix(".part").permissions(Permissions::from_mode(0o666));
-        builder.tempfile_in(folder)
-    });
-    created.map_err(|error| file_error(path, "write", &error))
-}
-
-/// `modified_ms` is 0 if the uploaded file had no date.
-fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Result<(), Failure> {
-    if modified_ms > 0 {
-        // Some file systems keep no dates, which is no reason to lose the file.
-        let _ = file
-            .as_file()
-            .set_modified(SystemTime::UNIX_EPOCH + Duration::from_millis(modified_ms));
-    }
-    file.as_file().sync_all().map_err(|error| file_error(path, "write", &error))?;
-    file.persist_noclobber(path)
-        .map(drop)
-        .map_err(|refused| file_error(path, "write", &refused.error))
-}
-
-fn content_of(path: &Path) -> Result<Content, Failure> {
-    let failed = |error| file_error(path, "read", &error);
-    let mut file = File::open(path).map_err(failed)?;
-    let mut hasher = Hasher::default();
-    let mut block = vec![0; 1 << 20];
-    let mut bytes = 0;
-    loop {
-        match file.read(&mut block).map_err(failed)? {
-            0 => return Ok(Content { bytes, sha256: hasher.finish() }),
-            read => {
-                hasher.update(&block[..read]);
-                bytes += read as u64;
-            }
-        }
     }
 }

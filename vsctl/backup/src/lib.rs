@@ -12,6 +12,7 @@
 pub mod added_tracks;
 pub mod claim;
 pub mod create;
+pub mod export;
 pub mod extract;
 pub mod format;
 pub mod joined;
@@ -24,3 +25,4 @@ pub mod tables;
 #[cfg(test)]
 mod tests;
 pub mod verify;
+mod written_files;

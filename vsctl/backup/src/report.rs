@@ -29,6 +29,8 @@ pub enum Status {
     Reset,
     /// `extract`: files of it were written.
     Extracted,
+    /// `vsctl export`: files of it were written.
+    Exported,
     /// `restore`: the library has it already. `extract`: the folder has.
     Present,
     /// `restore`: the library has it in the trash, where it stays.
@@ -52,6 +54,7 @@ impl Status {
             Self::Completed => "completed",
             Self::Reset => "reset",
             Self::Extracted => "extracted",
+            Self::Exported => "exported",
             Self::Present => "present",
             Self::Trashed => "trashed",
             Self::Failed => "failed",

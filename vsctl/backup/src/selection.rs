@@ -30,7 +30,7 @@ pub struct Selection {
 
 impl Selection {
     /// Whether it stands for the whole library as the last run has left it.
-    pub(crate) fn is_whole_backup(&self) -> bool {
+    pub fn is_whole_backup(&self) -> bool {
         self.videos.is_empty() && self.at.is_none()
     }
 

@@ -39,6 +39,7 @@ fn show_limit(account: &Value, _: &Style) -> String {
         Some(_) => format!("only {}", comma_separated(account, "only")),
     };
     match account["age_limit"].as_u64() {
+        Some(age) if account["only"].is_null() => format!("up to age {age}"),
         Some(age) => format!("{folders}, up to age {age}"),
         None => folders,
     }

@@ -1,5 +1,7 @@
 //! `vsctl import` with the real yt-dlp, against pages and feeds on loopback. `make import` runs these.
 
+mod youtube;
+
 use std::{
     collections::BTreeMap,
     fs,
@@ -306,4 +308,37 @@ fn a_kill_at_any_moment_neither_loses_nor_doubles_a_video() {
     import(tools, &args).ok();
     assert_eq!(titles(tools, &["--sort", "title"]), all);
     assert_eq!((in_playlist(tools), downloads_in(&work_dir)), (all.map(str::to_owned).to_vec(), 0));
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn videos_that_differ_only_in_their_query_are_all_fetched_and_once_only() {
+    let node = Node::start(&[]);
+    let site = Site::start();
+    site.put("/video.mp4", fs::read(Clip::Tiny.path()).expect("the clip is readable"));
+
+    for parameter in ["id", "lecture"] {
+        for (day, summary) in [(1, "3 imported"), (2, "0 imported, 3 already")] {
+            let items = [1, 2, 3].map(|number| {
+                let url = format!(
+                    "{}/video.mp4?{parameter}={number}&amp;auth=day{day}of{number}",
+                    site.url
+                );
+                format!(
+                    r#"<item><title>{parameter} {number}</title><enclosure url="{url}"/></item>"#
+                )
+            });
+            let feed = format!(
+                r#"<rss version="2.0"><channel><title>{parameter}</title>{}</channel></rss>"#,
+                items.concat()
+            );
+            site.put(&format!("/{parameter}.xml"), feed);
+
+            import(node.tools(), &[&format!("{}/{parameter}.xml", site.url)]).ok().says(&[summary]);
+        }
+    }
+
+    let [first, second] = [6, 7].map(|number| format!("{}/video.mp4?n={number}", site.url));
+    import(node.tools(), &[&first, &second]).ok().says(&["2 imported"]);
+    assert_eq!(node.tools().ls(&[]).len(), 8);
 }

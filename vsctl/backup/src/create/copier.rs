@@ -17,9 +17,7 @@ use vs_core::{
     media::rendition::Rendition,
     text::sanitize,
 };
-use vs_library::{
-    artwork::Artwork, dates::date::LocalDate, file_names::paths_beside, folder::FOLDER_TAG,
-};
+use vs_library::{artwork::Artwork, file_names::paths_beside, folder::FOLDER_TAG};
 use vs_wire::v1;
 use vsctl_base::context::Context;
 use vsctl_transfer::download::{file::TrackSource, names::paths_by_title};
@@ -29,9 +27,10 @@ use crate::{
     added_tracks::AddedTracks,
     format::{
         chat::SavedChat,
-        contents::{Backup, OwnSettings, Record, SavedDay, SavedSource, TrackFile, lower_case},
+        contents::{Backup, Record, SavedDay, TrackFile, lower_case},
         history::History,
         last_run::MissingVideo,
+        of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
     },
     report::{Outcome, Report, Status},
     restore::sidecars,
@@ -83,27 +82,6 @@ impl VideoCopy {
             self.record.keep_media_of(earlier);
         }
     }
-}
-
-/// The tracks that are copied. Video and audio are only if there is no original to make them from,
-/// and a rendition only if its source is gone.
-fn needed_tracks(manifest: &VideoManifest, has_original: bool) -> Vec<&Track> {
-    let is_needed = |track: &&Track| match track.kind {
-        TrackKind::Original => has_original,
-        TrackKind::Video | TrackKind::Audio => {
-            !has_original && !Rendition::can_be_remade(track, &manifest.tracks)
-        }
-        _ => true,
-    };
-    let mut tracks: Vec<_> = manifest.tracks.iter().filter(is_needed).collect();
-
-    // A restore joins the audio in this order, so a rendition takes the place of its source.
-    if tracks.iter().any(|track| Rendition::from_name(&track.name).is_some()) {
-        let audio_name =
-            |track: &Track| (track.kind == TrackKind::Audio).then(|| track.name.clone());
-        tracks.sort_by_key(|track| (!track.kind.is_audio_or_video(), audio_name(track)));
-    }
-    tracks
 }
 
 /// A rendition for each of these tracks that has one. It is all that is left of a damaged source.
@@ -407,16 +385,8 @@ impl<'a> Copier<'a> {
     /// Describes the file of a track, and chooses its path. A file that the backup has already
     /// keeps its path.
     async fn file_for(&mut self, copy: &VideoCopy, track: &Track) -> Result<TrackFile, Failure> {
-        let mut file = TrackFile {
-            track: track.name.clone(),
-            kind: track.kind.as_str().to_owned(),
-            language: track.language.clone().unwrap_or_default(),
-            details: track.details.clone(),
-            is_sidecar: copy.added.contains(track),
-            bytes: track.bytes,
-            sha256: track.sha256.to_string(),
-            path: self.backup.path_by_hash(track.sha256),
-        };
+        let mut file =
+            track_file(track, copy.added.contains(track), self.backup.path_by_hash(track.sha256));
 
         // Episodes share the pictures of their series, so those are named by their hash.
         let is_of_series = Artwork::of_track(&track.name).is_some_and(Artwork::is_of_series);
@@ -439,40 +409,13 @@ impl<'a> Copier<'a> {
     ) -> Result<Record, Failure> {
         let v1::RedundancyInfo { chosen: redundancy, chosen_tier: tier, .. } =
             self.chosen_redundancy(&manifest.video).await?;
-        let renditions = manifest
-            .tracks
-            .iter()
-            .map(|track| track.name.clone())
-            .filter(|name| Rendition::from_name(name).is_some())
-            .collect();
-
-        let video = manifest.video.clone();
         Ok(Record {
-            id: manifest.id,
             chat: SavedChat::of(&manifest.video, self.context).await?,
-            own: OwnSettings::of(&manifest.video),
-            is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
-            title: video.title,
-            description: video.description,
-            tags: video.tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
-            file_name: video.file_name,
-            created_at_ms: video.created_at_ms,
-            owner: video.owner,
-            viewers: video.private.then_some(video.viewers),
             redundancy,
             tier,
-            renditions,
-            files: Vec::new(),
-            is_removed: false,
-            views: video.views,
             days: days.into_iter().map(SavedDay::from).collect(),
-            viewed_at_ms: video.viewed_at_ms,
-            file_modified_ms: video.file_modified_ms,
-            source: None,
-            unsaved_tracks: Vec::new(),
-            salvaged: Vec::new(),
-            revision: video.revision,
             first_run_ms: self.run_ms,
+            ..record_of(manifest)
         })
     }
 
@@ -543,23 +486,4 @@ impl<'a> Copier<'a> {
         medium.store_track(&dest, TrackSource { connector, reader, track, task }).await?;
         Ok(file.bytes)
     }
-}
-
-/// Adds to a record what a restore would otherwise take from the original.
-fn describe_without_original(record: &mut Record, manifest: &VideoManifest) {
-    // A restore would take a guess for a tag, and can guess again.
-    let is_guess = manifest.video.local_date().is_some_and(LocalDate::is_guess);
-    let recorded_at_ms = if is_guess { 0 } else { manifest.video.recorded_at_ms };
-    record.source = Some(SavedSource {
-        chapters: manifest.chapters.iter().map(Into::into).collect(),
-        recorded_at_ms,
-        recorded_offset_minutes: (recorded_at_ms > 0)
-            .then_some(manifest.video.recorded_offset_minutes),
-    });
-
-    for file in &mut record.files {
-        file.is_sidecar |= file.kind == TrackKind::Subtitle.as_str();
-    }
-    let files = &record.files;
-    record.renditions.retain(|name| files.iter().all(|file| file.track != *name));
 }

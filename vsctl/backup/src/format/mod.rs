@@ -5,5 +5,6 @@ pub mod contents;
 pub mod history;
 pub mod last_run;
 pub(crate) mod node_keys;
+pub(crate) mod of_manifest;
 pub mod reading;
 pub mod runs;

@@ -39,7 +39,7 @@ pub struct SavedPlaylist {
     source: Option<String>,
     created_at_ms: u64,
     changed_at_ms: u64,
-    videos: Vec<String>,
+    pub(crate) videos: Vec<String>,
     #[serde(flatten)]
     more: NodeKeys,
 }
@@ -80,7 +80,7 @@ pub async fn save(backup: &Backup, run: NewRun<'_>, context: &Context) -> Result
     write_checked(backup, &backup.own_path(FILE), KEY, &saved, FileMode::OwnerOnly).await
 }
 
-async fn fetch(context: &Context) -> Result<Vec<SavedPlaylist>, Failure> {
+pub(crate) async fn fetch(context: &Context) -> Result<Vec<SavedPlaylist>, Failure> {
     let mut saved = Vec::new();
     let mut page_token = String::new();
     loop {
@@ -224,7 +224,7 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
 
 impl SavedPlaylist {
     /// A personal playlist has another id in a new library.
-    fn is_same_list(&self, other: &Self) -> bool {
+    pub(crate) fn is_same_list(&self, other: &Self) -> bool {
         self.id == other.id
             || (self.kind != Kind::Named && self.kind == other.kind && self.owner == other.owner)
     }

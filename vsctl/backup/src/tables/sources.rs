@@ -19,7 +19,7 @@ const KEY: &str = "sources";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RemovedSource {
-    source: String,
+    pub(crate) source: String,
     /// The removed video's folder. With `owner` and `private`, it decides for which accounts the source counts as removed.
     folder: String,
     owner: String,
@@ -35,19 +35,23 @@ pub async fn save(backup: &Backup, context: &Context) -> Result<(), Failure> {
         return Ok(());
     }
 
-    let mut removed = sources(false, context).await?;
-    removed.retain(|source| source.video.is_empty());
-    removed.extend(sources(true, context).await?);
+    let removed = fetch(context).await?;
     if removed.is_empty() && !backup.has_own(FILE) {
         return Ok(());
     }
+    write_checked(backup, &backup.own_path(FILE), KEY, &removed, FileMode::OwnerOnly).await
+}
+
+pub(crate) async fn fetch(context: &Context) -> Result<Vec<RemovedSource>, Failure> {
+    let mut removed = sources(false, context).await?;
+    removed.retain(|source| source.video.is_empty());
+    removed.extend(sources(true, context).await?);
 
     let saved =
         removed.into_iter().map(|v1::VideoSource { source, folder, owner, private, .. }| {
             RemovedSource { source, folder, owner, private }
         });
-    write_checked(backup, &backup.own_path(FILE), KEY, &Vec::from_iter(saved), FileMode::OwnerOnly)
-        .await
+    Ok(saved.collect())
 }
 
 pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> {
@@ -56,7 +60,11 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
     }
 
     context.require(Feature::Playlists, "imports").await?;
-    for page in read(backup)?.chunks(PAGE_ITEMS_MAX as usize) {
+    send(&read(backup)?, context).await
+}
+
+pub(crate) async fn send(removed: &[RemovedSource], context: &Context) -> Result<(), Failure> {
+    for page in removed.chunks(PAGE_ITEMS_MAX as usize) {
         let to_wire = |RemovedSource { source, folder, owner, private }| v1::VideoSource {
             source,
             folder,

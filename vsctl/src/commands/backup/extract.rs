@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use vs_core::error::Exit;
-use vsctl_backup::medium::folder::check_parent_exists;
+use vs_core::error::{ErrorCode, Exit, Failure};
+use vsctl_backup::{medium::folder::check_parent_exists, selection::Selection};
 use vsctl_terminal::app::App;
 
 use super::{
@@ -30,16 +30,26 @@ pub(crate) struct ExtractArgs {
     /// The folder for the files
     #[arg(long, value_name = "DIR")]
     to: PathBuf,
+    /// Add details, playlists and checksums, as `vsctl export` does
+    #[arg(long)]
+    export: bool,
 }
 
 /// Runs `vsctl backup extract`.
 pub(super) async fn run(args: ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     let mut report = report::begin(app)?;
     check_parent_exists(&args.to)?;
+    let selection = Selection::from(args.selection);
+    if args.export && !selection.is_whole_backup() {
+        return Err(Failure::new(ErrorCode::Invalid, "an export has all videos of the last run")
+            .hint("leave out `--export`, or the videos and `--at`")
+            .into());
+    }
+
     let backup = args.place.open().await?;
 
     let incomplete =
-        vsctl_backup::extract::run(&backup, &args.selection.into(), &args.to, &mut report, app)
+        vsctl_backup::extract::run(&backup, &selection, &args.to, args.export, &mut report, app)
             .await?;
     report::finish(report, "written", Vec::from_iter(incomplete), app)
 }

@@ -2,6 +2,7 @@
 
 mod claim;
 mod create;
+pub(crate) mod export;
 mod extract;
 pub(crate) mod flags;
 mod ls;

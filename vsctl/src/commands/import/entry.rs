@@ -9,9 +9,12 @@ use vs_core::{
 use vs_library::folder::FolderPath;
 use vsctl_transfer::scan::sidecars::{info_json::is_plain_site, text::one_line};
 
+use super::{availability::Unavailable, ids::former_id};
+
 /// The fields that [`Entry`] needs, as a template of yt-dlp.
 pub(super) const FIELDS: &str = "%(.{id,extractor_key,ie_key,title,filepath,channel,channel_id,uploader,uploader_id,\
-                                 playlist_id,playlist_title,playlist_channel_id,playlist_uploader_id})j";
+                                 playlist_id,playlist_title,playlist_channel_id,playlist_uploader_id,playlist_index,\
+                                 url,id_with_query,live_status,availability,filename})j";
 const FOLDER_NAME_CHARS_MAX: usize = 100;
 const HASHED: &str = "sha256:";
 
@@ -34,6 +37,14 @@ pub(super) struct Entry {
     playlist_title: Text,
     playlist_channel_id: Text,
     playlist_uploader_id: Text,
+    playlist_index: Text,
+    pub(super) url: Text,
+    /// Its id before a signature was cut from it. An entry has this once its id is final.
+    id_with_query: Text,
+    live_status: Text,
+    availability: Text,
+    /// Where it would be downloaded to.
+    pub(super) filename: Text,
 }
 
 /// A text for which some sites give a number, or null.
@@ -104,6 +115,50 @@ impl Entry {
     pub(super) fn source(&self) -> Option<Source> {
         let site = self.ie_key.get().or(self.extractor_key.get())?.to_lowercase();
         Some(Source { site, id: self.id.get()?.to_owned() })
+    }
+
+    /// Returns its source, unless its id will still change when yt-dlp opens it.
+    pub(super) fn final_source(&self) -> Option<Source> {
+        self.source().filter(|source| is_unique(&source.line()))
+    }
+
+    /// The source that earlier releases gave it, if that is another. Several videos may have shared that.
+    pub(super) fn former_source(&self) -> Option<Source> {
+        let source = self.source()?;
+        let id = former_id(self.id_with_query.get()?).to_owned();
+        (id != source.id).then_some(Source { id, ..source })
+    }
+
+    /// Its list and its number there. A single address has neither.
+    pub(super) fn position(&self) -> (String, String) {
+        (self.playlist_id.0.clone(), self.playlist_index.0.clone())
+    }
+
+    pub(super) fn is_in_list(&self) -> bool {
+        self.playlist_id.get().is_some()
+    }
+
+    /// Whether it is no video, but points to a list such as one of a channel's playlists.
+    pub(super) fn is_list(&self) -> bool {
+        self.url.get().is_some()
+            && ["Tab", "Playlist"].iter().any(|ending| self.ie_key.0.ends_with(ending))
+    }
+
+    /// A single address is asked for in any case, and fails if it is not available.
+    pub(super) fn unavailable(&self) -> Option<Unavailable> {
+        Unavailable::of_entry(&self.live_status.0, &self.availability.0, &self.title.0)
+            .filter(|_| self.is_in_list())
+    }
+
+    /// Whether an error of yt-dlp, such as `[youtube] ID: Private video`, is about this entry.
+    pub(super) fn is_named_in(&self, error: &str) -> bool {
+        self.id.get().is_some_and(|id| error.contains(&format!("] {id}: ")))
+    }
+
+    /// The id of its channel, if `url` is all of that and not one of its tabs.
+    pub(super) fn whole_channel(&self, url: &str) -> Option<&str> {
+        let last = url.trim_end_matches('/').rsplit('/').next()?;
+        self.playlist_channel_id.get().filter(|id| last.starts_with('@') || last == *id)
     }
 
     /// The playlist through which it was found, unless that is all of its channel. `url` is what was imported.

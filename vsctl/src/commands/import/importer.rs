@@ -1,37 +1,33 @@
-//! Imports from one address after the other: lists its videos, fetches the new ones, and uploads each.
+//! Imports from one address after the other: lists its videos, has the new ones fetched, and accounts for each.
 
 use std::{collections::HashSet, path::Path};
 
-use vs_client::rpc;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     text::{counted, sanitize},
 };
-use vs_library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG};
-use vs_wire::v1;
-use vsctl_base::ui::{ProgressReporter, ProgressTask};
+use vsctl_base::ui::ProgressReporter;
 use vsctl_terminal::app::App;
-use vsctl_transfer::{
-    scan::{files::Input, sidecars::find::SidecarFinder},
-    upload::{
-        limits::RateLimiter,
-        one_file::{TransferOptions, UploadOutcome, upload_file},
-        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        resume::delete_finished,
-        spelling::existing_spelling,
-        turn::Turn,
-    },
-};
+use vsctl_transfer::scan::sidecars::info_json::is_plain_site;
 
 use super::{
-    entry::{Entry, Source},
+    availability::Unavailable,
+    download::{ending_without_space, tags_of, video_options},
+    entry::{Entry, WebPlaylist},
+    ids,
     known::ImportIndex,
     lists::Subscription,
     playlist,
+    refresh::{self, Census},
     report::Report,
-    work_dir::{Pending, WorkDir},
-    yt_dlp::{Message, RunOutcome, YtDlp},
+    setup::INSTALL,
+    tally::{self, Fate},
+    work_dir::WorkDir,
+    yt_dlp::{Address, Message, Parts, RunOutcome, YtDlp},
 };
+
+/// How far lists are followed that have lists: from a channel to its tabs, and from there to its playlists.
+const NESTING_MAX: usize = 3;
 
 /// One run of `vsctl import`. What fails for one video or address goes into `report`, and an error ends the run.
 pub(super) struct Importer<'a> {
@@ -43,6 +39,11 @@ pub(super) struct Importer<'a> {
     pub(super) progress: ProgressReporter,
     pub(super) cluster: String,
     pub(super) is_private: bool,
+    /// Present with `--refresh`.
+    pub(super) census: Option<Census>,
+    /// The hosts that have asked for fewer requests, and get no more in this run.
+    pub(super) throttled_hosts: HashSet<String>,
+    pub(super) has_untried_address: bool,
 }
 
 impl Importer<'_> {
@@ -58,60 +59,292 @@ impl Importer<'_> {
         }
 
         for subscription in subscriptions {
-            Box::pin(self.import(subscription)).await?;
+            Box::pin(self.import(subscription, 0)).await?;
+        }
+
+        // An address that was not tried may have the videos that another has lost.
+        if let Some(census) =
+            self.census.as_ref().filter(|_| !self.app.dry_run && !self.has_untried_address)
+        {
+            census.mark(self.app).await?;
         }
         Ok(())
     }
 
-    async fn import(&mut self, subscription: &Subscription) -> anyhow::Result<()> {
+    /// Imports the videos of an address, and then each list that it points to.
+    async fn import(&mut self, subscription: &Subscription, depth: usize) -> anyhow::Result<()> {
         let url = &subscription.shown_url();
-        let (mut entries, mut ending) = self.list(subscription).await?;
-        let is_new = |entry: &&Entry| !entry.source().is_some_and(|source| self.known.has(&source));
-        let new: Vec<_> = entries.iter().filter(is_new).collect();
+        if self.throttled_hosts.contains(&subscription.host()) {
+            self.has_untried_address = true;
+            return self.report.add_failure(
+                url,
+                "not tried, since the site has asked for fewer requests".to_owned(),
+            );
+        }
+        if depth > NESTING_MAX {
+            return self.report.add_failure(
+                url,
+                "not tried, since it is nested too deeply; import it by itself".to_owned(),
+            );
+        }
 
+        let (entries, listing) = self.list_with_unique_ids(subscription).await?;
+        let (lists, videos): (Vec<_>, Vec<_>) = entries.into_iter().partition(Entry::is_list);
+        if videos.is_empty() && !lists.is_empty() {
+            self.add_outcome(subscription, listing)?;
+        } else {
+            Box::pin(self.import_videos(subscription, videos, &lists, listing)).await?;
+        }
+
+        for list in lists {
+            let nested = Subscription { url: list.url.0, folder: subscription.folder.clone() };
+            Box::pin(self.import(&nested, depth + 1)).await?;
+        }
+        Ok(())
+    }
+
+    async fn import_videos(
+        &mut self,
+        subscription: &Subscription,
+        mut entries: Vec<Entry>,
+        lists: &[Entry],
+        listing: RunOutcome,
+    ) -> anyhow::Result<()> {
+        entries.iter().for_each(|entry| self.known.hold_back_if_purged(entry));
+        let (new, skipped): (Vec<_>, Vec<_>) =
+            entries.iter().partition(|entry| self.is_to_fetch(entry));
         if self.app.dry_run {
-            self.print_plan(url, &new, entries.len());
-            self.report.add_ending(url, ending)?;
-            return Ok(());
+            self.print_plan(&subscription.shown_url(), &new, entries.len());
+            return self.add_outcome(subscription, listing);
         }
 
         // A list that an option has cut short does not show that there is nothing new.
-        let is_cut_short = !ending.is_whole && !entries.is_empty();
-        if !new.is_empty() || is_cut_short {
-            ending = Box::pin(self.fetch(subscription, &mut entries))
+        let is_cut_short = !listing.is_whole && listing.errors.is_empty() && !entries.is_empty();
+        let is_complete = listing.is_complete() && !self.yt_dlp.setup.selects_videos();
+        let of_site = entries.first().and_then(|entry| entry.playlist(&subscription.shown_url()));
+        let mut outcome = listing;
+        if (!new.is_empty() || is_cut_short) && !outcome.is_throttled {
+            let mut opened = Vec::new();
+            let mut fetching = match self.check_helpers(&new) {
+                Ok(()) => Box::pin(self.fetch(
+                    subscription,
+                    archive_lines(skipped.into_iter().chain(lists)),
+                    &mut opened,
+                ))
                 .await
-                .or_else(ending_without_space)?;
+                .or_else(ending_without_space)?,
+                Err(why) => {
+                    RunOutcome { is_aborted: true, errors: vec![why], ..RunOutcome::default() }
+                }
+            };
             self.work_dir.clear()?;
+
+            // The second run has listed the address again, but yt-dlp warns of rejected cookies only once.
+            fetching.fatal_warnings.append(&mut outcome.fatal_warnings);
+            fetching.warnings.append(&mut outcome.warnings);
+            outcome = fetching;
+            entries = tally::merge(entries, opened);
         }
-        self.report.add_ending(url, ending)?;
 
-        let mut seen = HashSet::new();
-        let sources = entries.iter().filter_map(Entry::source);
-        let videos = sources.filter_map(|source| self.known.video_of(&source).cloned());
-        let videos: Vec<_> = videos.filter(|video| seen.insert(video.clone())).collect();
-        self.report.add_present(&videos);
-        let is_left_out =
-            |source: &Source| self.known.has(source) && self.known.video_of(source).is_none();
-        self.report.add_left_out(entries.iter().filter_map(Entry::source).filter(is_left_out));
+        let fates = tally::fates(&entries, &self.known, &mut outcome);
+        let settled = Vec::from_iter(entries.into_iter().zip(fates));
+        for (entry, fate) in &settled {
+            self.report.add_fate(&subscription.shown_url(), entry, fate)?;
+        }
+        self.add_outcome(subscription, outcome)?;
 
-        if let Some(of_site) =
-            entries.first().and_then(|entry| entry.playlist(url)).filter(|_| !videos.is_empty())
-        {
-            let placed = self.known.notes.placed.entry(of_site.source.clone()).or_default();
-            let completed =
-                playlist::complete(of_site, &videos, placed, self.is_private, self.app).await;
-            self.work_dir.write_notes(&self.known.notes)?;
-            self.report.add_playlist(url, completed)?;
+        self.note_members(subscription, &settled, is_complete)?;
+        self.complete_playlist(subscription, of_site, &settled).await?;
+        if self.census.is_some() && !self.throttled_hosts.contains(&subscription.host()) {
+            Box::pin(self.refresh(subscription, &settled, lists)).await?;
         }
         Ok(())
     }
 
-    async fn list(&self, subscription: &Subscription) -> Result<(Vec<Entry>, RunOutcome), Failure> {
+    fn is_to_fetch(&self, entry: &Entry) -> bool {
+        !entry.final_source().is_some_and(|source| self.known.has(&source)) && self.may_get(entry)
+    }
+
+    fn may_get(&self, entry: &Entry) -> bool {
+        entry.unavailable().is_none_or(|state| self.yt_dlp.setup.may_get(state))
+    }
+
+    /// Looks for the programs without which a download is worse, since no video is fetched twice.
+    fn check_helpers(&mut self, new: &[&Entry]) -> Result<(), String> {
+        let is_youtube =
+            new.iter().filter_map(|entry| entry.source()).any(|source| source.site == "youtube");
+        let setup = &self.yt_dlp.setup;
+        if !setup.has_ffmpeg() {
+            let what = "yt-dlp finds no ffmpeg, with which it joins video and audio; install that";
+            if is_youtube {
+                return Err(what.to_owned());
+            }
+            self.report.warn_once(what);
+        }
+        if is_youtube && !setup.has_javascript() {
+            self.report.warn_once(&format!(
+                "yt-dlp finds no JavaScript runtime, so the best formats may be missing: {INSTALL}"
+            ));
+        }
+        Ok(())
+    }
+
+    fn add_outcome(
+        &mut self,
+        subscription: &Subscription,
+        outcome: RunOutcome,
+    ) -> anyhow::Result<()> {
+        let host = subscription.host();
+        if outcome.is_throttled {
+            self.report.warn_once(&format!(
+                "{host} asks for fewer requests; try in an hour, with `--pause 10s`"
+            ));
+            self.throttled_hosts.insert(host);
+        }
+        self.report.add_ending(&subscription.shown_url(), outcome)
+    }
+
+    /// Remembers which videos a list has, so that a later refresh can miss them.
+    fn note_members(
+        &mut self,
+        subscription: &Subscription,
+        settled: &[(Entry, Fate)],
+        is_complete: bool,
+    ) -> Result<(), Failure> {
+        let members = &mut self.known.notes.of_list(&subscription.url).videos;
+        members.extend(settled.iter().filter_map(|(_, fate)| fate.video().cloned()));
+
+        if let Some(census) = &mut self.census {
+            let offered = settled.iter().filter(|(entry, _)| {
+                !matches!(entry.unavailable(), Some(Unavailable::Private | Unavailable::Deleted))
+            });
+            census.listed.extend(offered.filter_map(|(_, fate)| fate.video().cloned()));
+
+            // An entry without an id may be any of the videos.
+            if is_complete
+                && !settled.is_empty()
+                && settled.iter().all(|(entry, _)| entry.final_source().is_some())
+            {
+                let channel =
+                    settled.first().and_then(|(entry, _)| entry.whole_channel(&subscription.url));
+                let of_channel = channel.and_then(|id| self.known.of_channels.get(id));
+                census
+                    .expected
+                    .extend(members.iter().chain(of_channel.into_iter().flatten()).cloned());
+            } else {
+                census.unchecked.extend(members.iter().cloned());
+            }
+        }
+        self.work_dir.write_notes(&self.known.notes)
+    }
+
+    async fn complete_playlist(
+        &mut self,
+        subscription: &Subscription,
+        of_site: Option<WebPlaylist>,
+        settled: &[(Entry, Fate)],
+    ) -> anyhow::Result<()> {
+        let url = &subscription.shown_url();
+        let mut seen = HashSet::new();
+        let videos = Vec::from_iter(
+            settled
+                .iter()
+                .filter_map(|(_, fate)| fate.video())
+                .filter(|video| seen.insert(*video))
+                .cloned(),
+        );
+        let Some(of_site) = of_site.filter(|_| !videos.is_empty()) else { return Ok(()) };
+
+        let placed = self.known.notes.placed.entry(of_site.source.clone()).or_default();
+        let completed =
+            playlist::complete(of_site, &videos, placed, self.is_private, self.app).await;
+        self.work_dir.write_notes(&self.known.notes)?;
+        self.report.add_playlist(url, completed)
+    }
+
+    /// Fetches the subtitles and the details of the videos that the library had before this run.
+    async fn refresh(
+        &mut self,
+        subscription: &Subscription,
+        settled: &[(Entry, Fate)],
+        lists: &[Entry],
+    ) -> anyhow::Result<()> {
+        let (due, others): (Vec<_>, Vec<_>) = settled.iter().partition(|(entry, fate)| {
+            self.may_get(entry) && fate.video().is_some_and(|video| !self.report.is_fresh(video))
+        });
+        if due.is_empty() {
+            return Ok(());
+        }
+
+        let archive = self.work_dir.write_archive(
+            archive_lines(others.into_iter().map(|(entry, _)| entry).chain(lists)).into_iter(),
+        )?;
+        let address = self.address_of(subscription);
+        let mut run = self.yt_dlp.fetch(&address, Parts::AllButVideo, &archive, &self.work_dir)?;
+        while let Some(message) = run.next().await? {
+            let Message::Fetched(entry) = message else { continue };
+            let mut failures = run.take_subtitle_failures();
+            self.report.add_missing_subtitles(&entry, &failures);
+
+            if let Some(source) = entry.source()
+                && let Some(video) = self.known.video_of(&source)
+            {
+                let options = video_options(tags_of(&source));
+                let completed = refresh::complete(
+                    video,
+                    Path::new(&entry.filename.0),
+                    &options,
+                    &self.yt_dlp,
+                    self.app,
+                )
+                .await;
+                failures
+                    .extend(completed.iter().flat_map(|completion| completion.warnings.clone()));
+                self.report.add_completion(&subscription.shown_url(), &entry, video, completed)?;
+            }
+
+            self.work_dir.clear()?;
+            run.go_on(&failures).await;
+        }
+
+        let mut outcome = run.end().await?;
+        outcome.errors.retain(|error| Unavailable::of_error(error).is_none());
+        self.add_outcome(subscription, outcome)
+    }
+
+    pub(super) fn address_of<'a>(&mut self, subscription: &'a Subscription) -> Address<'a> {
+        let url = &subscription.url;
+        let mut kept_parameters = self.known.notes.of_list(url).kept_parameters.clone();
+        kept_parameters.extend(ids::parameters_of_named_file(url));
+        Address { url, kept_parameters }
+    }
+
+    /// Lists an address, and once more if its videos need more of their queries to be told apart.
+    async fn list_with_unique_ids(
+        &mut self,
+        subscription: &Subscription,
+    ) -> Result<(Vec<Entry>, RunOutcome), Failure> {
+        let (entries, outcome) = self.list(subscription).await?;
+        let of_plain_sites = entries
+            .iter()
+            .filter(|entry| entry.source().is_none_or(|source| is_plain_site(&source.site)));
+        let kept = &mut self.known.notes.of_list(&subscription.url).kept_parameters;
+        if ids::tell_apart(of_plain_sites.map(|entry| entry.url.0.as_str()), kept) {
+            return self.list(subscription).await;
+        }
+        Ok((entries, outcome))
+    }
+
+    async fn list(
+        &mut self,
+        subscription: &Subscription,
+    ) -> Result<(Vec<Entry>, RunOutcome), Failure> {
         let url = &subscription.shown_url();
         let task = self.progress.task(url);
         let mut entries = Vec::new();
 
-        let mut run = self.yt_dlp.list(&subscription.url, &self.work_dir)?;
+        let address = self.address_of(subscription);
+        let mut run = self.yt_dlp.list(&address, &self.work_dir)?;
         task.start_stage("listing", url, 0, 0, "videos");
         while let Some(message) = run.next().await? {
             if let Message::Found(entry) = message {
@@ -119,7 +352,7 @@ impl Importer<'_> {
                 task.set(entries.len() as u64, entries.len() as u64);
             }
         }
-        Ok((entries, run.end(&self.work_dir).await?))
+        Ok((entries, run.end().await?))
     }
 
     fn print_plan(&self, url: &str, new: &[&Entry], all: usize) {
@@ -134,182 +367,8 @@ impl Importer<'_> {
             self.app.ui.plan(&sanitize(&format!("  {}{doubt}", entry.title.0)));
         }
     }
-
-    /// Adds the videos that yt-dlp opens to `entries`, since those of a feed get their ids only now.
-    async fn fetch(
-        &mut self,
-        subscription: &Subscription,
-        entries: &mut Vec<Entry>,
-    ) -> anyhow::Result<RunOutcome> {
-        let archive = self.work_dir.write_archive(&self.known.as_archive())?;
-        let mut run = self.yt_dlp.fetch(&subscription.url, &archive, &self.work_dir)?;
-        let mut download: Option<(String, ProgressTask)> = None;
-
-        while let Some(message) = run.next().await? {
-            match message {
-                Message::Found(entry) => entries.push(entry),
-                Message::Progress(progress) => {
-                    download.take_if(|(file, _)| *file != progress.filename);
-                    let (_, task) = download.get_or_insert_with(|| {
-                        (progress.filename.clone(), self.begin_download(&progress.filename))
-                    });
-                    let (done, total) = progress.bytes();
-                    task.set(done, total);
-                }
-                Message::Fetched(entry) => {
-                    download = None;
-                    let folder = subscription.folder.clone().unwrap_or_else(|| {
-                        self.known.folder_for(&entry, &subscription.shown_url())
-                    });
-                    let folder = existing_spelling(folder, self.app).await;
-                    let pending = Pending {
-                        url: subscription.shown_url(),
-                        entry,
-                        folder,
-                        is_private: self.is_private,
-                    };
-
-                    self.work_dir.note_pending(&pending)?;
-                    Box::pin(self.store(&pending)).await?;
-                    self.work_dir.clear()?;
-                    run.go_on().await;
-                }
-            }
-        }
-        Ok(run.end(&self.work_dir).await?)
-    }
-
-    fn begin_download(&self, file: &str) -> ProgressTask {
-        self.work_dir.clear_before(Path::new(file));
-
-        let name = Path::new(file).file_name().unwrap_or_default().to_string_lossy();
-        let task = self.progress.task(&name);
-        task.start_stage("fetching", &name, 0, 0, "bytes");
-        task
-    }
-
-    /// Uploads a download, unless the library has its source by now.
-    async fn store(&mut self, pending: &Pending) -> anyhow::Result<()> {
-        let source = pending.entry.source().ok_or_else(|| {
-            Failure::new(ErrorCode::NotFetched, "yt-dlp names no id of the video")
-        })?;
-        self.known.note_archive_line(&source);
-        self.work_dir.write_notes(&self.known.notes)?;
-        if self.known.has(&source) {
-            return Ok(());
-        }
-
-        let path = Path::new(&pending.entry.filepath.0);
-        let input = Input::File(path.to_owned(), SidecarFinder::default().find(path));
-        let transfer = self.transfer_options(pending, &source);
-        let outcome =
-            upload_file(&input, &Turn::first(false), &transfer, &self.progress, self.app).await;
-
-        // After any other failure, the next video would most likely be downloaded in vain.
-        let is_about_video = |failure: &Failure| {
-            matches!(failure.code, ErrorCode::MediaRejected | ErrorCode::Invalid)
-        };
-        if let Some(failure) = outcome.failure.as_ref().filter(|failure| !is_about_video(failure)) {
-            if !failure.code.is_retryable() {
-                self.work_dir.clear()?;
-            }
-            return Err(Failure {
-                what: format!("{} was not stored: {}", pending.entry.title.0, failure.what),
-                ..failure.clone()
-            }
-            .into());
-        }
-
-        delete_finished(outcome.record.as_slice());
-        self.remember(&source, &outcome).await?;
-        self.progress.suspend(|| self.report.add_upload(pending, &source, &outcome))
-    }
-
-    async fn remember(&mut self, source: &Source, outcome: &UploadOutcome) -> Result<(), Failure> {
-        let Some(session) = outcome.session.as_ref().filter(|session| !session.video.is_empty())
-        else {
-            return Ok(());
-        };
-        if !session.deduplicated {
-            self.known.add(source, session.video.clone());
-            return Ok(());
-        }
-
-        // Somebody has uploaded the same file before. With the tags, the next import does not fetch it.
-        let request = v1::GetVideoRequest { video: session.video.clone(), ..Default::default() };
-        let video = self.app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
-        let is_listed = video.status() != v1::VideoStatus::Trashed;
-        let takes_tags = is_listed && video.tags.iter().all(|tag| tag.key != SOURCE_ID_TAG);
-        let edit = v1::EditVideoRequest {
-            video: video.id.clone(),
-            set_tags: tags_of(source),
-            ..Default::default()
-        };
-
-        if !takes_tags || self.app.mutate(edit, rpc!(meta.edit_video)).await.is_err() {
-            self.known.add_duplicate(source);
-        }
-        if is_listed {
-            self.known.add(source, video.id);
-        }
-        self.work_dir.write_notes(&self.known.notes)
-    }
-
-    fn transfer_options(&self, pending: &Pending, source: &Source) -> TransferOptions {
-        let mut tags = tags_of(source);
-        tags.extend(
-            pending
-                .entry
-                .channel_id(&pending.url)
-                .map(|value| v1::Tag { key: CHANNEL_ID_TAG.to_owned(), value }),
-        );
-
-        let options = VideoOptions {
-            title: None,
-            description: String::new(),
-            tags,
-            keep_original: true,
-            renditions: "none".to_owned(),
-            redundancy: Redundancy::Auto,
-            on_duplicate: OnDuplicate::Leave,
-            private: pending.is_private,
-            base_folder: pending.folder.clone(),
-            facts: Default::default(),
-            is_watched: false,
-            is_favourite: false,
-            leaves_trashed: false,
-            keep_unplayable: false,
-            restored: Default::default(),
-        };
-        TransferOptions {
-            options,
-            wait: WaitUntil::Ready,
-            verifies_duplicates: false,
-            limiter: RateLimiter::new(None),
-            resumable: true,
-            cluster: self.cluster.clone(),
-            roots: Vec::new(),
-            session: None,
-            encoding: None,
-        }
-    }
 }
 
-/// A video for which the library has no room ends its address, since those of the next may be smaller.
-fn ending_without_space(error: anyhow::Error) -> anyhow::Result<RunOutcome> {
-    match error.downcast_ref::<Failure>() {
-        Some(failure) if failure.code == ErrorCode::NoSpace => {
-            let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
-            Ok(RunOutcome {
-                errors: vec![format!("{failure}{hint}; the videos after it were not tried")],
-                ..RunOutcome::default()
-            })
-        }
-        _ => Err(error),
-    }
-}
-
-fn tags_of(source: &Source) -> Vec<v1::Tag> {
-    let tag = |key: &str, value: &String| v1::Tag { key: key.to_owned(), value: value.clone() };
-    vec![tag(SOURCE_TAG, &source.site), tag(SOURCE_ID_TAG, &source.stored_id())]
+fn archive_lines<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
+    entries.filter_map(|entry| Some(entry.final_source()?.archive_line())).collect()
 }

@@ -10,6 +10,7 @@ use vsctl_terminal::app::App;
 use super::{
     entry::{Entry, Source, is_unique},
     notes::Notes,
+    tally::Fate,
 };
 
 #[derive(Debug, Default)]
@@ -18,6 +19,11 @@ pub(super) struct ImportIndex {
     videos: HashMap<String, String>,
     /// The lines of what is in the trash, purged, or in the user's archive file.
     unwanted: HashSet<String>,
+    purged: HashSet<String>,
+    /// The lines of what the library has refused in this run.
+    rejected: HashSet<String>,
+    /// The caller's videos, by the id of their channel.
+    pub(super) of_channels: HashMap<String, Vec<String>>,
     /// For each channel's id, how many of the caller's videos each folder has.
     folders: HashMap<String, BTreeMap<String, usize>>,
     pub(super) notes: Notes,
@@ -41,6 +47,11 @@ impl ImportIndex {
                 continue;
             }
             if source.is_own && !source.channel_id.is_empty() {
+                known
+                    .of_channels
+                    .entry(source.channel_id.clone())
+                    .or_default()
+                    .push(source.video.clone());
                 *known
                     .folders
                     .entry(source.channel_id)
@@ -52,9 +63,19 @@ impl ImportIndex {
         }
 
         // These come second, so that a video which is purged meanwhile is in one of the two lists.
-        if !forgets_purged {
-            known.unwanted.extend(unique_sources(true).await?.map(|purged| purged.source));
-            known.unwanted.extend(known.notes.duplicates.iter().cloned());
+        if forgets_purged {
+            known.notes.perhaps_purged.clear();
+        } else {
+            known.purged.extend(unique_sources(true).await?.map(|purged| purged.source));
+            known.unwanted.extend(
+                known
+                    .notes
+                    .duplicates
+                    .iter()
+                    .chain(&known.notes.perhaps_purged)
+                    .chain(&known.purged)
+                    .cloned(),
+            );
         }
         Ok(known)
     }
@@ -65,6 +86,31 @@ impl ImportIndex {
 
     pub(super) fn video_of(&self, source: &Source) -> Option<&String> {
         self.videos.get(&source.line())
+    }
+
+    /// `None` if the source is still to be fetched.
+    pub(super) fn fate_of(&self, source: &Source) -> Option<Fate> {
+        let line = source.line();
+        match self.videos.get(&line) {
+            _ if self.rejected.contains(&line) => Some(Fate::Rejected),
+            Some(video) => Some(Fate::Stored(video.clone())),
+            None if self.notes.perhaps_purged.contains(&line) => Some(Fate::PerhapsPurged),
+            None => self.unwanted.contains(&line).then_some(Fate::Unwanted),
+        }
+    }
+
+    /// Leaves an entry out from now on if a purged video had its former id, since there are no bytes to compare it with.
+    pub(super) fn hold_back_if_purged(&mut self, entry: &Entry) {
+        let Some(source) = entry.final_source().filter(|source| !self.has(source)) else { return };
+        if entry.former_source().is_some_and(|former| self.purged.contains(&former.line())) {
+            self.note_archive_line(&source);
+            self.unwanted.insert(source.line());
+            self.notes.perhaps_purged.insert(source.line());
+        }
+    }
+
+    pub(super) fn add_rejected(&mut self, source: &Source) {
+        self.rejected.insert(source.line());
     }
 
     pub(super) fn add(&mut self, source: &Source, video: String) {
@@ -92,18 +138,11 @@ impl ImportIndex {
         fullest.map_or_else(|| entry.usual_folder(), |(folder, _)| FolderPath::of_tag(folder))
     }
 
-    /// The text of an archive file with which yt-dlp leaves all of it out.
-    pub(super) fn as_archive(&self) -> String {
-        let lines = self
-            .videos
+    /// The lines of an archive file with which yt-dlp leaves all of it out.
+    pub(super) fn archive_lines(&self) -> impl Iterator<Item = String> {
+        self.videos
             .keys()
             .chain(&self.unwanted)
-            .map(|line| self.notes.archive_lines.get(line).unwrap_or(line));
-
-        // A tag can hold anything, and must not become two lines.
-        lines
-            .filter(|line| !line.contains(char::is_control))
-            .flat_map(|line| [line, "\n"])
-            .collect()
+            .map(|line| self.notes.archive_lines.get(line).unwrap_or(line).clone())
     }
 }

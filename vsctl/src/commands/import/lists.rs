@@ -29,6 +29,21 @@ impl Subscription {
             rest.split('/').next().and_then(|host| host.rfind('@')).map_or(0, |at| at + 1);
         format!("{scheme}://{}", &rest[login_bytes..])
     }
+
+    pub(super) fn host(&self) -> String {
+        let url = self.shown_url().to_lowercase();
+        let host = url
+            .split_once("://")
+            .map_or(url.as_str(), |(_, rest)| rest)
+            .split('/')
+            .next()
+            .unwrap_or_default();
+        match host.trim_start_matches("www.").trim_start_matches("m.") {
+            "youtu.be" => "youtube.com",
+            host => host,
+        }
+        .to_owned()
+    }
 }
 
 /// The folders of the file are below `base`.
@@ -43,16 +58,28 @@ pub(super) fn read_subscriptions(
             ..failure
         })
     };
-    filled_lines(&text).map(parse).collect()
+
+    // The head of YouTube's table is in the language of its user.
+    let has_head = filled_lines(&text).nth(1).is_some_and(|(_, line)| url_in_csv(line).is_some());
+    filled_lines(&text)
+        .skip_while(|(_, line)| has_head && !line.contains("://"))
+        .map(parse)
+        .collect()
 }
 
-/// `URL`, or `URL FOLDER`. A comment may follow after ` # `.
+/// `URL`, or `URL FOLDER`. A comment may follow. It may also be a row of YouTube's `subscriptions.csv`.
 fn parse_subscription(line: &str, base: Option<&FolderPath>) -> Result<Subscription, Failure> {
-    let line = line.replace('\t', " ");
-    let line = line.split_once(" # ").map_or(line.as_str(), |(before, _)| before);
+    if let Some(url) = url_in_csv(line) {
+        return Ok(Subscription { url: url.to_owned(), folder: base.cloned() });
+    }
+
     let (url, folder) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
 
-    let folder = match unquoted(folder.trim()) {
+    let folder = match unquoted(without_comment(folder).trim())
+        .replace('\\', "/")
+        .replace('\t', " ")
+        .as_str()
+    {
         "" => base.cloned(),
         folder if folder.contains("://") || folder.starts_with('-') => {
             return Err(Failure::new(ErrorCode::Invalid, "what follows the URL is no folder")
@@ -70,6 +97,29 @@ fn unquoted(text: &str) -> &str {
         .into_iter()
         .find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote))
         .unwrap_or(text)
+}
+
+/// A comment begins with a `#` at the start of a word, unless that is in quotes or before a digit, as in `Season #2`.
+fn without_comment(text: &str) -> &str {
+    let text = text.trim_start();
+    let quoted_bytes = ['"', '\'']
+        .into_iter()
+        .find_map(|quote| text.strip_prefix(quote)?.find(quote))
+        .map_or(0, |at| at + 1);
+    let start = text.match_indices('#').map(|(at, _)| at).find(|&at| {
+        let begins_word = text[..at].chars().next_back().is_none_or(char::is_whitespace);
+        at >= quoted_bytes
+            && begins_word
+            && !text[at + 1..].starts_with(|c: char| c.is_ascii_digit())
+    });
+    &text[..start.unwrap_or(text.len())]
+}
+
+/// Reads `CHANNEL ID,URL,TITLE`. A spreadsheet may have changed its commas.
+fn url_in_csv(line: &str) -> Option<&str> {
+    let mut cells = line.split([',', ';', '\t']).map(|cell| unquoted(cell.trim()));
+    let is_id = !cells.next()?.contains(['/', ':', ' ']);
+    cells.next().filter(|url| is_id && url.contains("://"))
 }
 
 /// Reads a download archive of yt-dlp, in which each line is a site, a space and an id.
@@ -175,6 +225,23 @@ mod tests {
             for folder in read_subscriptions(file.path(), None).into_iter().flatten().filter_map(|line| line.folder) {
                 prop_assert!(FolderPath::parse(folder.as_str()).is_ok());
             }
+        }
+    }
+
+    #[test]
+    fn lines_are_read_as_people_type_them() {
+        for (line, folder) in [
+            ("http://a/b #ask first", None),
+            (r"http://a/b Talks\Clay #new", Some("Talks/Clay")),
+            ("http://a/b Season #2", Some("Season #2")),
+            ("http://a/b '#shorts' # old", Some("#shorts")),
+            ("UC123,http://a/b,\"Clay, daily\"", None),
+        ] {
+            let wanted = Subscription {
+                url: "http://a/b".to_owned(),
+                folder: folder.map(FolderPath::of_tag),
+            };
+            assert_eq!(parse_subscription(line, None).expect("it is valid"), wanted, "{line}");
         }
     }
 }

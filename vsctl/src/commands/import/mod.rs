@@ -8,21 +8,28 @@
 //! - yt-dlp waits while a video is uploaded, so the disk holds one video at a time.
 //! - Only this process runs yt-dlp. A node never gets an address to fetch, or a cookie.
 
+mod availability;
+mod captions;
+mod download;
 mod entry;
+mod ids;
 mod importer;
 mod known;
 mod lists;
 mod notes;
 mod playlist;
+mod refresh;
 mod report;
+mod setup;
+mod tally;
 mod work_dir;
 mod yt_dlp;
 
-use std::{ffi::OsString, path::PathBuf};
+use std::{collections::HashSet, ffi::OsString, path::PathBuf, time::Duration};
 
 use clap::{Args, ValueHint};
 use clap_complete::ArgValueCompleter;
-use vs_core::{error::Exit, feature::Feature};
+use vs_core::{error::Exit, feature::Feature, unit::parse_duration};
 use vs_library::folder::FolderPath;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
@@ -30,6 +37,7 @@ use vsctl_terminal::app::App;
 use importer::Importer;
 use known::ImportIndex;
 use lists::{Subscription, read_archive, read_subscriptions};
+use refresh::Census;
 use report::Report;
 use work_dir::WorkDir;
 use yt_dlp::YtDlp;
@@ -66,6 +74,12 @@ pub(crate) struct ImportArgs {
     /// Also fetch what was purged
     #[arg(long)]
     again: bool,
+    /// Add missing subtitles and details; tag what is gone
+    #[arg(long)]
+    refresh: bool,
+    /// Wait this long before each video, as in 10s
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    pause: Option<Duration>,
     /// Download here [default: below ~/.local/state]
     #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
     work_dir: Option<PathBuf>,
@@ -77,7 +91,7 @@ pub(crate) struct ImportArgs {
 /// Runs `vsctl import`.
 pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
     let report = Report::new(app)?;
-    let yt_dlp = YtDlp::new(args.options)?;
+    let yt_dlp = YtDlp::new(args.options, args.pause).await?;
     let archived = args.archive.as_deref().map(read_archive).transpose()?.unwrap_or_default();
 
     let mut subscriptions: Vec<_> = args
@@ -105,6 +119,9 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
         progress,
         cluster,
         is_private: args.private,
+        census: args.refresh.then(Census::default),
+        throttled_hosts: HashSet::new(),
+        has_untried_address: false,
     };
     app.ui.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
     let outcome = Box::pin(importer.import_all(&subscriptions)).await;

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
+use vs_core::hash::Hash;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -16,4 +17,23 @@ pub(super) struct Notes {
     pub(super) duplicates: BTreeSet<String>,
     /// By the source of a playlist, the videos that it was given.
     pub(super) placed: BTreeMap<String, BTreeSet<String>>,
+    /// The sources that were not stored, because their former id is that of a purged video.
+    pub(super) perhaps_purged: BTreeSet<String>,
+    /// By the hash of an address.
+    pub(super) lists: BTreeMap<String, ListNotes>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct ListNotes {
+    /// The parameters of queries that have told its videos apart. They stay, so that no id changes when the list shrinks.
+    pub(super) kept_parameters: BTreeSet<String>,
+    /// The videos that it has ever had.
+    pub(super) videos: BTreeSet<String>,
+}
+
+impl Notes {
+    pub(super) fn of_list(&mut self, url: &str) -> &mut ListNotes {
+        self.lists.entry(Hash::of(url.as_bytes()).to_string()).or_default()
+    }
 }

@@ -17,7 +17,13 @@ use vsctl_terminal::{
 };
 use vsctl_transfer::upload::one_file::UploadOutcome;
 
-use super::{entry::Source, work_dir::Pending, yt_dlp::RunOutcome};
+use super::{
+    entry::{Entry, Source},
+    refresh::Completion,
+    tally::Fate,
+    work_dir::Pending,
+    yt_dlp::RunOutcome,
+};
 use crate::commands::{
     access::seen_by,
     upload::{batch::is_written_at_the_end, outcome::summary},
@@ -34,6 +40,8 @@ struct ImportRow {
     source: Option<String>,
     bytes: u64,
     error: Option<String>,
+    /// Why it is not available.
+    reason: Option<&'static str>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
@@ -42,6 +50,7 @@ enum Status {
     Imported,
     /// The library had the same bytes already.
     Duplicate,
+    Unavailable,
     #[default]
     Failed,
 }
@@ -58,16 +67,30 @@ static IMPORTS: Schema = Schema {
     ],
 };
 
+const REMARKS_MAX: usize = 50;
+
 #[derive(Debug)]
 pub(super) struct Report<'a> {
     app: &'a App,
     rows: Vec<ImportRow>,
-    /// The videos of the addresses that the library has now, new or not.
-    present: HashSet<String>,
-    /// The sources of those that are not wanted.
-    left_out: HashSet<String>,
-    /// What yt-dlp has warned of where it has failed.
-    warnings: Vec<String>,
+    /// The videos that this run has imported or refreshed.
+    fresh: HashSet<String>,
+    /// The imported videos whose entry has not been counted yet.
+    uncounted: HashSet<String>,
+    counts: Counts,
+    /// A line for each entry that was left out or is not available, but for those that are not wanted.
+    remarks: Vec<String>,
+    /// The warnings that were shown.
+    warnings: HashSet<String>,
+}
+
+/// How many entries had each fate. Those that were imported or have failed are rows.
+#[derive(Debug, Default)]
+struct Counts {
+    known: usize,
+    unwanted: usize,
+    otherwise_left_out: usize,
+    not_tried: usize,
 }
 
 impl<'a> Report<'a> {
@@ -76,9 +99,11 @@ impl<'a> Report<'a> {
         Ok(Self {
             app,
             rows: Vec::new(),
-            present: HashSet::new(),
-            left_out: HashSet::new(),
-            warnings: Vec::new(),
+            fresh: HashSet::new(),
+            uncounted: HashSet::new(),
+            counts: Counts::default(),
+            remarks: Vec::new(),
+            warnings: HashSet::new(),
         })
     }
 
@@ -102,6 +127,10 @@ impl<'a> Report<'a> {
                 &format!("{}\n", summary(outcome, &self.app.style)),
             )?;
         }
+        if status == Status::Imported {
+            self.fresh.extend(outcome.video_id());
+            self.uncounted.extend(outcome.video_id());
+        }
         for warning in &outcome.warnings {
             self.app.ui.message(&sanitize(&format!("! {title}: {warning}")));
         }
@@ -112,27 +141,99 @@ impl<'a> Report<'a> {
             title: Some(title.clone()),
             source: Some(source.line()),
             bytes: outcome.bytes,
+            reason: None,
             error: outcome.failure.as_ref().map(ToString::to_string),
         })
     }
 
-    pub(super) fn add_ending(
+    pub(super) fn add_ending(&mut self, url: &str, outcome: RunOutcome) -> anyhow::Result<()> {
+        for warning in &outcome.warnings {
+            self.warn_once(&format!("yt-dlp: {warning}"));
+        }
+        outcome
+            .errors
+            .into_iter()
+            .chain(outcome.fatal_warnings)
+            .try_for_each(|error| self.add_failure(url, error))
+    }
+
+    /// Counts one entry of a list.
+    pub(super) fn add_fate(&mut self, url: &str, entry: &Entry, fate: &Fate) -> anyhow::Result<()> {
+        let title = &entry.title.0;
+        let row = ImportRow {
+            url: url.to_owned(),
+            title: Some(title.clone()),
+            source: entry.final_source().map(|source| source.line()),
+            ..ImportRow::default()
+        };
+        match fate {
+            Fate::Stored(video) => self.counts.known += usize::from(!self.uncounted.remove(video)),
+            Fate::Unwanted => self.counts.unwanted += 1,
+            Fate::PerhapsPurged => self
+                .leave_out(title, "it may be a video that you have purged; `--again` fetches it"),
+            Fate::Filtered => {
+                self.leave_out(title, "yt-dlp has passed over it; see the options that it gets")
+            }
+            Fate::NotTried => self.counts.not_tried += 1,
+            Fate::Rejected => {}
+            Fate::Failed(error) => self.add(ImportRow { error: Some(error.clone()), ..row })?,
+            Fate::Unavailable(state) => {
+                self.remarks.push(format!("not available: {title}: {}", state.reason()));
+                self.add(ImportRow {
+                    status: Status::Unavailable,
+                    reason: Some(state.reason()),
+                    ..row
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    fn leave_out(&mut self, title: &str, why: &str) {
+        self.counts.otherwise_left_out += 1;
+        self.remarks.push(format!("left out: {title}: {why}"));
+    }
+
+    pub(super) fn is_fresh(&self, video: &str) -> bool {
+        self.fresh.contains(video)
+    }
+
+    pub(super) fn add_completion(
         &mut self,
         url: &str,
-        RunOutcome { errors, warnings, .. }: RunOutcome,
+        entry: &Entry,
+        video: &str,
+        completed: Result<Completion, Failure>,
     ) -> anyhow::Result<()> {
-        if !errors.is_empty() {
-            self.warnings.extend(warnings);
+        let title = &entry.title.0;
+        self.fresh.insert(video.to_owned());
+        let Completion { added, warnings } = match completed {
+            Ok(completion) => completion,
+            Err(failure) if failure.code.is_retryable() => return Err(failure.into()),
+            Err(failure) => {
+                return self.add_failure(url, format!("{title} was not refreshed: {failure}"));
+            }
+        };
+
+        if !added.is_empty() {
+            self.app.ui.message(&sanitize(&format!("✓ {title}: added {}", added.join(", "))));
         }
-        errors.into_iter().try_for_each(|error| self.add_failure(url, error))
+        for warning in warnings {
+            self.warn_once(&format!("{title}: {warning}"));
+        }
+        Ok(())
     }
 
-    pub(super) fn add_present(&mut self, videos: &[String]) {
-        self.present.extend(videos.iter().cloned());
+    pub(super) fn add_missing_subtitles(&mut self, entry: &Entry, failures: &[String]) {
+        for why in failures {
+            self.warn_once(&format!("{}: {why}; `--refresh` tries again", entry.title.0));
+        }
     }
 
-    pub(super) fn add_left_out(&mut self, sources: impl Iterator<Item = Source>) {
-        self.left_out.extend(sources.map(|source| source.line()));
+    pub(super) fn warn_once(&mut self, warning: &str) {
+        if self.warnings.insert(warning.to_owned()) {
+            self.app.ui.message(&format!("! {}", sanitize(warning)));
+        }
     }
 
     pub(super) fn add_playlist(
@@ -162,7 +263,7 @@ impl<'a> Report<'a> {
     fn add(&mut self, row: ImportRow) -> anyhow::Result<()> {
         let is_printed_now = match self.app.style.format {
             OutputFormat::Jsonl => true,
-            OutputFormat::Name => row.status != Status::Failed,
+            OutputFormat::Name => matches!(row.status, Status::Imported | Status::Duplicate),
             _ => false,
         };
         if is_printed_now {
@@ -174,9 +275,9 @@ impl<'a> Report<'a> {
 
     /// `outcome` is an error if the import was stopped before its end.
     pub(super) async fn finish(self, outcome: anyhow::Result<()>) -> anyhow::Result<Exit> {
-        let Self { app, rows, mut present, left_out, warnings } = self;
+        let Self { app, rows, counts, .. } = &self;
         if is_written_at_the_end(app) {
-            output::list(&app.style, &IMPORTS, &rows, None)?;
+            output::list(&app.style, &IMPORTS, rows, None)?;
         }
 
         let imported: Vec<_> = rows
@@ -184,36 +285,16 @@ impl<'a> Report<'a> {
             .filter(|row| row.status == Status::Imported)
             .filter_map(|row| row.video_id.clone())
             .collect();
-        imported.iter().for_each(|id| _ = present.remove(id));
+
         let reason_of = |row: &ImportRow| {
             Some(format!("{}: {}", row.title.as_ref().unwrap_or(&row.url), row.error.as_ref()?))
         };
         let reasons: Vec<_> = rows.iter().filter_map(reason_of).collect();
 
         if !app.dry_run && (outcome.is_ok() || !rows.is_empty()) {
-            let failed = if reasons.is_empty() {
-                String::new()
-            } else {
-                format!(", {} failed", reasons.len())
-            };
-            app.ui.message(&format!(
-                "{} imported, {} already in the library{failed}",
-                imported.len(),
-                present.len()
-            ));
+            self.print_summary(imported.len());
             seen_by::print_for_videos(&imported, app).await;
         }
-        if !left_out.is_empty() {
-            let videos = counted(left_out.len(), "video");
-            let see = "see `vsctl trash` and `--again`";
-            app.ui.message(&format!(
-                "  left out {videos} that you have trashed, purged or archived; {see}"
-            ));
-        }
-        for warning in &warnings {
-            app.ui.message(&sanitize(&format!("! yt-dlp: {warning}")));
-        }
-
         if outcome.is_err() {
             reasons.iter().for_each(|reason| app.ui.message(&sanitize(&format!("! {reason}"))));
         }
@@ -222,11 +303,43 @@ impl<'a> Report<'a> {
             return Ok(Exit::Ok);
         }
 
-        let failure = if imported.is_empty() && present.is_empty() {
+        let failure = if imported.is_empty() && counts.known == 0 {
             Failure::new(ErrorCode::NotFetched, "nothing was imported")
         } else {
             Failure::new(ErrorCode::Partial, "not everything was imported")
         };
         Err(reasons.into_iter().fold(failure, Failure::because).into())
+    }
+
+    /// Prints counts that add up to the listed entries, and names those that are not in the library.
+    fn print_summary(&self, imported: usize) {
+        let Counts { known, unwanted, otherwise_left_out, not_tried } = self.counts;
+        let of_entries = |status| {
+            self.rows.iter().filter(|row| row.status == status && row.title.is_some()).count()
+        };
+        let further = [
+            (of_entries(Status::Unavailable), "not available"),
+            (unwanted + otherwise_left_out, "left out"),
+            (of_entries(Status::Failed), "failed"),
+            (not_tried, "not tried"),
+        ];
+
+        let mut summary = format!("{imported} imported, {known} already in the library");
+        for (count, what) in further.into_iter().filter(|(count, _)| *count > 0) {
+            summary += &format!(", {count} {what}");
+        }
+        if unwanted > 0 {
+            let videos = counted(unwanted, "video");
+            summary += &format!(
+                "\n  left out {videos} that you have trashed, purged or archived; see `vsctl trash` and `--again`"
+            );
+        }
+        for remark in self.remarks.iter().take(REMARKS_MAX) {
+            summary += &format!("\n  {}", sanitize(remark));
+        }
+        if self.remarks.len() > REMARKS_MAX {
+            summary += &format!("\n  and {} more", self.remarks.len() - REMARKS_MAX);
+        }
+        self.app.ui.message(&summary);
     }
 }

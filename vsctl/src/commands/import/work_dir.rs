@@ -5,7 +5,7 @@
 
 use std::{
     fs::{self, DirBuilder, File, OpenOptions, TryLockError},
-    io::{self, Read},
+    io,
     os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
     time::Duration,
@@ -24,7 +24,6 @@ const DOWNLOADS: &str = "downloads";
 const ARCHIVE: &str = "archive.txt";
 const LOG: &str = "yt-dlp.log";
 const PENDING: &str = "pending.json";
-const LOG_BYTES_MAX: u64 = 16 << 20;
 const LOCK_POLL: Duration = Duration::from_millis(300);
 
 #[derive(Debug)]
@@ -97,7 +96,14 @@ impl WorkDir {
     }
 
     /// Returns the path of the file.
-    pub(super) fn write_archive(&self, text: &str) -> Result<PathBuf, Failure> {
+    pub(super) fn write_archive(
+        &self,
+        lines: impl Iterator<Item = String>,
+    ) -> Result<PathBuf, Failure> {
+        // A tag can hold anything, and must not become two lines.
+        let text = String::from_iter(
+            lines.filter(|line| !line.contains(char::is_control)).map(|line| line + "\n"),
+        );
         let path = self.root.join(ARCHIVE);
         fs::write(&path, text).map_err(|error| cannot_write(&path, error))?;
         Ok(path)
@@ -111,16 +117,13 @@ impl WorkDir {
             .map_err(|error| cannot_write(&self.root, error))
     }
 
-    pub(super) fn read_log(&self) -> Result<String, Failure> {
+    /// Opens that file for reading, while yt-dlp still writes to it.
+    pub(super) fn open_log(&self) -> Result<File, Failure> {
         let path = self.root.join(LOG);
-        let mut bytes = Vec::new();
-        let read =
-            File::open(&path).and_then(|file| file.take(LOG_BYTES_MAX).read_to_end(&mut bytes));
-        read.map_err(|error| {
+        File::open(&path).map_err(|error| {
             Failure::new(ErrorCode::LocalFile, format!("cannot read {}", path.display()))
                 .because(error)
-        })?;
-        Ok(String::from_utf8_lossy(&bytes).into_owned())
+        })
     }
 
     /// What an earlier import has left, if its file is still there.

@@ -4,10 +4,13 @@
 //! import depends on. With the last, it prints a line of JSON for each [`Message`].
 
 use std::{
+    collections::BTreeSet,
     ffi::{OsStr, OsString},
-    io,
+    fs::File,
+    io::{self, BufRead},
     path::Path,
     process::Stdio,
+    time::Duration,
 };
 
 use serde::Deserialize;
@@ -18,7 +21,10 @@ use tokio::{
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{
+    availability::{is_fatal, is_routine, is_throttling},
     entry::{Entry, FIELDS},
+    ids,
+    setup::{INSTALL, Setup},
     work_dir::WorkDir,
 };
 
@@ -26,30 +32,28 @@ const PROGRAM: &str = "yt-dlp";
 /// The exit code of yt-dlp when an option such as `--max-downloads` has ended the run.
 const STOPPED_AS_ASKED: i32 = 101;
 /// A feed gives the same warning for each of its videos, and few are different.
-const WARNINGS_MAX: usize = 5;
+const WARNINGS_MAX: usize = 10;
+
+/// How soon an error is noticed that ends the run.
+const LOG_POLL: Duration = Duration::from_millis(20);
+const SUBTITLE_FAILURE: &str = "Unable to download video subtitles";
+
+/// Sites refuse single subtitles at any time. If that happens for this many videos in a row, they want fewer requests.
+const REFUSALS_IN_ROW_MAX: usize = 3;
 
 const DEFAULTS: &[&str] = &[
     "--write-thumbnail",
     "--write-subs",
-    "--sub-langs=all,-live_chat",
     "--sub-format=vtt/srt/ass/best",
     // It would otherwise leave holes in the video, and call that a success.
     "--abort-on-unavailable-fragments",
 ];
 
-/// A plain page or file gives ids such as `video` or `1`, which other sites have too, and which shift when a page
-/// gets another video. These options make the address of the video a part of such an id.
-const UNIQUE_IDS: [&str; 2] = [
-    "--parse-metadata=after_filter:%(extractor_key)s %(id)s@%(webpage_url)s:^Generic (?P<id>.+)$",
-    "--parse-metadata=after_filter:%(extractor_key)s %(formats.0.url,url)s:^HTML5MediaEmbed (?P<id>.+)$",
-];
-/// What is then cut from that address: a password, yt-dlp's own notes, and the signature after a file's name, which
-/// changes from day to day.
-const NOT_IN_IDS: [&str; 3] = [
-    "(?<=://)[^/@]*@",
-    "#__youtubedl_smuggle=.*",
-    r"(?:(?<=\.(?:mp[34d]|m4[av]|mkv|mov|ogv))|(?<=\.(?:webm|m3u8)))\?.*",
-];
+/// `--sub-langs` adds to its list, so this is left out if the user names languages.
+const ALL_LANGUAGES: &str = "--sub-langs=all,-live_chat";
+/// yt-dlp waits at a stage with this command for a line from us, and ends if we are gone. Without a field, it would append
+/// the path.
+const WAIT: &str = "read -r _ || kill $PPID; : %(epoch)d";
 
 const FOR_FETCHING: &[&str] = &[
     "--no-simulate",
@@ -60,13 +64,13 @@ const FOR_FETCHING: &[&str] = &[
     "--progress",
     "--newline",
     r#"--progress-template=download:{"progress":%(progress.{filename,downloaded_bytes,total_bytes,total_bytes_estimate})j}"#,
-    // It waits here for a line from us, and ends if we are gone. Without a field, it would append the path.
-    "--exec=after_move:read -r _ || kill $PPID; : %(epoch)d",
+    // The archive file also has what is not available, behind which new videos may follow.
+    "--no-break-on-existing",
+    // Subtitles that fail would otherwise cost the video.
+    "--ignore-errors",
 ];
 
-/// The folder in the middle gives a series its name where a title says only `Episode 3`.
-const FILE_NAME: &str =
-    "%(autonumber)d/%(channel,uploader,playlist_title|Videos).80B/%(title).150B.%(ext)s";
+const FILE_NAME: &str = "%(autonumber)d/Videos/%(title).150B.%(ext)s";
 
 /// Options that an import would overrule or be broken by, each with what to do instead.
 const REFUSED: &[(&[&str], &str)] = &[
@@ -115,6 +119,9 @@ impl Progress {
 #[derive(Debug)]
 pub(super) struct YtDlp {
     options: Vec<OsString>,
+    /// How long it waits before each video.
+    pause: Option<Duration>,
+    pub(super) setup: Setup,
 }
 
 /// A process of it, which is killed when this is dropped.
@@ -122,6 +129,13 @@ pub(super) struct YtDlp {
 pub(super) struct Run {
     child: Child,
     lines: Split<BufReader<ChildStdout>>,
+    log: io::BufReader<File>,
+    /// The start of a line of the log that is still being written.
+    log_line: Vec<u8>,
+    outcome: RunOutcome,
+    /// Why subtitles of the present video are missing.
+    subtitle_failures: Vec<String>,
+    refusals_in_row: usize,
 }
 
 /// How a run has ended.
@@ -129,13 +143,36 @@ pub(super) struct Run {
 pub(super) struct RunOutcome {
     /// Whether it has got through all that the address has.
     pub(super) is_whole: bool,
+    /// Whether a failure has ended it early.
+    pub(super) is_aborted: bool,
+    /// Whether the site has asked for fewer requests.
+    pub(super) is_throttled: bool,
     /// In its own words, like `warnings`.
     pub(super) errors: Vec<String>,
-    pub(super) warnings: Vec<String>,
+    pub(super) warnings: BTreeSet<String>,
+    /// The warnings that are failures to us.
+    pub(super) fatal_warnings: BTreeSet<String>,
+}
+
+/// An address, with the parameters that the ids of its videos keep.
+#[derive(Debug)]
+pub(super) struct Address<'a> {
+    pub(super) url: &'a str,
+    pub(super) kept_parameters: BTreeSet<String>,
+}
+
+/// What is downloaded of each video.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Parts {
+    All,
+    AllButVideo,
 }
 
 impl YtDlp {
-    pub(super) fn new(options: Vec<OsString>) -> Result<Self, Failure> {
+    pub(super) async fn new(
+        options: Vec<OsString>,
+        pause: Option<Duration>,
+    ) -> Result<Self, Failure> {
         for option in options.iter().filter_map(|option| option.to_str()?.split('=').next()) {
             if let Some((_, hint)) = REFUSED.iter().find(|(names, _)| names.contains(&option)) {
                 return Err(Failure::new(
@@ -145,11 +182,20 @@ impl YtDlp {
                 .hint(*hint));
             }
         }
-        Ok(Self { options })
+
+        // Without an address it ends with an error, after it has described itself.
+        let mut probe = Command::new(PROGRAM);
+        probe
+            .args(&options)
+            .args(["--verbose", "--simulate", "--flat-playlist"])
+            .stdin(Stdio::null())
+            .kill_on_drop(true);
+        let described = probe.output().await.map_err(cannot_start)?.stderr;
+        Ok(Self { options, pause, setup: Setup(String::from_utf8_lossy(&described).into_owned()) })
     }
 
     /// Lists the videos of an address, mostly without opening their pages.
-    pub(super) fn list(&self, url: &str, work_dir: &WorkDir) -> Result<Run, Failure> {
+    pub(super) fn list(&self, address: &Address<'_>, work_dir: &WorkDir) -> Result<Run, Failure> {
         let mut command = self.command();
         command.args([
             "--flat-playlist",
@@ -157,42 +203,89 @@ impl YtDlp {
             "--no-download-archive",
             &print("video", "found"),
         ]);
-        start(command.stdin(Stdio::null()), url, work_dir)
+        start(command.stdin(Stdio::null()), address, work_dir)
     }
 
     /// Downloads the videos of an address that are not in the archive file.
     pub(super) fn fetch(
         &self,
-        url: &str,
+        address: &Address<'_>,
+        parts: Parts,
         archive: &Path,
         work_dir: &WorkDir,
     ) -> Result<Run, Failure> {
         let mut command = self.command();
+        let stage = match parts {
+            Parts::All => "after_move",
+            Parts::AllButVideo => "before_dl",
+        };
+        command
+            .args((parts == Parts::AllButVideo).then_some("--skip-download"))
+            .arg(format!("--exec={stage}:{WAIT}"));
         command.args(FOR_FETCHING).arg("--download-archive").arg(archive);
         command.args([
             print("pre_process", "found"),
             print("after_video", "found"),
-            print("after_move", "fetched"),
+            print(stage, "fetched"),
         ]);
 
         // A configuration file may name other places for the files beside a video.
         for kinds in ["", "subtitle,thumbnail,infojson:"] {
             command.arg(format!("--output={kinds}{FILE_NAME}"));
         }
-        let downloads = work_dir.downloads();
-        command.arg(
-            [OsStr::new("--paths=home,temp,subtitle,thumbnail,infojson:"), downloads.as_os_str()]
-                .join(OsStr::new("")),
-        );
-        start(command.stdin(Stdio::piped()), url, work_dir)
+        command.arg(paths_option(work_dir.downloads()));
+        start(command.stdin(Stdio::piped()), address, work_dir)
+    }
+
+    /// Downloads one track of automatic captions, as `STEM.TRACK.vtt`. Returns why that has failed, if it has.
+    pub(super) async fn fetch_captions(
+        &self,
+        info_json: &Path,
+        track: &str,
+        stem: &str,
+    ) -> Result<Option<String>, Failure> {
+        let mut command = self.command();
+        command.args([
+            "--skip-download",
+            "--no-simulate",
+            "--ignore-errors",
+            "--no-download-archive",
+            "--no-write-thumbnail",
+            "--no-write-info-json",
+            "--write-auto-subs",
+            "--sub-format=vtt",
+            "--convert-subs=none",
+        ]);
+        command.args([
+            format!("--sub-langs=-all,{track}"),
+            format!("--output=subtitle:{stem}.%(ext)s"),
+        ]);
+        command
+            .arg(paths_option(info_json.parent().unwrap_or(info_json)))
+            .arg("--load-info-json")
+            .arg(info_json);
+
+        let log =
+            command.stdin(Stdio::null()).kill_on_drop(true).output().await.map_err(lost)?.stderr;
+        let log = String::from_utf8_lossy(&log);
+        Ok(log
+            .lines()
+            .find(|line| line.contains(SUBTITLE_FAILURE) || line.starts_with("ERROR"))
+            .map(|line| line.trim_start_matches("WARNING: ").to_owned()))
     }
 
     fn command(&self) -> Command {
         let mut command = Command::new(PROGRAM);
-        command.args(DEFAULTS).args(&self.options).arg("--quiet").args(UNIQUE_IDS);
-        for pattern in NOT_IN_IDS {
-            command.args(["--replace-in-metadata", "after_filter:id", pattern, ""]);
+        command.args(DEFAULTS).args((!self.setup.names_languages()).then_some(ALL_LANGUAGES));
+        if let Some(pause) = self.pause {
+            let seconds = pause.as_secs_f64();
+            command.args([
+                format!("--sleep-interval={seconds}"),
+                format!("--sleep-requests={}", seconds / 10.0),
+                format!("--sleep-subtitles={}", pause.as_secs() / 2),
+            ]);
         }
+        command.args(&self.options).arg("--quiet");
         command
     }
 }
@@ -202,24 +295,45 @@ fn print(stage: &str, message: &str) -> String {
     format!(r#"--print={stage}:{{"{message}":{FIELDS}}}"#)
 }
 
-fn start(command: &mut Command, url: &str, work_dir: &WorkDir) -> Result<Run, Failure> {
-    command.args(["--", url]).stdout(Stdio::piped()).stderr(work_dir.new_log()?).kill_on_drop(true);
-    let mut child = command.spawn().map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => {
-            Failure::new(ErrorCode::NotSupported, "yt-dlp is not installed, or not on the PATH")
-                .hint("install a recent one, as with `pipx install 'yt-dlp[default]'`")
-        }
-        _ => lost(error),
-    })?;
+fn paths_option(folder: &Path) -> OsString {
+    [OsStr::new("--paths=home,temp,subtitle,thumbnail,infojson:"), folder.as_os_str()]
+        .join(OsStr::new(""))
+}
 
+fn start(command: &mut Command, address: &Address<'_>, work_dir: &WorkDir) -> Result<Run, Failure> {
+    command.args(ids::options(&address.kept_parameters)).args(["--", address.url]);
+    command.stdout(Stdio::piped()).stderr(work_dir.new_log()?).kill_on_drop(true);
+
+    let mut child = command.spawn().map_err(cannot_start)?;
     let stdout = child.stdout.take().ok_or_else(|| lost(io::ErrorKind::BrokenPipe.into()))?;
-    Ok(Run { child, lines: BufReader::new(stdout).split(b'\n') })
+    Ok(Run {
+        child,
+        lines: BufReader::new(stdout).split(b'\n'),
+        log: io::BufReader::new(work_dir.open_log()?),
+        log_line: Vec::new(),
+        outcome: RunOutcome::default(),
+        subtitle_failures: Vec::new(),
+        refusals_in_row: 0,
+    })
+}
+
+fn cannot_start(error: io::Error) -> Failure {
+    if error.kind() != io::ErrorKind::NotFound {
+        return lost(error);
+    }
+    Failure::new(ErrorCode::NotSupported, "yt-dlp is not installed, or not on the PATH")
+        .hint(format!("install a recent one, as with `{INSTALL}`"))
 }
 
 impl Run {
-    /// `None` at the end. Lines that the user's options print are passed over.
+    /// `None` at the end, and once the site has asked for fewer requests. Lines that the user's options print are passed over.
     pub(super) async fn next(&mut self) -> Result<Option<Message>, Failure> {
-        while let Some(line) = self.lines.next_segment().await.map_err(lost)? {
+        while !self.outcome.is_throttled {
+            let waited = tokio::time::timeout(LOG_POLL, self.lines.next_segment()).await;
+            self.read_log()?;
+
+            let Ok(read) = waited else { continue };
+            let Some(line) = read.map_err(lost)? else { break };
             if let Ok(message) = serde_json::from_slice(&line) {
                 return Ok(Some(message));
             }
@@ -227,43 +341,90 @@ impl Run {
         Ok(None)
     }
 
-    /// Lets it begin with the next video.
-    pub(super) async fn go_on(&mut self) {
+    /// Returns why subtitles of the video that was just fetched are missing.
+    pub(super) fn take_subtitle_failures(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.subtitle_failures)
+    }
+
+    /// Lets it begin with the next video, unless the failures of the last ones show that the site wants fewer requests.
+    pub(super) async fn go_on(&mut self, subtitle_failures: &[String]) {
+        let refusal = subtitle_failures.iter().find(|why| is_throttling(why));
+        self.refusals_in_row = refusal.map_or(0, |_| self.refusals_in_row + 1);
+        if let Some(refusal) = refusal.filter(|_| self.refusals_in_row >= REFUSALS_IN_ROW_MAX) {
+            return self.outcome.add_error(refusal);
+        }
+
         if let Some(stdin) = &mut self.child.stdin {
             // If it has ended, `end` says why.
             drop(stdin.write_all(b"\n").await);
         }
     }
 
-    pub(super) async fn end(mut self, work_dir: &WorkDir) -> Result<RunOutcome, Failure> {
-        let status = self.child.wait().await.map_err(lost)?;
-        let mut ending =
-            RunOutcome { is_whole: status.success(), ..RunOutcome::of_log(&work_dir.read_log()?) };
-
-        if ending.errors.is_empty() && !status.success() && status.code() != Some(STOPPED_AS_ASKED)
-        {
-            ending.errors.push(format!("yt-dlp has ended with {status}"));
+    pub(super) async fn end(mut self) -> Result<RunOutcome, Failure> {
+        if self.outcome.is_throttled {
+            self.child.kill().await.map_err(lost)?;
+            return Ok(RunOutcome { is_aborted: true, ..self.outcome });
         }
-        Ok(ending)
+
+        let status = self.child.wait().await.map_err(lost)?;
+        self.read_log()?;
+        let mut outcome = RunOutcome { is_whole: status.success(), ..self.outcome };
+        let is_explained = status.success()
+            || status.code() == Some(STOPPED_AS_ASKED)
+            || (status.code().is_some() && !outcome.errors.is_empty());
+        if !is_explained {
+            outcome.is_aborted = true;
+            outcome.errors.push(format!("yt-dlp has ended with {status}"));
+        }
+        Ok(outcome)
+    }
+
+    /// Takes the errors and the warnings that were written since the last call.
+    fn read_log(&mut self) -> Result<(), Failure> {
+        while self.log.read_until(b'\n', &mut self.log_line).map_err(lost)? > 0
+            && self.log_line.ends_with(b"\n")
+        {
+            let line = std::mem::take(&mut self.log_line);
+            for part in String::from_utf8_lossy(&line).split('\r').map(str::trim) {
+                match part.strip_prefix("WARNING: ") {
+                    Some(warning) if warning.contains(SUBTITLE_FAILURE) => {
+                        self.subtitle_failures.push(warning.to_owned())
+                    }
+                    Some(warning) => self.outcome.add_warning(warning),
+                    None if let Some(error) = part
+                        .strip_prefix("ERROR: ")
+                        .or_else(|| part.strip_prefix("yt-dlp: error: ")) =>
+                    {
+                        self.outcome.add_error(error)
+                    }
+                    None => {}
+                }
+            }
+        }
+        Ok(())
     }
 }
 
 impl RunOutcome {
-    fn of_log(log: &str) -> Self {
-        let mut ending = Self::default();
-        for line in log.split(['\n', '\r']).map(str::trim) {
-            if let Some(error) =
-                line.strip_prefix("ERROR: ").or_else(|| line.strip_prefix("yt-dlp: error: "))
-            {
-                ending.errors.push(error.to_owned());
-            } else if let Some(warning) = line.strip_prefix("WARNING: ")
-                && ending.warnings.len() < WARNINGS_MAX
-                && !ending.warnings.iter().any(|earlier| earlier == warning)
-            {
-                ending.warnings.push(warning.to_owned());
-            }
+    /// Whether it has gone through all of its list without a failure.
+    pub(super) fn is_complete(&self) -> bool {
+        self.is_whole && self.errors.is_empty() && self.fatal_warnings.is_empty()
+    }
+
+    fn add_error(&mut self, error: &str) {
+        // One more request may have failed before yt-dlp was stopped.
+        if !self.is_throttled {
+            self.errors.push(error.to_owned());
         }
-        ending
+        self.is_throttled |= is_throttling(error);
+    }
+
+    fn add_warning(&mut self, warning: &str) {
+        if is_fatal(warning) {
+            self.fatal_warnings.insert(warning.to_owned());
+        } else if self.warnings.len() < WARNINGS_MAX && !is_routine(warning) {
+            self.warnings.insert(warning.to_owned());
+        }
     }
 }
 

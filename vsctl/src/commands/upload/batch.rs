@@ -20,6 +20,7 @@ use vs_core::{
     unit::human_bytes,
 };
 use vs_wire::v1;
+use vsctl_backup::export::read_back::Export;
 use vsctl_base::text::short_id;
 use vsctl_terminal::{
     app::{App, exit_for_batch},
@@ -43,7 +44,7 @@ use vsctl_transfer::{
 
 use super::{
     outcome::{UPLOAD_OUTCOMES, UploadOutcomeRow, summary},
-    trashed,
+    trashed::{self, OnTrashed},
 };
 use crate::commands::access::seen_by;
 
@@ -108,7 +109,9 @@ pub(crate) struct Batch {
     pub(crate) id_file: Option<Mutex<File>>,
     /// The files in the folders that are no videos.
     pub(crate) skipped: SkippedFiles,
-    pub(crate) asks_about_trash: bool,
+    pub(crate) on_trashed: Option<OnTrashed>,
+    /// The exports among its folders.
+    pub(crate) exports: Vec<Export>,
 }
 
 #[derive(Default)]
@@ -135,6 +138,10 @@ impl Batch {
     /// Uploads the inputs, and reports each as it ends. `jobs` of them are sent at a time.
     pub(crate) async fn run(&self, inputs: Vec<InputResult>, app: &App) -> anyhow::Result<Exit> {
         self.check_same_cluster(&inputs, app)?;
+        for export in &self.exports {
+            export.restore_folders(&self.transfer.options.base_folder, app).await?;
+            export.restore_removed_sources(app).await?;
+        }
 
         let reporter = app.ui.progress_reporter();
         let total = inputs.len();
@@ -203,8 +210,8 @@ impl Batch {
                 ));
             }
         }
-        trashed::settle(&result.trashed, self.asks_about_trash, app).await?;
-        let albums = result.keep_albums(app).await;
+        trashed::settle(&result.trashed, self.on_trashed, app).await?;
+        let albums = result.keep_albums(app).await.and(self.restore_playlists(&result, app).await);
         let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
         seen_by::print_for_videos(&ids, app).await;
 
@@ -218,6 +225,19 @@ impl Batch {
         let next =
             |turn: &Turn| Some(if self.jobs == 1 { turn.next() } else { Turn::first(false) });
         iter::successors(Some(Turn::first(files == 1)), next)
+    }
+
+    /// Adds the playlists of exports.
+    async fn restore_playlists(&self, result: &BatchResult, app: &App) -> Result<(), Failure> {
+        let uploaded = result
+            .rows
+            .iter()
+            .filter_map(|row| Some((PathBuf::from(&row.path), row.video_id.clone()?)))
+            .collect();
+        for export in &self.exports {
+            export.restore_playlists(&uploaded, self.transfer.options.private, app).await?;
+        }
+        Ok(())
     }
 
     /// Refuses to continue an interrupted upload in another cluster at the same address. If the

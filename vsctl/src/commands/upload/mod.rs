@@ -9,9 +9,9 @@ mod trashed;
 mod watch;
 
 use std::{
-    collections::HashSet,
+    collections::{BTreeSet, HashSet},
     fs::{File, OpenOptions},
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::Mutex,
 };
 
@@ -22,10 +22,11 @@ use vs_core::{
     feature::Feature,
 };
 use vs_library::folder::{FOLDER_TAG, FolderPath};
+use vsctl_backup::export::read_back::Export;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
 use vsctl_transfer::{
-    scan::files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs},
+    scan::files::{FilePattern, FolderOptions, FoundFiles, Input, InputResult, collect_inputs},
     upload::{
         beside,
         limits::RateLimiter,
@@ -135,8 +136,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
     args.check(app)?;
 
-    let asks_about_trash = args.on_trashed.is_none() && !args.watch && app.ui.asks();
-    let mut options = args.video_options(asks_about_trash)?;
+    let on_trashed = args.on_trashed.or((!args.watch && app.ui.asks()).then_some(OnTrashed::Ask));
+    let mut options = args.video_options(on_trashed)?;
     options.check()?;
 
     let folders =
@@ -150,7 +151,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     for warning in unfinished.chain(found.warnings.iter().cloned()) {
         app.ui.message(&format!("! {warning}"));
     }
-    let FoundFiles { inputs, skipped, .. } = found;
+    let FoundFiles { mut inputs, skipped, .. } = found;
+    let exports = arrange_exports(&args.paths, &folders, args.watch, &mut inputs, app)?;
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
     if options.title.is_some() && inputs.len() > 1 {
         return Err(Failure::new(
@@ -184,7 +186,11 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         app.require(Feature::UnplayableFiles, "files that cannot be played").await?;
     }
     options.base_folder = existing_spelling(options.base_folder, app).await;
-    if args.recursive && args.folder.is_none() && options.folder_tag().is_none() {
+    if args.recursive
+        && args.folder.is_none()
+        && exports.is_empty()
+        && options.folder_tag().is_none()
+    {
         options.base_folder =
             beside::base_folder(&inputs, &args.paths, options.private, app).await?;
     }
@@ -217,7 +223,8 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         continue_on_error: args.continue_on_error,
         id_file,
         skipped,
-        asks_about_trash,
+        on_trashed,
+        exports,
     };
     if args.watch {
         Box::pin(watch::run(&batch, &folders, app)).await
@@ -227,13 +234,13 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 impl UploadArgs {
-    fn video_options(&self, asks_about_trash: bool) -> Result<VideoOptions, Failure> {
+    fn video_options(&self, on_trashed: Option<OnTrashed>) -> Result<VideoOptions, Failure> {
         Ok(VideoOptions {
             base_folder: FolderPath::parse(self.folder.as_deref().unwrap_or_default())?,
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
-            leaves_trashed: asks_about_trash || self.on_trashed == Some(OnTrashed::Skip),
+            leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
             keep_unplayable: self.keep_unplayable,
             title: self.title.clone(),
             description: self.description.clone(),
@@ -282,4 +289,43 @@ fn open_id_file(path: PathBuf) -> Result<Mutex<File>, Failure> {
         Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display()))
             .because(error)
     })
+}
+
+/// Returns the exports that the files lie in, and has each arrange its files. A watched folder has no order and no end.
+fn arrange_exports(
+    paths: &[PathBuf],
+    folders: &FolderOptions,
+    is_watched: bool,
+    inputs: &mut Vec<InputResult>,
+    app: &App,
+) -> Result<Vec<Export>, Failure> {
+    if !folders.recursive || is_watched {
+        return Ok(Vec::new());
+    }
+
+    let mut candidates = BTreeSet::from_iter(paths.iter().cloned());
+    for input in inputs.iter() {
+        if let Ok(Input::File(file, _)) = input {
+            candidates.extend(
+                file.ancestors()
+                    .skip(1)
+                    .filter(|folder| !folder.as_os_str().is_empty())
+                    .map(Path::to_owned),
+            );
+        }
+    }
+
+    let is_filtered = !folders.include.is_empty() || !folders.exclude.is_empty();
+    let mut exports = Vec::new();
+    for folder in candidates {
+        if let Some(export) = Export::open(&folder)? {
+            export.arrange(
+                inputs,
+                !is_filtered && paths.iter().any(|path| folder.starts_with(path)),
+                app,
+            );
+            exports.push(export);
+        }
+    }
+    Ok(exports)
 }

@@ -192,7 +192,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         session: Some(id),
     };
     Batch {
-        asks_about_trash: false,
+        on_trashed: None,
+        exports: Vec::new(),
         transfer,
         jobs: 1,
         continue_on_error: false,

@@ -14,15 +14,17 @@ use vsctl_terminal::app::App;
 use crate::commands::widening::agrees;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum OnTrashed {
+pub(crate) enum OnTrashed {
     Restore,
     Skip,
+    #[value(skip)]
+    Ask,
 }
 
-/// Asks once whether to restore these videos if `asks`, and otherwise says that they stay in the trash.
+/// Restores the videos that an upload has left in the trash if that is wanted, and otherwise says so.
 pub(super) async fn settle(
     videos: &BTreeSet<String>,
-    asks: bool,
+    choice: Option<OnTrashed>,
     app: &App,
 ) -> Result<(), Failure> {
     if videos.is_empty() {
@@ -30,15 +32,15 @@ pub(super) async fn settle(
     }
 
     let what = counted(videos.len(), "video");
-    if !asks
-        || !agrees(
-            &format!(
-                "somebody has trashed or trimmed {what} of this upload; restore from the trash?"
-            ),
-            app,
-        )
-        .await?
-    {
+    let restores = match choice {
+        Some(OnTrashed::Ask) => {
+            agrees(&format!("{what} of this upload had been trashed or trimmed; restore?"), app)
+                .await?
+        }
+        Some(OnTrashed::Restore) => true,
+        Some(OnTrashed::Skip) | None => false,
+    };
+    if !restores {
         app.ui.message(&format!("! the trash will delete {what} of this upload for good; to keep all: --on-trashed restore"));
         return Ok(());
     }

@@ -26,7 +26,7 @@ fn head_for(subject: &str) -> String {
 pub struct NfoFile {
     pub path: PathBuf,
     head: String,
-    text: String,
+    pub text: String,
 }
 
 impl NfoFile {

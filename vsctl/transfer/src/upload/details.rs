@@ -12,7 +12,8 @@ use vs_library::{
     dates::clues::DateClues,
     folder::{FOLDER_TAG, FolderPath},
     naming::{
-        Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder, year_in,
+        Naming, SERIES_TAG_PREFIX, StoredNames, VideoKind, database_tags, source_folder, stem_of,
+        year_in,
     },
 };
 use vs_wire::v1;
@@ -47,6 +48,7 @@ impl VideoOptions {
 
         let file_name = path.file_name().unwrap_or_default().to_string_lossy();
         let files = DetailFiles::of(path);
+        let has_nfo = files.nfo.is_some() || files.series_nfo.is_some();
         let mut read =
             |path: Option<PathBuf>| read_nfo(&path?).map_err(|why| warnings.push(why)).ok();
         options.take_nfos(read(files.nfo), read(files.series_nfo), &file_name);
@@ -55,7 +57,12 @@ impl VideoOptions {
         }
 
         match files.info_json.map(|path| read_info_json(&path)) {
-            Some(Ok(download)) => options.take_download(download),
+            Some(Ok(download)) => {
+                if !has_nfo && is_named_by_site(&file_name, &download) {
+                    options.take_kind_of_site(&download);
+                }
+                options.take_download(download);
+            }
             Some(Err(warning)) => warnings.push(warning),
             None => {}
         }
@@ -232,6 +239,20 @@ impl VideoOptions {
         for (key, value) in &download.tags {
             self.add_tag(key, value);
         }
+        for keyword in &download.keywords {
+            self.add_tag(keyword, "");
+        }
+    }
+
+    /// A site's title follows no rule for the names of files, so its video is a clip unless the site says otherwise.
+    fn take_kind_of_site(&mut self, download: &Download) {
+        if download.series.is_some() {
+            self.facts.series.clone_from(&download.series);
+            self.facts.season = download.season;
+            self.facts.episode = download.episode;
+        } else {
+            self.facts.kind = Some(VideoKind::Clip);
+        }
     }
 
     fn take_takeout(&mut self, takeout: Takeout) {
@@ -284,4 +305,13 @@ fn is_short_for(short: &str, long: &str) -> bool {
 
 fn cut_to_fit(title: String) -> String {
     title.chars().take(TITLE_CHARS_MAX).collect()
+}
+
+/// Whether a file still has the name that yt-dlp gives it: the title or its start, and perhaps the id in brackets.
+fn is_named_by_site(file_name: &str, download: &Download) -> bool {
+    let stem = stem_of(file_name);
+    let without_id = stem.rsplit_once(" [").map_or(stem, |(title, _)| title);
+    let [name, title] = [without_id, download.title.as_deref().unwrap_or_default()]
+        .map(|text| text.replace(|c: char| !c.is_alphanumeric(), ""));
+    title.starts_with(&name)
 }

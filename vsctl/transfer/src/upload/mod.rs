@@ -10,6 +10,7 @@ pub mod append;
 pub mod beside;
 pub mod details;
 pub mod duplicate;
+mod exported;
 pub mod fill_in;
 pub mod healable;
 pub mod limits;

@@ -21,6 +21,7 @@ use vsctl_base::{
 
 use super::{
     duplicate::{age_of_proof, not_replaced, read_stored_copy},
+    exported::ExportedUpload,
     fill_in::{fill_in, mark_as_watched},
     limits::{RateLimiter, RetryBudget},
     options::{OnDuplicate, VideoOptions, WaitUntil},
@@ -93,9 +94,47 @@ pub async fn upload_file(
     reporter: &ProgressReporter,
     context: &Context,
 ) -> UploadOutcome {
-    let path = input.name();
+    let mut outcome = UploadOutcome { path: input.name(), ..UploadOutcome::default() };
+    let exported = match input {
+        Input::File(path, _)
+            if transfer.options.restored.file_name.is_none()
+                && transfer.options.restored.repairs.is_empty() =>
+        {
+            Box::pin(ExportedUpload::prepare(path, transfer, &mut outcome, context)).await
+        }
+        _ => Ok(None),
+    };
+
+    match (exported, input) {
+        (Err(failure), _) => UploadOutcome { failure: Some(failure), ..outcome },
+        (Ok(Some((exported, mut transfer))), Input::File(path, _)) => {
+            // The owner and the viewers can be set only once the video is listed.
+            transfer.wait = WaitUntil::Ready;
+            let alone = Input::File(path.clone(), Vec::new());
+            let mut outcome =
+                Box::pin(upload_with_sidecars(&alone, turn, &transfer, reporter, context, outcome))
+                    .await;
+            if let Err(failure) = Box::pin(exported.finish(&mut outcome, context)).await {
+                outcome.failure.get_or_insert(failure);
+            }
+            outcome
+        }
+        (Ok(_), _) => {
+            Box::pin(upload_with_sidecars(input, turn, transfer, reporter, context, outcome)).await
+        }
+    }
+}
+
+async fn upload_with_sidecars(
+    input: &Input,
+    turn: &Turn,
+    transfer: &TransferOptions,
+    reporter: &ProgressReporter,
+    context: &Context,
+    mut outcome: UploadOutcome,
+) -> UploadOutcome {
     let is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
-    let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
+    outcome.is_new_video = is_new_video;
 
     let (files, artwork_warning) = storable_files(input, context).await;
     let sidecars = read_sidecars(&files, transfer.encoding);
@@ -118,7 +157,7 @@ pub async fn upload_file(
     };
 
     outcome.failure = session_failure(&session);
-    let is_kept = transfer.options.keep_unplayable
+    let is_kept = (transfer.options.keep_unplayable || session.deduplicated)
         && transfer.options.restored.file_name.is_none()
         && session.state() == SessionState::Failed;
     if let Some(unplayable) =
@@ -349,7 +388,11 @@ async fn upload_input(
     let mut resume_file = None;
     let mut record = None;
     if let Source::File(file) = &source {
-        (options, outcome.warnings) = transfer.options.for_file(&file.path, &transfer.roots);
+        let (of_file, warnings) = transfer.options.for_file(&file.path, &transfer.roots);
+        options = of_file;
+        // A duplicate that cannot be read is sent a second time.
+        outcome.warnings.retain(|earlier| !warnings.contains(earlier));
+        outcome.warnings.extend(warnings);
         outcome.is_watched = options.is_watched;
         outcome.is_favourite = options.is_favourite;
         outcome.folder = options.folder();

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use vs_library::naming::VideoKind;
 
 use super::{
+    exported::ExportedVideo,
     pictures::has_one_film,
     series::{SERIES_NFO, folder_named, series_folder},
     takeout::find_takeout,
@@ -20,6 +21,7 @@ pub struct DetailFiles {
     pub(crate) nfo_of_whole: Option<PathBuf>,
     pub info_json: Option<PathBuf>,
     pub(crate) takeout: Option<PathBuf>,
+    exported: Option<PathBuf>,
 }
 
 impl DetailFiles {
@@ -45,11 +47,12 @@ impl DetailFiles {
             series_nfo: series_folder(video, &naming).and_then(|it| existing(it.join(SERIES_NFO))),
             info_json: own(["info.json", "info.JSON"]),
             takeout: find_takeout(video),
+            exported: existing(ExportedVideo::path_beside(video)),
         }
     }
 
     pub fn into_paths(self) -> impl Iterator<Item = PathBuf> {
-        [self.nfo, self.series_nfo, self.nfo_of_whole, self.info_json, self.takeout]
+        [self.nfo, self.series_nfo, self.nfo_of_whole, self.info_json, self.takeout, self.exported]
             .into_iter()
             .flatten()
     }

@@ -13,14 +13,19 @@ use vs_core::{
     media::details::{Chapter, caption},
 };
 use vs_library::{
-    CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+    CHANNEL_ID_TAG, LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+    folder::FOLDER_TAG,
     marks::{Mark, MarkKind, marks_of_chapters, tidy_marks},
+    naming::{DATABASES, NUMBER_MAX, SERIES_TAG_PREFIX},
 };
 
 use super::text::{one_line, read_with};
 
 /// With comments, such a file has tens of megabytes.
 const FILE_MIB_MAX: u64 = 64;
+
+/// The rest of a video's tags stay free for its owner.
+const KEYWORDS_MAX: usize = 40;
 
 /// Sites differ in the types of their values, and one of a wrong type must not cost the others.
 #[derive(Debug, Default, Deserialize)]
@@ -41,6 +46,11 @@ struct Fields {
     chapters: Value,
     duration: Value,
     sponsorblock_chapters: Value,
+    tags: Value,
+    license: Value,
+    series: Value,
+    season_number: Value,
+    episode_number: Value,
 }
 
 /// What is kept of one file.
@@ -54,6 +64,12 @@ pub struct Download {
     pub marks: Option<Vec<Mark>>,
     /// The download's channel and source, as tags.
     pub tags: Vec<(&'static str, String)>,
+    /// The site's own tags.
+    pub(crate) keywords: Vec<String>,
+    /// Present if the site says that it is an episode.
+    pub(crate) series: Option<String>,
+    pub(crate) season: Option<u32>,
+    pub(crate) episode: Option<u32>,
 }
 
 /// Whether yt-dlp has taken a video from a page, a feed or a file of a site that it does not know.
@@ -90,6 +106,7 @@ fn parse(text: &str) -> Result<Download, String> {
         (CHANNEL_ID_TAG, whole(&fields.channel_id)),
         (SOURCE_TAG, site.clone()),
         (SOURCE_ID_TAG, whole(&fields.id)),
+        ("license", fields.license.as_str().and_then(|text| one_line(text, TAG_CHARS_MAX))),
         ("source-url", whole(&fields.webpage_url).filter(has_no_secret)),
     ];
 
@@ -102,6 +119,10 @@ fn parse(text: &str) -> Result<Download, String> {
             .or_else(|| day_ms(&fields.upload_date)),
         chapters: chapters(&fields.chapters),
         marks: marks(&fields),
+        keywords: keywords(&fields.tags),
+        series: whole(&fields.series),
+        season: number(&fields.season_number),
+        episode: number(&fields.episode_number),
         tags: tags.into_iter().filter_map(|(key, value)| Some((key, value?))).collect(),
     })
 }
@@ -110,6 +131,27 @@ fn milliseconds(seconds: &Value) -> Option<u64> {
     let seconds = seconds.as_f64().or_else(|| seconds.as_str()?.trim().parse().ok())?;
     let time = std::time::Duration::try_from_secs_f64(seconds).ok()?;
     u64::try_from(time.as_millis()).ok()
+}
+
+fn number(value: &Value) -> Option<u32> {
+    value.as_u64()?.try_into().ok().filter(|number| *number <= NUMBER_MAX)
+}
+
+/// Leaves out the words that mean something as the key of a tag.
+fn keywords(listed: &Value) -> Vec<String> {
+    let words = listed
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|word| one_line(&word.as_str()?.replace('=', " "), TAG_CHARS_MAX));
+    let free = words.filter(|word| {
+        let is_reserved = [FOLDER_TAG, LIVE_PHOTO_TAG, CHANNEL_ID_TAG, SOURCE_TAG]
+            .iter()
+            .chain(&DATABASES)
+            .any(|key| key == word);
+        !is_reserved && !word.starts_with("source-") && !word.starts_with(SERIES_TAG_PREFIX)
+    });
+    free.take(KEYWORDS_MAX).collect()
 }
 
 /// The start of a day such as `20190312`.
@@ -175,6 +217,7 @@ mod tests {
             published_ms: Some(1_552_348_800_000),
             chapters: vec![chapter("Intro", 0), chapter("Chapter 1", 2_500_000)],
             tags: tags.map(|(key, value)| (key, value.to_owned())).into(),
+            ..Download::default()
         };
         assert_eq!(parse(text), Ok(expected));
     }

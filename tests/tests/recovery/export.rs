@@ -1,0 +1,171 @@
+//! `vsctl export`, and the way back by `vsctl upload -r`.
+
+use std::{fs, os::unix::fs::PermissionsExt, path::Path};
+
+use serde_json::{Value, json};
+use vs_tests::{
+    Node, Tools,
+    line::{must, text, vsctl},
+    media::ffmpeg::ffmpeg,
+    random::Rng,
+    secured::{Issued, Library},
+};
+
+use crate::browsing::household::{SUBTITLES, column, titles, upload, write};
+
+const FILES: [&str; 4] = [
+    "Films/Heat (1995).mp4",
+    "Shows/Lost S01E02.mp4",
+    "Family/beach.mp4",
+    "Family/2019/Ähre #1.mp4",
+];
+
+/// Each is done once, in a random order and to a random video.
+const CHANGES: [&str; 16] = [
+    "video edit ID --title a/b:<c>",
+    "video edit ID --title a/b:<c> --description <&>",
+    "video edit ID --tag place=Rome --tag best",
+    "video edit ID --genre Drama --actor Ana=Herself --rating 7.5 --age-rating PG-13",
+    "video date ID --set 1987-06",
+    "video mark ID intro --from 1s --to 4s",
+    "video viewers ID ben --yes",
+    "video owner ID ana",
+    "video watched ID",
+    "track add ID videos/more/words.de.srt",
+    "track add ID poster.png",
+    "playlist add Best ID",
+    "playlist add Best ID",
+    "playlist create Hidden ID --private",
+    "folder viewers Family ana,ben --yes",
+    "upload videos/Family/beach.mp4 --title Twice --on-duplicate new",
+];
+
+/// The keys of a video that differ from library to library.
+const STORAGE_KEYS: [&str; 3] = ["revision", "asset_id", "redundancy"];
+
+fn library_with_accounts() -> Library {
+    let library = Library::start(&[]);
+    must(library.admin(), "user add ana --role uploader");
+    must(library.admin(), "user add ben");
+    library
+}
+
+fn fill(admin: &Tools, rng: &mut Rng) {
+    upload(admin, &FILES);
+    write(admin, "more/words.de.srt", SUBTITLES);
+    ffmpeg(&[
+        "-f",
+        "lavfi",
+        "-i",
+        "testsrc=s=64x96",
+        "-frames:v",
+        "1",
+        &admin.home().join("poster.png").display().to_string(),
+    ]);
+    must(admin, "playlist create Best");
+
+    let ids = column(&admin.ls(&["--sort", "title"]), "id");
+    let mut changes = CHANGES.to_vec();
+    while !changes.is_empty() {
+        let change = changes.swap_remove(rng.index(changes.len()));
+        must(admin, &change.replace("ID", &ids[rng.index(ids.len())]));
+    }
+}
+
+/// Returns all that the library shows of its videos and playlists, but for where and when they were stored.
+fn contents(admin: &Tools) -> Vec<Value> {
+    let mut ids = column(&admin.ls(&[]), "id");
+    ids.sort();
+
+    let videos = ids.iter().map(|id| {
+        let mut video = admin.show(id);
+        let tracks = video["tracks"].as_array().into_iter().flatten();
+        let kept = tracks.filter(|track| ["subtitle", "poster"].contains(&text(&track["kind"])));
+        let mut kept =
+            Vec::from_iter(kept.map(|track| {
+                format!("{} {} {}", track["name"], track["language"], track["bytes"])
+            }));
+        kept.sort();
+        video["tracks"] = json!(kept);
+
+        for key in STORAGE_KEYS {
+            video[key] = Value::Null;
+        }
+        video
+    });
+    let playlists = ["Best", "Hidden"]
+        .map(|name| json!(column(&admin.items(&["playlist", "show", name]), "id")));
+    let viewers = admin
+        .items(&["playlist", "ls"])
+        .into_iter()
+        .map(|list| json!([list["name"], list["viewers"]]));
+    videos.chain(playlists).chain(viewers).collect()
+}
+
+#[test]
+fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
+    let old = library_with_accounts();
+    let admin = old.admin();
+    fill(admin, &mut Rng::new());
+    let link = Issued::by(admin, &["share", "Twice"]);
+    let expected = contents(admin);
+
+    must(admin, "export direct");
+    vsctl(admin, "export direct").ok().says(&["5 present"]);
+    must(admin, "backup create backup");
+    must(admin, "backup extract backup --to extracted --export");
+
+    for name in ["direct", "extracted"] {
+        let folder = admin.home().join(name);
+        assert_eq!(fs::metadata(&folder).expect("it exists").permissions().mode() & 0o777, 0o700);
+        admin.shell(&format!("cd {name} && sha256sum --check --strict SHA256SUMS")).ok();
+        admin.shell(&format!("grep -rF -e argon2 -e {} {name}", &link.path()[3..])).exits(1);
+
+        let new = library_with_accounts();
+        for _ in 0..2 {
+            must(new.admin(), &format!("upload -r {}", folder.display()));
+            assert_eq!(contents(new.admin()), expected, "{name}");
+        }
+    }
+}
+
+fn edit_json(file: &Path, key: &str, value: Value) {
+    let mut video: Value =
+        serde_json::from_slice(&fs::read(file).expect("it is readable")).expect("it is JSON");
+    video[key] = value;
+    fs::write(file, video.to_string()).expect("the file is written");
+}
+
+#[test]
+fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
+    let old = library_with_accounts();
+    let admin = old.admin();
+    upload(admin, &["diary.mp4", "talk.mp4"]);
+    must(admin, "video viewers diary ben");
+    must(admin, "export out");
+    let folder = admin.home().join("out");
+    let read_back = format!("upload -r {}", folder.display());
+
+    let without_accounts = Node::start(&[]);
+    vsctl(without_accounts.tools(), &read_back).exits(9).says(&["has no accounts"]);
+    assert_eq!(titles(without_accounts.tools(), &[]), ["talk"]);
+
+    let without_ben = Library::start(&[]);
+    let cleo = without_ben.add_user("cleo", "uploader");
+    vsctl(&cleo, &read_back).ok().says(&["no account or group ben"]);
+    let diary = cleo.show("diary");
+    assert_eq!(json!([diary["owner"], diary["viewers"]]), json!(["cleo", []]));
+
+    let file = folder.join("diary.mp4.v-stack.json");
+    edit_json(&file, "viewers", Value::Null);
+    edit_json(&file, "own_viewers", Value::Null);
+    must(admin, &read_back);
+    assert_eq!(admin.show("diary")["viewers"], json!(["ben"]));
+
+    edit_json(
+        &file,
+        "sidecars",
+        json!([{ "file": "../secret.srt", "sha256": "", "track": "s0", "language": "", "details": {} }]),
+    );
+    vsctl(admin, &read_back).exits(9).says(&["not beside the video"]);
+}

@@ -1,0 +1,323 @@
+//! Writes all files of an export but the videos, their subtitles and their pictures.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    fs::{self, DirBuilder, File, Permissions},
+    io::Write,
+    os::unix::fs::{DirBuilderExt, PermissionsExt},
+    path::{Path, PathBuf},
+    time::{Duration, SystemTime},
+};
+
+use serde::Serialize;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::VideoId,
+    text::{counted, sanitize},
+};
+use vs_library::{SOURCE_ID_TAG, SOURCE_TAG, file_names::portable_name};
+use vsctl_base::context::Context;
+use vsctl_transfer::{
+    download::{nfo::NfoFile, sink::file_error},
+    scan::sidecars::{
+        exported::{EXPORT_FORMAT, ExportedVideo},
+        info_json::is_plain_site,
+    },
+};
+
+use super::{
+    describe::{WrittenVideo, detail_for_nfo, exported_video, file_date_ms},
+    index::{self, Index, ListedVideo},
+};
+use crate::{
+    format::contents::{Record, lower_case},
+    report::{Report, Status},
+    tables::{folders::FolderViewers, playlists::SavedPlaylist, sources::RemovedSource},
+    written_files::create_beside,
+};
+
+const OWNER_ONLY: u32 = 0o700;
+const SUMS: &str = "SHA256SUMS";
+const ARCHIVE: &str = "yt-dlp-archive.txt";
+const PLAYLISTS: &str = "Playlists";
+const NOT_CARRIED: &str = "note: an export has no accounts, links, comments, positions, history of others, \
+    channels, settings, renditions or trash";
+
+/// What belongs to the library as a whole.
+#[derive(Debug)]
+pub(crate) struct LibraryTables {
+    pub(crate) folders: Vec<FolderViewers>,
+    pub(crate) playlists: Vec<SavedPlaylist>,
+    pub(crate) removed_sources: Vec<RemovedSource>,
+}
+
+/// An export while it is written.
+pub(crate) struct ExportFolder<'a> {
+    root: &'a Path,
+    context: &'a Context,
+    earlier: Index,
+    videos: Vec<ListedVideo>,
+    titles: HashMap<VideoId, String>,
+    contents: HashSet<String>,
+    sources: BTreeSet<String>,
+    /// The SHA-256 of each file, by its path below the top.
+    sums: BTreeMap<PathBuf, String>,
+}
+
+impl<'a> ExportFolder<'a> {
+    /// Takes a folder that is new, empty, or an earlier export.
+    pub(crate) fn open(root: &'a Path, context: &'a Context) -> Result<Self, Failure> {
+        let earlier = Index::read(root)?;
+        if earlier.is_none() && fs::read_dir(root).is_ok_and(|mut files| files.next().is_some()) {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{} has other files, and is no export", root.display()),
+            )
+            .hint("name a new folder, which may be inside that one"));
+        }
+
+        let earlier =
+            Index { format: EXPORT_FORMAT, is_complete: false, ..earlier.unwrap_or_default() };
+        let marker = to_json(&earlier)?;
+        let mut folder = Self {
+            root,
+            context,
+            earlier,
+            videos: Vec::new(),
+            titles: HashMap::new(),
+            contents: HashSet::new(),
+            sources: BTreeSet::new(),
+            sums: BTreeMap::new(),
+        };
+        if !context.dry_run {
+            folder.make_private()?;
+            folder.write(&root.join(index::FILE), &marker)?;
+        }
+        Ok(folder)
+    }
+
+    /// Dates the file of a video, and writes its JSON file and its `.nfo`.
+    pub(crate) fn add(&mut self, record: &Record, written: &WrittenVideo) -> Result<(), Failure> {
+        if self.context.dry_run {
+            return Ok(());
+        }
+
+        let is_duplicate = !self.contents.insert(written.sha256.clone());
+        self.write(
+            &ExportedVideo::path_beside(&written.path),
+            &to_json(&exported_video(record, written, is_duplicate))?,
+        )?;
+
+        // Some file systems keep no dates, which the JSON file has too.
+        let date = SystemTime::UNIX_EPOCH + Duration::from_millis(file_date_ms(record));
+        let _ = File::open(&written.path).and_then(|file| file.set_modified(date));
+
+        let detail = detail_for_nfo(record, written.is_watched);
+        for nfo in [
+            NfoFile::of_video(&detail, &written.path),
+            NfoFile::of_series(&detail, self.root, &written.path),
+        ]
+        .into_iter()
+        .flatten()
+        {
+            if nfo.write_or_update()? {
+                self.sums
+                    .insert(self.below_top(&nfo.path), Hash::of(nfo.text.as_bytes()).to_string());
+            }
+        }
+
+        for file in &written.beside {
+            self.sums.insert(self.below_top(&file.path), file.sha256.clone());
+        }
+        self.sums.insert(self.below_top(&written.path), written.sha256.clone());
+        self.videos.push(ListedVideo { id: record.id, path: self.below_top(&written.path) });
+        self.titles.insert(record.id, record.title.clone());
+        if let Some((site, id)) = record.tags.get(SOURCE_TAG).zip(record.tags.get(SOURCE_ID_TAG)) {
+            self.sources.insert(format!("{site} {id}"));
+        }
+        Ok(())
+    }
+
+    /// Writes the playlists, the archive file, the index and the checksums.
+    pub(crate) fn finish(
+        mut self,
+        tables: LibraryTables,
+        report: &Report<'_>,
+    ) -> Result<(), Failure> {
+        let LibraryTables { folders, playlists, removed_sources } = tables;
+        self.context.ui.message(NOT_CARRIED);
+        if self.context.dry_run {
+            return Ok(());
+        }
+
+        self.keep_files_of_failed(report);
+        self.write_playlists(&playlists)?;
+        self.write_archive(&removed_sources)?;
+
+        let outdated = self.outdated_files();
+        outdated.iter().try_for_each(|path| self.take_viewers_from(&self.root.join(path)))?;
+        if !outdated.is_empty() {
+            let files = counted(outdated.len(), "outdated file");
+            self.context.ui.message(&format!(
+                "! the folder keeps {files} of earlier runs; {} lists them",
+                index::FILE
+            ));
+        }
+        let index = Index {
+            format: EXPORT_FORMAT,
+            is_complete: !report.has_failures(),
+            videos: std::mem::take(&mut self.videos),
+            outdated,
+            folders,
+            playlists,
+            removed_sources,
+        };
+        self.write(&self.root.join(index::FILE), &to_json(&index)?)?;
+
+        let sums = String::from_iter(
+            self.sums.iter().map(|(path, sum)| format!("{sum}  {}\n", path.display())),
+        );
+        self.write(&self.root.join(SUMS), &sums)?;
+
+        // Whoever leaves may delete the library next.
+        let synced = File::open(self.root).and_then(|top| Ok(nix::unistd::syncfs(top)?));
+        synced.map_err(|error| file_error(self.root, "write", &error))
+    }
+
+    /// Lists what an earlier run has written of the videos that have failed in this one.
+    fn keep_files_of_failed(&mut self, report: &Report<'_>) {
+        let failed = report
+            .videos
+            .iter()
+            .filter(|video| video.status == Status::Failed && !self.titles.contains_key(&video.id));
+        let failed = HashSet::<VideoId>::from_iter(failed.map(|video| video.id));
+
+        for listed in self.earlier.videos.iter().filter(|video| failed.contains(&video.id)) {
+            let Ok(Some(video)) = ExportedVideo::beside(&self.root.join(&listed.path)) else {
+                continue;
+            };
+            self.sums.extend(
+                video
+                    .sidecars
+                    .into_iter()
+                    .map(|sidecar| (listed.path.with_file_name(sidecar.file), sidecar.sha256)),
+            );
+            self.sums.insert(listed.path.clone(), video.sha256);
+            self.titles.insert(listed.id, video.title);
+            self.videos.push(listed.clone());
+        }
+    }
+
+    fn outdated_files(&self) -> BTreeSet<PathBuf> {
+        let earlier =
+            self.earlier.videos.iter().map(|video| &video.path).chain(&self.earlier.outdated);
+        earlier
+            .filter(|path| !self.sums.contains_key(*path) && self.root.join(path).exists())
+            .cloned()
+            .collect()
+    }
+
+    /// Makes an outdated file private in its JSON file, since nothing keeps the viewers there up to date.
+    fn take_viewers_from(&mut self, video_file: &Path) -> Result<(), Failure> {
+        let Ok(Some(video)) = ExportedVideo::beside(video_file) else { return Ok(()) };
+        let path = ExportedVideo::path_beside(video_file);
+        self.write(
+            &path,
+            &to_json(&ExportedVideo {
+                viewers: Some(Vec::new()),
+                own_viewers: Some(Vec::new()),
+                ..video
+            })?,
+        )?;
+
+        // The owner may delete it with its video.
+        self.sums.remove(&self.below_top(&path));
+        Ok(())
+    }
+
+    fn write_playlists(&mut self, playlists: &[SavedPlaylist]) -> Result<(), Failure> {
+        let paths = HashMap::<_, _>::from_iter(
+            self.videos.iter().map(|video| (video.id.to_string(), video.clone())),
+        );
+        let mut taken = HashSet::new();
+        for playlist in playlists {
+            let mut text = String::from("#EXTM3U\n");
+            for ListedVideo { id, path } in playlist.videos.iter().filter_map(|id| paths.get(id)) {
+                text +=
+                    &format!("#EXTINF:-1,{}\n../{}\n", sanitize(&self.titles[id]), path.display());
+            }
+
+            let name = portable_name(&playlist.name);
+            let numbered = (2..).map(|number| format!("{name} ({number}).m3u"));
+            let free = [format!("{name}.m3u")]
+                .into_iter()
+                .chain(numbered)
+                .find(|name| taken.insert(lower_case(Path::new(name))));
+            self.write(&self.root.join(PLAYLISTS).join(free.unwrap_or_default()), &text)?;
+        }
+        Ok(())
+    }
+
+    fn write_archive(&mut self, removed_sources: &[RemovedSource]) -> Result<(), Failure> {
+        self.sources.extend(removed_sources.iter().map(|removed| removed.source.clone()));
+
+        // The ids of plain pages and feeds are made by `vsctl import`, and mean nothing to yt-dlp alone.
+        let of_plain_sites = self
+            .sources
+            .iter()
+            .filter(|line| line.split(' ').next().is_some_and(is_plain_site))
+            .count();
+        if of_plain_sites > 0 {
+            let videos = counted(of_plain_sites, "video");
+            self.context.ui.message(&format!(
+                "note: yt-dlp alone will not know {videos} of pages and feeds in {ARCHIVE}"
+            ));
+        }
+
+        let lines = self.sources.iter().filter(|line| !line.contains(char::is_control));
+        self.write(
+            &self.root.join(ARCHIVE),
+            &String::from_iter(lines.flat_map(|line| [line, "\n"])),
+        )
+    }
+
+    fn make_private(&self) -> Result<(), Failure> {
+        DirBuilder::new()
+            .recursive(true)
+            .mode(OWNER_ONLY)
+            .create(self.root)
+            .map_err(|error| file_error(self.root, "create", &error))?;
+
+        let mode = fs::set_permissions(self.root, Permissions::from_mode(OWNER_ONLY))
+            .and_then(|()| self.root.metadata());
+        if !mode.is_ok_and(|folder| folder.permissions().mode() & 0o777 == OWNER_ONLY) {
+            self.context.ui.message("! this folder cannot be closed to other users, who can then read private videos in it");
+        }
+        Ok(())
+    }
+
+    /// Replaces a text file as a whole, unless it has this text already.
+    fn write(&mut self, path: &Path, text: &str) -> Result<(), Failure> {
+        self.sums.insert(self.below_top(path), Hash::of(text.as_bytes()).to_string());
+        if fs::read(path).is_ok_and(|old| old == text.as_bytes()) {
+            return Ok(());
+        }
+
+        let mut file = create_beside(path)?;
+        let written = file.write_all(text.as_bytes()).and_then(|()| file.as_file().sync_all());
+        written
+            .and_then(|()| file.persist(path).map(drop).map_err(|refused| refused.error))
+            .map_err(|error| file_error(path, "write", &error))
+    }
+
+    fn below_top(&self, path: &Path) -> PathBuf {
+        path.strip_prefix(self.root).unwrap_or(path).to_owned()
+    }
+}
+
+fn to_json(value: &impl Serialize) -> Result<String, Failure> {
+    let text = serde_json::to_string_pretty(value)
+        .map_err(|error| Failure::new(ErrorCode::Internal, "cannot write JSON").because(error))?;
+    Ok(text + "\n")
+}

@@ -1,0 +1,382 @@
+//! Exports all that the caller sees of a running library.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use tempfile::TempDir;
+use vs_client::{cli::failure_from_chain, read::reader::VideoReader, rpc};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+    limit::PAGE_ITEMS_MAX,
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+    text::sanitize,
+};
+use vs_json::values::non_empty;
+use vs_library::{file_names::paths_beside, folder::FOLDER_TAG, marks::Mark, naming::VideoFacts};
+use vs_wire::v1::{self, Shelf};
+use vsctl_base::{
+    calls::{all_videos, identity},
+    context::Context,
+};
+use vsctl_transfer::download::{
+    file::{self, TrackSource, WriteMode},
+    join::{LocalTrack, join_tracks},
+    names::paths_by_title,
+    recording::joined_track,
+    sink::file_error,
+};
+
+use super::{
+    describe::WrittenVideo,
+    folder::{ExportFolder, LibraryTables},
+};
+use crate::{
+    added_tracks::AddedTracks,
+    format::of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
+    medium::source::Content,
+    report::{Outcome, Report, Status},
+    tables::{
+        access::is_admin,
+        folders::FolderViewers,
+        playlists::{self, SavedPlaylist},
+        sources,
+    },
+    written_files::{Destination, TakenPaths, content_of},
+};
+
+struct Exporter<'a> {
+    root: &'a Path,
+    context: &'a Context,
+    folder: ExportFolder<'a>,
+    taken: TakenPaths,
+    /// Such as `3/120`, for the progress of the present video.
+    position: String,
+    /// What was written for the present video.
+    written_bytes: u64,
+}
+
+/// Writes every video that is not in the trash. Only a full disk or a lost library ends the run early.
+pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Result<(), Failure> {
+    context.require(Feature::Playlists, "exports").await?;
+    let mut videos = all_videos(&Default::default(), context).await?;
+    let tables = read_tables(context).await?;
+    for stream in videos.extract_if(.., |video| video.is_unrecorded_stream()) {
+        context.ui.message(&sanitize(&format!(
+            "! {} is left out, since its stream has no finished recording",
+            stream.title
+        )));
+    }
+
+    // The oldest come first, so that a later run gives files the same numbers.
+    let folder = ExportFolder::open(root, context)?;
+    let mut exporter = Exporter {
+        root,
+        context,
+        folder,
+        taken: TakenPaths::default(),
+        position: String::new(),
+        written_bytes: 0,
+    };
+    for (number, video) in (1..).zip(videos.iter().rev()) {
+        let id = video
+            .id
+            .parse()
+            .map_err(|_| Failure::new(ErrorCode::Internal, "the library has sent an invalid id"))?;
+        exporter.position = format!("{number}/{}", videos.len());
+        match Box::pin(exporter.export(&video.id)).await {
+            Err(failure) if failure.code == ErrorCode::NoSpace => {
+                return Err(failure.hint("free some space, then run the same command"));
+            }
+            Err(failure)
+                if failure.code.is_retryable() && context.stale_status().await.is_err() =>
+            {
+                return Err(failure.because("the same command resumes"));
+            }
+            outcome => report.add(id, &video.title, outcome),
+        }
+    }
+    exporter.folder.finish(tables, report)
+}
+
+impl Exporter<'_> {
+    /// Writes the files of one video. It gets its JSON file even if a subtitle fails, since that says who may see it.
+    async fn export(&mut self, id: &str) -> Result<Outcome, Failure> {
+        self.written_bytes = 0;
+        let request = v1::GetVideoRequest {
+            video: id.to_owned(),
+            consistency: self.context.consistency(),
+            ..Default::default()
+        };
+        let detail = self.context.query(request, rpc!(meta.get_video)).await?;
+        let reader = &Arc::new(VideoReader::new(
+            self.context.load_manifest(id).await?,
+            self.context.connection.stale.value,
+        ));
+        let manifest = reader.manifest();
+
+        let mut record = record_of(&manifest);
+        if manifest.video.settings.is_none() {
+            record.own.facts.known = shown_facts(&manifest.video, &detail);
+        }
+        let (path, sha256) = match manifest.track(ORIGINAL_TRACK) {
+            Some(original) => (
+                self.write(
+                    reader,
+                    original,
+                    paths_by_title(self.root, FOLDER_TAG, &manifest.video, original),
+                )
+                .await?,
+                original.sha256.to_string(),
+            ),
+            None => {
+                describe_without_original(&mut record, &manifest);
+                self.write_joined(reader).await?
+            }
+        };
+
+        let added = AddedTracks::of(&manifest, &detail);
+        let mut beside = Vec::new();
+        let mut failure = None;
+        for track in manifest
+            .tracks
+            .iter()
+            .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster))
+        {
+            match self.write(reader, track, paths_beside(&path, track)).await {
+                Ok(path) => beside.push(track_file(track, added.contains(track), path)),
+                Err(failed) => failure = Some(failed),
+            }
+        }
+
+        let chapters = manifest.chapters.iter().map(Into::into).collect();
+        let written = WrittenVideo {
+            path,
+            sha256,
+            beside,
+            chapters,
+            marks: Vec::from_iter(detail.marks.iter().map(Mark::from)),
+            is_watched: manifest.video.watched,
+        };
+        self.folder.add(&record, &written)?;
+        let status = if self.written_bytes > 0 { Status::Exported } else { Status::Present };
+        failure.map_or(Ok(Outcome { status, bytes: self.written_bytes }), Err)
+    }
+
+    async fn write(
+        &mut self,
+        reader: &Arc<VideoReader>,
+        track: &Track,
+        paths: impl Iterator<Item = PathBuf>,
+    ) -> Result<PathBuf, Failure> {
+        // A file of an earlier run is read in full.
+        let progress = self.context.ui.progress_reporter();
+        let name = format!("{} {}", self.position, reader.manifest().video.title);
+        let task = progress.task(&name);
+        task.start_stage("checking", &name, 0, 0, "bytes");
+        let destination =
+            self.taken.take(paths, Content { bytes: track.bytes, sha256: track.sha256 }).await;
+        drop((task, progress));
+
+        match destination {
+            Destination::Present(path) => Ok(path),
+            Destination::Free(path) => {
+                self.written_bytes += track.bytes;
+                if !self.context.dry_run {
+                    self.download(reader, track, &path).await?;
+                }
+                Ok(path)
+            }
+        }
+    }
+
+    /// Joins the tracks of a video that has no original. Returns the path and the SHA-256 of the file.
+    async fn write_joined(
+        &mut self,
+        reader: &Arc<VideoReader>,
+    ) -> Result<(PathBuf, String), Failure> {
+        let manifest = reader.manifest();
+        let mut tracks = needed_tracks(&manifest, false);
+        tracks.retain(|track| track.kind.is_audio_or_video());
+        let as_mp4 = v1::Video { file_name: "joined.mp4".to_owned(), ..manifest.video.clone() };
+        let mut paths = paths_by_title(self.root, FOLDER_TAG, &as_mp4, &joined_track());
+        if self.context.dry_run {
+            self.written_bytes += tracks.iter().map(|track| track.bytes).sum::<u64>();
+            return Ok((paths.next().unwrap_or_default(), String::new()));
+        }
+
+        let scratch = TempDir::with_prefix_in(".vsctl-", self.root)
+            .map_err(|error| file_error(self.root, "write to", &error))?;
+        let mut files = Vec::new();
+        for track in tracks {
+            let path = scratch.path().join(files.len().to_string());
+            self.download(reader, track, &path).await?;
+            files.push(LocalTrack { path, language: track.language.clone() });
+        }
+        let joined = scratch.path().join(&as_mp4.file_name);
+        join_tracks(&files, &joined)
+            .await
+            .map_err(|failure| failure.hint("a video without an original needs ffmpeg"))?;
+
+        let content = content_of(&joined)?;
+        let path = match self.taken.take(paths, content).await {
+            Destination::Present(path) => path,
+            Destination::Free(path) => {
+                create_parent(&path)?;
+                fs::rename(&joined, &path).map_err(|error| file_error(&path, "write", &error))?;
+                self.written_bytes += content.bytes;
+                path
+            }
+        };
+        Ok((path, content.sha256.to_string()))
+    }
+
+    async fn download(
+        &self,
+        reader: &Arc<VideoReader>,
+        track: &Track,
+        path: &Path,
+    ) -> Result<(), Failure> {
+        create_parent(path)?;
+        let progress = self.context.ui.progress_reporter();
+        let task = &progress.task(&format!("{} {}", self.position, reader.manifest().video.title));
+
+        let source = TrackSource { connector: self.context.connector(), reader, track, task };
+        let part_suffix = &format!(".{}.part", track.sha256.short());
+        let written =
+            file::to_file(source, path, WriteMode { resume: true, force: false, part_suffix })
+                .await;
+        written.map_err(|error| {
+            failure_from_chain(error.chain())
+                .unwrap_or_else(|| Failure::new(ErrorCode::Internal, error.to_string()))
+        })
+    }
+}
+
+fn create_parent(path: &Path) -> Result<(), Failure> {
+    fs::create_dir_all(path.parent().unwrap_or(path))
+        .map_err(|error| file_error(path, "write", &error))
+}
+
+/// Stands in for the stored facts, which only those get who may change the video.
+fn shown_facts(video: &v1::Video, detail: &v1::VideoDetail) -> VideoFacts {
+    VideoFacts {
+        is_title_set: true,
+        kind: Some(video.video_kind()),
+        series: non_empty(&video.series),
+        season: video.season,
+        episode: video.episode,
+        year: video.year,
+        edition: non_empty(&video.edition),
+        extra_of: non_empty(&video.extra_of),
+        recorded_ms: Some(video.recorded_at_ms).filter(|ms| *ms > 0),
+        about: detail.about.clone().map(|about| Box::new(about.into())),
+        about_series: detail.about_series.clone().map(|about| Box::new(about.into())),
+        chapters: detail.chapters.iter().map(Into::into).collect(),
+        marks: Some(Vec::from_iter(detail.marks.iter().map(Mark::from)))
+            .filter(|marks| !marks.is_empty()),
+        ..VideoFacts::default()
+    }
+}
+
+async fn read_tables(context: &Context) -> Result<LibraryTables, Failure> {
+    let removed_sources = sources::fetch(context).await?;
+
+    if !is_admin(context).await? {
+        context
+            .ui
+            .message("note: this is what your account sees; an admin's export has everything");
+        return Ok(LibraryTables {
+            folders: shown_folder_viewers(context).await?,
+            playlists: shown_playlists(context).await?,
+            removed_sources,
+        });
+    }
+
+    let mut folders = Vec::new();
+    if identity(context).await?.token.is_some() {
+        folders = context
+            .query(v1::SaveAccessRequest::default(), rpc!(backup.save_access))
+            .await?
+            .folders;
+    }
+    Ok(LibraryTables {
+        folders: folders.into_iter().map(Into::into).collect(),
+        playlists: playlists::fetch(context).await?,
+        removed_sources,
+    })
+}
+
+/// Lists the folders that have other viewers than the folder around them.
+async fn shown_folder_viewers(context: &Context) -> Result<Vec<FolderViewers>, Failure> {
+    let mut rules = Vec::new();
+    let mut unread = vec![v1::Folder::default()];
+    while let Some(parent) = unread.pop() {
+        for folder in browse_all(Shelf::Subfolders, &parent.path, context).await?.folders() {
+            if let Some(viewers) =
+                folder.viewers.clone().filter(|_| folder.viewers != parent.viewers)
+            {
+                rules.push(
+                    v1::SavedFolderViewers {
+                        folder: folder.path.clone(),
+                        viewers: viewers.names,
+                        ..Default::default()
+                    }
+                    .into(),
+                );
+            }
+            unread.push(folder.clone());
+        }
+    }
+    Ok(rules)
+}
+
+async fn shown_playlists(context: &Context) -> Result<Vec<SavedPlaylist>, Failure> {
+    let mut all = Vec::new();
+    for playlist in browse_all(Shelf::Playlists, "", context).await?.playlists() {
+        let v1::Playlist { id, name, kind, owner, viewers, changed_at_ms, .. } = playlist.clone();
+        let videos = browse_all(Shelf::Playlist, &id, context)
+            .await?
+            .videos()
+            .map(|video| video.id.clone())
+            .collect();
+        all.push(
+            v1::SavedPlaylist {
+                id,
+                name,
+                kind,
+                owner,
+                viewers,
+                changed_at_ms,
+                created_at_ms: changed_at_ms,
+                videos,
+                ..Default::default()
+            }
+            .into(),
+        );
+    }
+    Ok(all)
+}
+
+async fn browse_all(
+    shelf: Shelf,
+    name: &str,
+    context: &Context,
+) -> Result<v1::BrowseResponse, Failure> {
+    let mut all = v1::BrowseResponse::default();
+    let mut next = Some(0);
+    while let Some(offset) = next {
+        let request = v1::BrowseRequest {
+            offset,
+            consistency: context.consistency(),
+            ..v1::BrowseRequest::of(shelf, name, PAGE_ITEMS_MAX)
+        };
+        let page = context.query(request, rpc!(library.browse)).await?;
+        next = page.next_offset(offset);
+        all.entries.extend(page.entries);
+    }
+    Ok(all)
+}

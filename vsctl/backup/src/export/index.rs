@@ -1,0 +1,85 @@
+//! The file at the top of an export, which lists its videos, its playlists and the viewers of its folders.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    io::ErrorKind,
+    path::{Component, Path, PathBuf},
+};
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+};
+use vsctl_transfer::{download::sink::file_error, scan::sidecars::exported::EXPORT_FORMAT};
+
+use crate::tables::{folders::FolderViewers, playlists::SavedPlaylist, sources::RemovedSource};
+
+pub(super) const FILE: &str = "v-stack-export.json";
+const FILE_BYTES_MAX: u64 = 256 << 20;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct Index {
+    pub(super) format: u32,
+    /// Whether the last run has ended, and has written every video.
+    pub(super) is_complete: bool,
+    /// Oldest first.
+    pub(super) videos: Vec<ListedVideo>,
+    /// The files of earlier runs whose videos have since been removed, renamed or trimmed.
+    pub(super) outdated: BTreeSet<PathBuf>,
+    pub(super) folders: Vec<FolderViewers>,
+    pub(super) playlists: Vec<SavedPlaylist>,
+    /// The downloads that were trashed or purged, and that an import is not to fetch again.
+    pub(super) removed_sources: Vec<RemovedSource>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct ListedVideo {
+    pub(super) id: VideoId,
+    /// Relative to the top of the export.
+    pub(super) path: PathBuf,
+}
+
+impl Index {
+    /// Returns `None` if the folder is no export.
+    pub(super) fn read(root: &Path) -> Result<Option<Self>, Failure> {
+        let path = root.join(FILE);
+        let bytes = match path.metadata() {
+            Err(error)
+                if matches!(
+                    error.kind(),
+                    ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::PermissionDenied
+                ) =>
+            {
+                return Ok(None);
+            }
+            Ok(file) if !file.is_file() || file.len() > FILE_BYTES_MAX => {
+                return Err(unusable(&path, "it is no plain file, or is too large"));
+            }
+            _ => fs::read(&path).map_err(|error| file_error(&path, "read", &error))?,
+        };
+
+        let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
+        let index: Self =
+            serde_json::from_slice(json).map_err(|error| unusable(&path, &error.to_string()))?;
+        if index.format > EXPORT_FORMAT {
+            return Err(unusable(&path, "a later release of vsctl has written it"));
+        }
+        if !index
+            .videos
+            .iter()
+            .flat_map(|video| video.path.components())
+            .all(|part| matches!(part, Component::Normal(_)))
+        {
+            return Err(unusable(&path, "it names a file outside the export"));
+        }
+        Ok(Some(index))
+    }
+}
+
+fn unusable(path: &Path, why: &str) -> Failure {
+    Failure::new(ErrorCode::Invalid, format!("cannot use {}", path.display()))
+        .because(why)
+        .hint("export into a new folder; or move that file away, and do without the playlists")
+}

@@ -1,0 +1,275 @@
+//! What `vsctl upload -r` does for an export as a whole. Each video is read back by `vsctl_transfer`.
+//!
+//! Invariant: a folder that has videos keeps its viewers, and so does a playlist that the library has.
+
+use std::{
+    collections::{HashMap, HashSet},
+    path::{Path, PathBuf},
+};
+
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::PAGE_ITEMS_MAX,
+    text::sanitize,
+};
+use vs_library::folder::FolderPath;
+use vs_wire::v1;
+use vsctl_base::{calls::identity, context::Context};
+use vsctl_transfer::scan::{
+    files::{Input, InputResult},
+    sidecars::exported::ExportedVideo,
+};
+
+use super::index::Index;
+use crate::tables::{access::is_admin, playlists, sources};
+
+/// An export among the folders of an upload.
+#[derive(Debug)]
+pub struct Export {
+    root: PathBuf,
+    index: Index,
+}
+
+impl Export {
+    /// Returns `None` for any other path.
+    pub fn open(root: &Path) -> Result<Option<Self>, Failure> {
+        Ok(Index::read(root)?.map(|index| Self { root: root.to_owned(), index }))
+    }
+
+    /// Puts the videos of the export first and in their order, and leaves outdated files out. With `adds_unfound`, also adds
+    /// those that a scan has not taken for videos.
+    pub fn arrange(&self, inputs: &mut Vec<InputResult>, adds_unfound: bool, context: &Context) {
+        if !self.index.is_complete {
+            context.ui.message(&sanitize(&format!(
+                "! the export in {} is not complete",
+                self.root.display()
+            )));
+        }
+
+        let listed = HashSet::<PathBuf>::from_iter(
+            self.index.videos.iter().map(|video| self.root.join(&video.path)),
+        );
+        let mut found = HashSet::new();
+        inputs.retain(|input| match input {
+            Ok(Input::File(path, _)) if listed.contains(path) => {
+                found.insert(path.clone());
+                false
+            }
+            Ok(Input::File(path, _)) if let Some(why) = self.reason_to_leave_out(path) => {
+                context.ui.message(&sanitize(&format!(
+                    "! {} is left out, since {why}; to upload it, name the file",
+                    path.display()
+                )));
+                false
+            }
+            _ => true,
+        });
+
+        let paths = self.index.videos.iter().map(|video| self.root.join(&video.path));
+        inputs.splice(
+            ..0,
+            paths
+                .filter(|path| adds_unfound || found.contains(path))
+                .map(|path| self.checked_input(path)),
+        );
+    }
+
+    fn reason_to_leave_out(&self, path: &Path) -> Option<&'static str> {
+        if self.index.outdated.contains(path.strip_prefix(&self.root).ok()?) {
+            return Some("it is of an earlier export");
+        }
+        (!ExportedVideo::path_beside(path).exists()).then_some("no JSON file says who may see it")
+    }
+
+    fn checked_input(&self, path: PathBuf) -> InputResult {
+        let leads_outside = path
+            .canonicalize()
+            .is_ok_and(|real| self.root.canonicalize().is_ok_and(|root| !real.starts_with(root)));
+        let what = if leads_outside {
+            "it is a link to a file outside the export"
+        } else if path.exists() && !ExportedVideo::path_beside(&path).exists() {
+            "its JSON file is missing, so it is not known who may see it"
+        } else {
+            return Ok(Input::File(path, Vec::new()));
+        };
+        Err((
+            path.display().to_string(),
+            Failure::new(ErrorCode::Invalid, what)
+                .hint("upload that file by itself, with `--private`"),
+        ))
+    }
+
+    /// Gives the folders that have no videos yet their viewers. A video whose folder does not get them has them itself.
+    pub async fn restore_folders(
+        &self,
+        base: &FolderPath,
+        context: &Context,
+    ) -> Result<(), Failure> {
+        if self.index.folders.is_empty() || identity(context).await?.token.is_none() {
+            return Ok(());
+        }
+        if !is_admin(context).await? {
+            context.ui.message("! only an admin restores the viewers of folders, so their videos get those viewers instead");
+            return Ok(());
+        }
+
+        for saved in &self.index.folders {
+            let folder = base.join(&saved.folder).as_str().to_owned();
+            let listed = context
+                .query(v1::BrowseRequest::of(v1::Shelf::Folder, &folder, 1), rpc!(library.browse))
+                .await;
+            match listed {
+                Err(failure) if failure.code != ErrorCode::NotFound => return Err(failure),
+                Ok(page) if page.total > 0 => continue,
+                _ => {}
+            }
+
+            let rule =
+                Some(v1::SavedFolderViewers { folder: folder.clone(), ..saved.clone().into() });
+            let request =
+                v1::RestoreFolderViewersRequest { rule, may_widen: false, dry_run: false };
+            let restored = context.query(request, rpc!(backup.restore_folder_viewers)).await;
+            warn_unless_transient(
+                restored.map(drop),
+                &format!("the viewers of {folder} were not restored"),
+                context,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Tells the library which downloads were removed, so that no import fetches them again.
+    pub async fn restore_removed_sources(&self, context: &Context) -> Result<(), Failure> {
+        let removed = &self.index.removed_sources;
+        if removed.is_empty() {
+            return Ok(());
+        }
+        if !is_admin(context).await? {
+            context.ui.message("! only an admin restores which imports were removed; give imports `--archive yt-dlp-archive.txt`");
+            return Ok(());
+        }
+        sources::send(removed, context).await
+    }
+
+    /// Adds the playlists that the library does not have. `uploaded` has the id that each file has got.
+    pub async fn restore_playlists(
+        &self,
+        uploaded: &HashMap<PathBuf, String>,
+        is_private: bool,
+        context: &Context,
+    ) -> Result<(), Failure> {
+        let new_ids = HashMap::<_, _>::from_iter(self.index.videos.iter().filter_map(|video| {
+            Some((video.id.to_string(), uploaded.get(&self.root.join(&video.path))?))
+        }));
+        let account = identity(context).await?.token.map(|token| token.account);
+        let present = if is_admin(context).await? && !is_private {
+            Some(playlists::fetch(context).await?)
+        } else {
+            None
+        };
+
+        let mut missing = HashSet::<String>::from_iter(
+            self.index.videos.iter().map(|video| video.id.to_string()),
+        );
+        missing.retain(|id| !new_ids.contains_key(id));
+
+        for saved in &self.index.playlists {
+            if present.iter().flatten().any(|own| own.is_same_list(saved)) {
+                continue;
+            }
+
+            if saved.videos.iter().any(|id| missing.contains(id)) {
+                context.ui.message(&sanitize(&format!(
+                    "! the playlist {} comes with a run that uploads all its videos",
+                    saved.name
+                )));
+                continue;
+            }
+
+            let mut playlist = v1::SavedPlaylist::from(saved.clone());
+            let mut seen = HashSet::new();
+            playlist.videos = saved
+                .videos
+                .iter()
+                .filter_map(|id| new_ids.get(id).copied())
+                .filter(|id| seen.insert(*id))
+                .cloned()
+                .collect();
+            if is_private {
+                playlist.viewers = Some(v1::Viewers::default());
+            }
+
+            let restored =
+                restore_playlist(playlist, present.is_some(), account.as_deref(), context).await;
+            warn_unless_transient(
+                restored,
+                &format!("the playlist {} was not restored", saved.name),
+                context,
+            )?;
+        }
+        Ok(())
+    }
+}
+
+/// Restores a playlist for its owner if the caller is an admin and the library has that account, and otherwise for the caller.
+async fn restore_playlist(
+    playlist: v1::SavedPlaylist,
+    is_admin: bool,
+    account: Option<&str>,
+    context: &Context,
+) -> Result<(), Failure> {
+    if is_admin {
+        let request =
+            v1::RestorePlaylistRequest { playlist: Some(playlist.clone()), dry_run: false };
+        match context.query(request, rpc!(backup.restore_playlist)).await {
+            Err(failure) if failure.code == ErrorCode::NotFound => {}
+            restored => return restored.map(drop),
+        }
+    }
+
+    let id = if playlist.kind() == v1::PlaylistKind::Named {
+        let request = v1::CreatePlaylistRequest {
+            name: playlist.name,
+            viewers: playlist.viewers.map(|_| v1::Viewers::default()),
+            source: playlist.source.unwrap_or_else(|| format!("export {}", playlist.id)),
+            ..Default::default()
+        };
+        let made = context.mutate(request, rpc!(playlists.create_playlist)).await?;
+        if made.videos > 0 || made.has_link {
+            return Ok(());
+        }
+        made.id
+    } else if account == Some(&playlist.owner) || playlist.videos.is_empty() {
+        playlist.kind().name().to_owned()
+    } else {
+        return Err(Failure::new(
+            ErrorCode::Denied,
+            format!("it is of the account {}", playlist.owner),
+        ));
+    };
+
+    for videos in playlist.videos.chunks(PAGE_ITEMS_MAX as usize) {
+        context
+            .mutate(
+                v1::ChangePlaylistRequest::setting(&id, videos.to_vec(), true),
+                rpc!(playlists.change_playlist),
+            )
+            .await?;
+    }
+    Ok(())
+}
+
+fn warn_unless_transient(
+    outcome: Result<(), Failure>,
+    what: &str,
+    context: &Context,
+) -> Result<(), Failure> {
+    match outcome {
+        Err(failure) if !failure.code.is_retryable() => {
+            context.ui.message(&sanitize(&format!("! {what}: {failure}")));
+            Ok(())
+        }
+        outcome => outcome,
+    }
+}

@@ -1,0 +1,37 @@
+//! `vsctl export`.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueHint};
+use vs_core::error::Exit;
+use vsctl_backup::medium::folder::check_parent_exists;
+use vsctl_terminal::app::App;
+
+use super::report;
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl export /media/usb/library
+  vsctl export /media/usb/library --dry-run
+
+It writes the videos with their subtitles, pictures, details and playlists.
+The same command resumes. `vsctl upload -r DIR` reads all of it back.";
+
+/// Write the whole library into a folder, as plain files
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct ExportArgs {
+    /// A new folder, or an earlier export
+    #[arg(value_hint = ValueHint::DirPath)]
+    dir: PathBuf,
+}
+
+/// Runs `vsctl export`.
+pub(crate) async fn run(args: ExportArgs, app: &App) -> anyhow::Result<Exit> {
+    let mut report = report::begin(app)?;
+    check_parent_exists(&args.dir)?;
+
+    app.ui.set_interrupt_message(Some("interrupted; the same command resumes".to_owned()));
+    vsctl_backup::export::from_library::run(&args.dir, &mut report, app).await?;
+    report::finish(report, "written", Vec::new(), app)
+}

@@ -1,0 +1,116 @@
+//! Says what has become of each entry of a list.
+//!
+//! Invariant: each listed entry gets exactly one fate, and each error of yt-dlp is in a fate or is returned.
+
+use std::collections::{HashMap, HashSet};
+
+use super::{availability::Unavailable, entry::Entry, known::ImportIndex, yt_dlp::RunOutcome};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Fate {
+    /// The library has it, new or not, as the video with this id.
+    Stored(String),
+    /// It is in the trash, purged, or in the user's archive file.
+    Unwanted,
+    /// It has shared its id with a video that was purged, and may be that one.
+    PerhapsPurged,
+    /// yt-dlp has passed over it without an error, as its options may ask.
+    Filtered,
+    Unavailable(Unavailable),
+    /// The run has stopped before it.
+    NotTried,
+    /// The library has refused it, which is reported already.
+    Rejected,
+    Failed(String),
+}
+
+impl Fate {
+    pub(super) fn video(&self) -> Option<&String> {
+        if let Self::Stored(video) = self { Some(video) } else { None }
+    }
+}
+
+/// Gives the listed entries the ids that they got when they were opened, and adds those that were not listed.
+pub(super) fn merge(mut listed: Vec<Entry>, opened: Vec<Entry>) -> Vec<Entry> {
+    let mut known = HashSet::<String>::from_iter(
+        listed.iter().filter_map(|entry| Some(entry.final_source()?.line())),
+    );
+    let without_id = listed.iter().enumerate().filter(|(_, entry)| entry.final_source().is_none());
+    let mut waiting =
+        HashMap::<_, _>::from_iter(without_id.map(|(at, entry)| (entry.position(), at)));
+
+    for entry in opened {
+        let Some(source) = entry.final_source() else { continue };
+        let is_new = known.insert(source.line());
+        match waiting.remove(&entry.position()) {
+            Some(at) => listed[at] = entry,
+            None if is_new => listed.push(entry),
+            None => {}
+        }
+    }
+    listed
+}
+
+/// Returns the fate of each entry, and takes the errors that explain one out of `run`.
+pub(super) fn fates(entries: &[Entry], known: &ImportIndex, run: &mut RunOutcome) -> Vec<Fate> {
+    let explained = Vec::from_iter(entries.iter().map(|entry| {
+        let settled = entry.final_source().and_then(|source| known.fate_of(&source));
+        settled.or_else(|| fate_by_site(entry, &mut run.errors))
+    }));
+
+    // The error of a download names no video. Errors come in the order of the list.
+    let fates = explained.into_iter().map(|fate| match fate {
+        Some(fate) => fate,
+        None if run.is_aborted => Fate::NotTried,
+        None if run.errors.is_empty() => Fate::Filtered,
+        None => Fate::Failed(run.errors.remove(0)),
+    });
+    fates.collect()
+}
+
+fn fate_by_site(entry: &Entry, errors: &mut Vec<String>) -> Option<Fate> {
+    let Some(at) = errors.iter().position(|error| entry.is_named_in(error)) else {
+        return entry.unavailable().map(Fate::Unavailable);
+    };
+    let error = errors.remove(at);
+    Some(
+        Unavailable::of_error(&error)
+            .filter(|_| entry.is_in_list())
+            .map_or(Fate::Failed(error), Fate::Unavailable),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn entry(id: &str, live_status: &str) -> Entry {
+        let fields = json!({ "id": id, "ie_key": "Youtube", "playlist_id": "p", "live_status": live_status });
+        serde_json::from_value(fields).expect("it is valid")
+    }
+
+    #[test]
+    fn each_entry_gets_its_own_error() {
+        let entries = [entry("a", ""), entry("b", "is_upcoming"), entry("c", ""), entry("d", "")];
+        let mut run = RunOutcome {
+            errors: vec!["HTTP Error 403".to_owned(), "[youtube] c: Private video".to_owned()],
+            ..RunOutcome::default()
+        };
+
+        let wanted = [
+            Fate::Failed("HTTP Error 403".to_owned()),
+            Fate::Unavailable(Unavailable::Scheduled),
+            Fate::Unavailable(Unavailable::Private),
+            Fate::Filtered,
+        ];
+        assert_eq!(fates(&entries, &ImportIndex::default(), &mut run), wanted);
+    }
+
+    #[test]
+    fn what_follows_an_abort_is_not_taken_for_filtered() {
+        let mut run = RunOutcome { is_aborted: true, ..RunOutcome::default() };
+        assert_eq!(fates(&[entry("a", "")], &ImportIndex::default(), &mut run), [Fate::NotTried]);
+    }
+}

@@ -1,0 +1,313 @@
+//! Uploads a video of an export, with all that its JSON file says.
+//!
+//! Invariants:
+//! - A video that had viewers is private from its first moment.
+//! - A video that the library had before is not changed.
+
+use std::path::Path;
+
+use serde_json::json;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+    hash::Hash,
+    limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
+};
+use vs_library::folder::FOLDER_TAG;
+use vs_wire::v1;
+use vsctl_base::{calls::identity, context::Context};
+
+use super::{
+    fill_in::mark_as_watched,
+    one_file::{TransferOptions, UploadOutcome},
+    options::{OnDuplicate, RestoredVideo, VideoOptions},
+};
+use crate::scan::sidecars::exported::ExportedVideo;
+
+/// One such upload.
+pub(super) struct ExportedUpload {
+    video: ExportedVideo,
+    /// The uploader's account. `None` if the library has no accounts.
+    account: Option<String>,
+    /// Whether the uploader may choose ids, owners and dates.
+    is_operator: bool,
+    /// The sidecars that do not fit into the upload.
+    later_sidecars: Vec<v1::Sidecar>,
+}
+
+impl ExportedUpload {
+    /// Returns the options for a file, if it is of an export.
+    pub(super) async fn prepare(
+        path: &Path,
+        given: &TransferOptions,
+        outcome: &mut UploadOutcome,
+        context: &Context,
+    ) -> Result<Option<(Self, TransferOptions)>, Failure> {
+        let Some(mut video) = ExportedVideo::beside(path)? else { return Ok(None) };
+        context.require(Feature::RecordedDates, "the videos of an export").await?;
+        if given.options.private {
+            video.viewers = Some(Vec::new());
+            video.own_viewers = Some(Vec::new());
+            video.owner.clear();
+        }
+
+        let token = identity(context).await?.token;
+        if token.is_none() && video.viewers.is_some() {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "this video is private, and the library has no accounts",
+            )
+            .hint("run `vsctl cluster secure` first"));
+        }
+        let is_operator = token.as_ref().is_none_or(|token| {
+            token.scopes.iter().any(|scope| matches!(scope.as_str(), "operate" | "admin"))
+        });
+        let present = find_video(&video.id.to_string(), context).await?;
+        if present.as_ref().is_some_and(|present| {
+            video.sha256.parse::<Hash>().is_ok_and(|exported| present.sha256 != exported.0)
+        }) {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "the library has this video already, with another file",
+            )
+            .hint("to add this file too, move its JSON file away and upload it with `--private`"));
+        }
+
+        let keeps_id = is_operator && present.is_none();
+
+        let mut upload = Self {
+            video,
+            account: token.map(|token| token.account),
+            is_operator,
+            later_sidecars: Vec::new(),
+        };
+        let mut options = upload.options(&given.options, keeps_id)?;
+        options.restored.sidecars = upload.read_sidecars(path, outcome);
+        Ok(Some((upload, TransferOptions { options, ..given.clone() })))
+    }
+
+    /// Adds what the upload itself has not carried.
+    pub(super) async fn finish(
+        self,
+        outcome: &mut UploadOutcome,
+        context: &Context,
+    ) -> Result<(), Failure> {
+        let Some(id) = outcome.video_id() else { return Ok(()) };
+        outcome.failure.take_if(|failure| {
+            self.video.is_unplayable && failure.code == ErrorCode::MediaRejected
+        });
+
+        let is_new = outcome
+            .session
+            .as_ref()
+            .is_some_and(|session| !session.deduplicated || session.is_added);
+        let Some(stored) = find_video(&id, context).await?.and_then(|detail| detail.video) else {
+            return Ok(());
+        };
+        if !self.is_unfinished(&stored, is_new) {
+            if self.video.is_duplicate && !self.is_operator && !is_new {
+                outcome.warnings.push(
+                    "only an operator gets a second video with the same bytes back".to_owned(),
+                );
+            }
+            return Ok(());
+        }
+
+        for sidecar in &self.later_sidecars {
+            let request = v1::AddTrackRequest {
+                video: id.clone(),
+                sidecar: Some(sidecar.clone()),
+                ..Default::default()
+            };
+            match context.mutate(request, rpc!(meta.add_track)).await {
+                Err(failure) if failure.code.is_retryable() => return Err(failure),
+                added => outcome
+                    .warnings
+                    .extend(added.err().map(|why| format!("a track was not stored: {why}"))),
+            }
+        }
+        if self.video.is_watched {
+            mark_as_watched(&id, context).await?;
+        }
+
+        let missing = if self.is_operator {
+            self.restore_details(id, context).await?
+        } else {
+            self.set_viewers(id, context).await?
+        };
+        if !missing.is_empty() {
+            let effect = if self.video.viewers.is_some() {
+                ", so it is more private than it was"
+            } else {
+                ""
+            };
+            outcome.warnings.push(format!(
+                "this library has no account or group {}{effect}",
+                missing.join(", ")
+            ));
+        }
+
+        if outcome.sha256.as_ref().is_some_and(|sent| *sent != self.video.sha256) {
+            return Err(Failure::new(ErrorCode::LocalFile, "the file was stored, but has changed since the export")
+.hint("`sha256sum -c SHA256SUMS` in the export names all such files; `--continue-on-error` uploads the others"));
+        }
+        Ok(())
+    }
+
+    /// Whether a video is just as the upload of this file makes it, now or in a run that was interrupted.
+    fn is_unfinished(&self, stored: &v1::Video, is_new: bool) -> bool {
+        let is_untouched = stored.revision == 1
+            && stored.created_at_ms != self.video.created_at_ms
+            && stored.owner == self.account.as_deref().unwrap_or_default();
+        let has_same_viewers =
+            stored.private.then_some(&stored.viewers) == self.video.viewers.as_ref();
+        let has_same_id = stored.id == self.video.id.to_string();
+
+        // A new video that the library has made private stays so.
+        let own_viewers = stored.settings.as_ref().and_then(|settings| settings.viewers.as_ref());
+        let was_confined = own_viewers.is_some() && self.video.viewers.is_none();
+        is_untouched && !was_confined && (is_new || (has_same_id && has_same_viewers))
+    }
+
+    fn options(&self, given: &VideoOptions, keeps_id: bool) -> Result<VideoOptions, Failure> {
+        let video = &self.video;
+        let mut tags = video.tags.clone();
+        let folder = given.base_folder.join(&tags.remove(FOLDER_TAG).unwrap_or_default());
+        if !folder.is_top() {
+            tags.insert(FOLDER_TAG.to_owned(), folder.to_string());
+        }
+        tags.extend(given.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())));
+
+        let options = VideoOptions {
+            title: given
+                .title
+                .clone()
+                .or_else(|| video.stored_title.clone())
+                .or_else(|| Some(video.title.clone())),
+            description: if given.description.is_empty() {
+                &video.description
+            } else {
+                &given.description
+            }
+            .clone(),
+            tags: tags.into_iter().map(|(key, value)| v1::Tag { key, value }).collect(),
+            facts: video.facts.known.clone(),
+            private: video.viewers.is_some(),
+            keep_unplayable: video.is_unplayable,
+            on_duplicate: match given.on_duplicate {
+                OnDuplicate::New | OnDuplicate::Error => given.on_duplicate,
+                // Only its id lets a second run know that a duplicate was added.
+                _ if video.is_duplicate && keeps_id => OnDuplicate::New,
+                _ => OnDuplicate::Leave,
+            },
+            restored: RestoredVideo {
+                id: if keeps_id { video.id.to_string() } else { String::new() },
+                file_name: Some(video.file_name.clone()),
+                viewers: video.viewers.clone().filter(|_| self.is_operator).unwrap_or_default(),
+                more_facts_json: if video.facts.more.is_empty() {
+                    String::new()
+                } else {
+                    json!(video.facts.more).to_string()
+                },
+                ..RestoredVideo::default()
+            },
+            ..given.clone()
+        };
+        options.check().map(|()| options)
+    }
+
+    /// Returns as many sidecars as one upload takes, and keeps the others for later.
+    fn read_sidecars(
+        &mut self,
+        video_file: &Path,
+        outcome: &mut UploadOutcome,
+    ) -> Vec<v1::Sidecar> {
+        let mut sent = Vec::new();
+        let mut bytes = 0;
+        for exported in &self.video.sidecars {
+            let path = video_file.with_file_name(&exported.file);
+            match exported.read(video_file) {
+                Ok(sidecar) => {
+                    bytes += sidecar.data.len();
+                    let fits = sent.len() < SIDECARS_MAX && bytes <= SIDECAR_BYTES_MAX;
+                    if fits {
+                        sent.push(sidecar);
+                    } else {
+                        self.later_sidecars.push(sidecar);
+                    }
+                    outcome.sidecars.push(path);
+                }
+                Err(why) => {
+                    outcome.warnings.push(format!("{} was not stored: {why}", path.display()))
+                }
+            }
+        }
+        sent
+    }
+
+    /// Sets the owner, the dates and the viewers as a restore does. Returns the names that the library does not have.
+    async fn restore_details(&self, id: String, context: &Context) -> Result<Vec<String>, Failure> {
+        let video = &self.video;
+        let owner = match &self.account {
+            Some(uploader) if video.owner.is_empty() => uploader.clone(),
+            Some(_) => video.owner.clone(),
+            None => String::new(),
+        };
+        let viewers = video.viewers.clone().unwrap_or_default();
+        let own = v1::VideoSettings {
+            viewers: video.own_viewers.clone().map(|names| v1::Viewers { names }),
+            ..Default::default()
+        };
+
+        let request = v1::RestoreVideoDetailsRequest {
+            video: id,
+            created_at_ms: video.created_at_ms,
+            file_modified_ms: video.file_modified_ms,
+            views: video.views,
+            restored_accounts: viewers
+                .iter()
+                .chain(video.own_viewers.iter().flatten())
+                .chain([&owner])
+                .cloned()
+                .collect(),
+            settings: (video.own_viewers != video.viewers).then_some(own),
+            private: video.viewers.is_some(),
+            owner,
+            viewers,
+            ..Default::default()
+        };
+        Ok(context.query(request, rpc!(backup.restore_video_details)).await?.missing_accounts)
+    }
+
+    /// Opens a private video to those of its viewers that the library has, and returns the others.
+    async fn set_viewers(&self, video: String, context: &Context) -> Result<Vec<String>, Failure> {
+        let mut request = v1::SetViewersRequest { video, private: true, ..Default::default() };
+        let mut missing = Vec::new();
+        for name in self.video.viewers.iter().flatten() {
+            let trial = v1::SetViewersRequest {
+                viewers: vec![name.clone()],
+                dry_run: true,
+                ..request.clone()
+            };
+            match context.query(trial, rpc!(access.set_viewers)).await {
+                Ok(_) => request.viewers.push(name.clone()),
+                Err(failure) if failure.code == ErrorCode::NotFound => missing.push(name.clone()),
+                Err(failure) => return Err(failure),
+            }
+        }
+
+        if !request.viewers.is_empty() {
+            context.mutate(request, rpc!(access.set_viewers)).await?;
+        }
+        Ok(missing)
+    }
+}
+
+async fn find_video(id: &str, context: &Context) -> Result<Option<v1::VideoDetail>, Failure> {
+    let request = v1::GetVideoRequest { video: id.to_owned(), ..Default::default() };
+    match context.query(request, rpc!(meta.get_video)).await {
+        Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
+        found => found.map(Some),
+    }
+}
