@@ -62,6 +62,7 @@ row! {
         /// How long it waits for its publisher.
         grace_ms: u64 = stream.grace_ms,
         channel_id: Option<String> = non_empty(&stream.channel),
+        owner: Option<String> = non_empty(&stream.owner),
     }
 }
 

@@ -72,6 +72,39 @@ fn items(list: &Value) -> &[Value] {
 }
 
 #[test]
+fn the_policy_is_read_and_changed_and_streams_are_filtered() {
+    let cluster = Cluster::start(1, &[]);
+    let api = Api::of(&cluster);
+    let hot_views = || {
+        let policy = api.expect(200, "GET /redundancy/policy");
+        items(&policy["items"])
+            .iter()
+            .find(|setting| setting["name"] == "policy.hot_views")
+            .expect("it is listed")["value"]
+            .clone()
+    };
+
+    let usual = hot_views();
+    api.expect(200, r#"PUT /redundancy/policy/policy.hot_views {"value":7777}"#);
+    assert_eq!(hot_views(), 7777);
+    api.expect(200, "DELETE /redundancy/policy/policy.hot_views");
+    assert_eq!(hot_views(), usual);
+    api.expect(400, r#"PUT /redundancy/policy/redundancy.copies {"value":99}"#);
+    api.expect(404, "DELETE /redundancy/policy/trash.keep");
+
+    assert_eq!(api.expect(201, r#"POST /streams {"title":"Wedding"}"#)["owner"], "admin");
+    for (filter, count) in [("state=scheduled&owner=admin", 1), ("state=live", 0), ("owner=ana", 0)]
+    {
+        assert_eq!(
+            items(&api.expect(200, &format!("GET /streams?{filter}"))["items"]).len(),
+            count,
+            "{filter}"
+        );
+    }
+    api.expect(400, "GET /streams?state=soon");
+}
+
+#[test]
 fn a_node_joins_gets_a_video_and_leaves() {
     let mut cluster = Cluster::start(1, &[]);
     let api = Api::of(&cluster);
@@ -223,6 +256,7 @@ fn neither_a_trusted_site_nor_the_port_without_tls_administers() {
         "POST /jobs/j9/pause",
         "PUT /videos/a/redundancy",
         "GET /videos/a/segments",
+        "PUT /redundancy/policy/a",
         "GET /accounts",
         "HEAD /accounts",
         "POST /accounts",

@@ -140,7 +140,7 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
         }
         _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,
         // `admin.rs` compares these with the file, on a cluster with accounts.
-        _ if ["/nodes/", "/jobs/", "/accounts", "/groups", "/shares"]
+        _ if ["/nodes/", "/jobs/", "/accounts", "/groups", "/shares", "/redundancy/policy"]
             .iter()
             .any(|start| path.starts_with(start)) =>
         {
@@ -264,6 +264,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         ("/nodes", "node ls"),
         ("/cluster/status", "cluster status"),
         ("/redundancy", "redundancy ls"),
+        ("/redundancy/efficiency", "redundancy efficiency"),
         ("/jobs", "job ls --all"),
         (&upload, "session ls --all"),
     ] {

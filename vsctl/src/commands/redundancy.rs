@@ -1,18 +1,17 @@
 //! `vsctl redundancy …`: the current and the target redundancy of videos, and what it costs.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
-    layout::Scheme,
-    limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
+    limit::PAGE_ITEMS_MAX,
     text::sanitize,
     unit::human_bytes,
 };
-use vs_json::video::RedundancyRow;
+use vs_json::{efficiency::EfficiencyRow, video::RedundancyRow};
 use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::{
@@ -25,7 +24,7 @@ use super::names::confirm_unless_all_found;
 use crate::{
     completion,
     tables::{
-        redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES},
+        redundancy::{EFFICIENCIES, REDUNDANCIES},
         scheme::with_replicas,
         tier::requests,
     },
@@ -306,75 +305,10 @@ async fn recommend(app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
-/// The videos with one scheme, their size, and the disk space they take.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct SchemeUsage {
-    videos: u64,
-    logical_bytes: u64,
-    physical_bytes: u64,
-}
-
 async fn efficiency(app: &App) -> anyhow::Result<Exit> {
     EFFICIENCIES.check(&app.style)?;
     let (items, _) = fetch_redundancy(usize::MAX, String::new(), app).await?;
-    let row = |(scheme, usage): (Scheme, SchemeUsage)| {
-        EfficiencyRow::new(scheme, usage.videos, usage.logical_bytes, usage.physical_bytes)
-    };
-    let rows: Vec<_> = usage_by_scheme(&items).into_iter().map(row).collect();
+    let rows = EfficiencyRow::of_videos(&items);
     output::list(&app.style, &EFFICIENCIES, &rows, None)?;
     Ok(Exit::Ok)
-}
-
-/// Every scheme in use, and the two of the policy.
-fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
-    let sort_key = |scheme: Scheme| match scheme {
-        Scheme::Replicate(n) => (0, n),
-        Scheme::Erasure { data, .. } => (1, data),
-    };
-    let stripe = |members: usize| u8::try_from(members).unwrap_or(u8::MAX);
-    let policy = [
-        Scheme::Replicate(3),
-        Scheme::Erasure { data: stripe(STRIPE_DATA), parity: stripe(STRIPE_PARITY) },
-    ];
-    let mut by_scheme: BTreeMap<_, _> =
-        policy.map(|scheme| (sort_key(scheme), (scheme, SchemeUsage::default()))).into();
-
-    let mut assets = HashSet::new();
-    for info in items {
-        let on_nodes = info.scheme.clone().filter(|scheme| scheme.tier.is_empty());
-        let Ok(scheme) = vs_wire::scheme_from_wire(on_nodes) else { continue };
-        let (_, usage) =
-            by_scheme.entry(sort_key(scheme)).or_insert((scheme, SchemeUsage::default()));
-        usage.videos += 1;
-        // Videos that share an asset share its bytes.
-        if assets.insert(info.asset) {
-            usage.logical_bytes += info.logical_bytes;
-            usage.physical_bytes += info.physical_bytes;
-        }
-    }
-    by_scheme.into_values().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use vs_wire::scheme_to_wire;
-
-    use super::*;
-
-    #[test]
-    fn videos_that_share_an_asset_share_its_bytes() {
-        let info = |asset, scheme| v1::RedundancyInfo {
-            asset,
-            scheme: Some(scheme_to_wire(scheme)),
-            logical_bytes: 10,
-            physical_bytes: 20,
-            ..v1::RedundancyInfo::default()
-        };
-        let two = Scheme::Replicate(2);
-        let measured = usage_by_scheme(&[info(1, two), info(1, two), info(2, two)]);
-        let usage = SchemeUsage { videos: 3, logical_bytes: 20, physical_bytes: 40 };
-        let none = SchemeUsage::default();
-        let coded = Scheme::Erasure { data: 3, parity: 2 };
-        assert_eq!(measured, [(two, usage), (Scheme::Replicate(3), none), (coded, none)]);
-    }
 }

@@ -6,6 +6,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     unit::{parse_duration, parse_rate},
 };
+use vs_json::settings::{BYTES_PER_SECOND, MILLISECONDS, SWITCH, SettingRow};
 use vs_wire::v1;
 use vsctl_base::{
     calls::{fetch_settings, set_setting},
@@ -16,9 +17,7 @@ use vsctl_terminal::{app::App, output};
 use super::tier::policy;
 use crate::{
     completion,
-    tables::setting::{
-        BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, choices, quantity,
-    },
+    tables::setting::{SETTINGS, choices, quantity},
 };
 
 const AFTER_HELP: &str = "\

@@ -1,11 +1,10 @@
 //! The redundancy of videos, and what each scheme costs.
 
 use serde_json::Value;
-use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
-use vs_json::{values::share, video::RedundancyRow};
+use vs_json::{efficiency::EfficiencyRow, video::RedundancyRow};
 use vsctl_terminal::output::{
     human::{self, text},
-    schema::{Column, Schema, keys, row},
+    schema::{Column, Schema, keys},
     style::Style,
 };
 
@@ -45,49 +44,6 @@ fn show_reason(video: &Value, _: &Style) -> String {
     text(video, if video["note"].is_string() { "note" } else { "why" })
 }
 
-row! {
-    /// What a scheme costs by calculation, and in this library.
-    pub(crate) struct EfficiencyRow(
-        scheme: Scheme,
-        videos: u64,
-        logical_bytes: u64,
-        physical_bytes: u64
-    ) {
-        mode: String = scheme.to_string(),
-        overhead: f64 = overhead(scheme),
-        chunk_bytes: u64 = stored_chunk_bytes(scheme),
-        losses_tolerated: u8 = losses_tolerated(scheme),
-        videos: u64 = videos,
-        logical_bytes: u64 = logical_bytes,
-        physical_bytes: u64 = physical_bytes,
-        ratio: Option<f64> = (logical_bytes > 0).then(|| share(physical_bytes, logical_bytes)),
-    }
-}
-
-fn overhead(scheme: Scheme) -> f64 {
-    match scheme {
-        Scheme::Replicate(n) => f64::from(n),
-        Scheme::Erasure { data, parity } => f64::from(data + parity) / f64::from(data.max(1)),
-    }
-}
-
-#[allow(
-    clippy::cast_precision_loss,
-    clippy::cast_possible_truncation,
-    clippy::cast_sign_loss,
-    reason = "small"
-)]
-fn stored_chunk_bytes(scheme: Scheme) -> u64 {
-    (CHUNK_BYTES_MAX as f64 * overhead(scheme)) as u64
-}
-
-fn losses_tolerated(scheme: Scheme) -> u8 {
-    match scheme {
-        Scheme::Replicate(n) => n.saturating_sub(1),
-        Scheme::Erasure { parity, .. } => parity,
-    }
-}
-
 pub(crate) static EFFICIENCIES: Schema = Schema {
     id: "mode",
     keys: keys::<EfficiencyRow>,
@@ -115,8 +71,11 @@ mod tests {
     use vs_client::cli::OutputFormat;
     use vs_wire::scheme_to_wire;
 
-    use super::*;
+    use vs_core::layout::Scheme;
+
     use vsctl_terminal::testing::{assert_keys, rendered, test_style};
+
+    use super::*;
 
     const ERASURE: Scheme = Scheme::Erasure { data: 3, parity: 2 };
 

@@ -1,56 +1,12 @@
-//! Settings of the whole cluster. The keys of durations end in `_ms`; other units are in the key
-//! `unit`.
+//! The table of the settings of the whole cluster.
 
-use serde::Serialize;
 use serde_json::Value;
 use vs_core::unit::human_bytes;
-use vs_wire::v1;
+use vs_json::settings::{BYTES_PER_SECOND, MILLISECONDS, SWITCH};
 use vsctl_terminal::output::{
     human::{self, text},
     schema::{Column, Schema},
 };
-
-/// Units of settings, as messages name them.
-pub(crate) const MILLISECONDS: &str = "ms";
-pub(crate) const BYTES_PER_SECOND: &str = "bytes_per_s";
-pub(crate) const SWITCH: &str = "switch";
-
-/// A setting of the cluster, with its default and its range.
-#[derive(Debug, Serialize)]
-pub(crate) struct SettingRow {
-    name: String,
-    #[serde(flatten)]
-    numbers: Numbers,
-    is_set: bool,
-    about: String,
-    unit: String,
-}
-
-#[derive(Debug, Serialize)]
-#[serde(untagged)]
-enum Numbers {
-    Duration { value_ms: u64, default_ms: u64, min_ms: u64, max_ms: u64 },
-    Other { value: u64, default: u64, min: u64, max: u64 },
-}
-
-impl SettingRow {
-    pub(crate) fn new(setting: &v1::Setting) -> Self {
-        let v1::Setting { value, default, min, max, .. } = *setting;
-        let numbers = match setting.unit.as_str() {
-            MILLISECONDS => {
-                Numbers::Duration { value_ms: value, default_ms: default, min_ms: min, max_ms: max }
-            }
-            _ => Numbers::Other { value, default, min, max },
-        };
-        Self {
-            name: setting.name.clone(),
-            numbers,
-            is_set: setting.is_set,
-            about: setting.about.clone(),
-            unit: setting.unit.clone(),
-        }
-    }
-}
 
 fn keys() -> Vec<String> {
     let keys = "name value_ms default_ms min_ms max_ms value default min max is_set about unit";
@@ -111,6 +67,8 @@ fn format_duration(ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use vs_client::cli::OutputFormat;
+    use vs_json::settings::SettingRow;
+    use vs_wire::v1;
 
     use super::*;
     use vsctl_terminal::testing::{rendered, test_style};

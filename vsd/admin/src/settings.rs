@@ -54,6 +54,34 @@ impl AdminService {
         let value = request.value.unwrap_or(default);
         Ok(to_wire(SettingValue { name, value, default, is_set: request.value.is_some() }))
     }
+
+    /// The settings by which a video with the redundancy `auto` gets its scheme.
+    #[boxed]
+    pub async fn redundancy_policy(
+        &self,
+        consistency: Consistency,
+    ) -> Result<Vec<v1::Setting>, Failure> {
+        let mut settings = self.settings(consistency).await?;
+        settings.retain(|setting| is_of_redundancy_policy(&setting.name));
+        Ok(settings)
+    }
+
+    /// Sets a setting of that policy, or without a value gives it its default again.
+    #[boxed]
+    pub async fn change_redundancy_policy(
+        &self,
+        call: &Call,
+        name: String,
+        value: Option<u64>,
+    ) -> Result<v1::Setting, Failure> {
+        if !is_of_redundancy_policy(&name) {
+            return Err(Failure::new(
+                ErrorCode::NotFound,
+                format!("the redundancy policy has no setting `{name:.60}`"),
+            ));
+        }
+        self.change_setting(call, v1::SetSettingRequest { name, value, dry_run: false }).await
+    }
 }
 
 fn unit_name(unit: SettingUnit) -> String {
@@ -78,4 +106,8 @@ fn to_wire(setting: SettingValue) -> v1::Setting {
         is_set: setting.is_set,
         about: setting.name.description().to_owned(),
     }
+}
+
+fn is_of_redundancy_policy(setting: &str) -> bool {
+    setting.starts_with("policy.") || setting.starts_with("redundancy.")
 }

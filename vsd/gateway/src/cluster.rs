@@ -9,6 +9,7 @@ use tokio::time::timeout;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_json::{
     cluster::{ClusterRow, JobRow},
+    efficiency::EfficiencyRow,
     video::RedundancyRow,
 };
 use vs_wire::v1::{self, Consistency};
@@ -62,6 +63,23 @@ pub(crate) async fn redundancy(
     };
     let page = gateway.library().list_redundancies(&call.caller, request).await?;
     Ok(json(&Page::new(page.items.iter().map(RedundancyRow::new), &page.next_page_token)))
+}
+
+pub(crate) async fn efficiency(State(gateway): Shared, call: Call) -> Reply {
+    let mut request = v1::ListRedundancyRequest {
+        limit: PAGE_ITEMS_MAX,
+        consistency: call.consistency.into(),
+        ..Default::default()
+    };
+    let mut videos = Vec::new();
+    loop {
+        let page = gateway.library().list_redundancies(&call.caller, request.clone()).await?;
+        videos.extend(page.items);
+        if page.next_page_token.is_empty() {
+            return Ok(json(&Page::new(EfficiencyRow::of_videos(&videos).into_iter(), "")));
+        }
+        request.page_token = page.next_page_token;
+    }
 }
 
 pub(crate) async fn jobs(

@@ -22,6 +22,7 @@ use vs_json::{
     clips::{ClipRow, ReplacementRow},
     cluster::{ClusterRow, JobRow, NodeRow},
     dates::ChangedDateRow,
+    efficiency::EfficiencyRow,
     library::{FolderRow, FolderViewersRow, PlaylistRow, PositionRow, RenamedFolderRow, SeriesRow},
     video::{MarkRow, RedundancyRow, RelatedRow, SessionRow},
 };
@@ -368,6 +369,12 @@ fn cluster_routes() -> Routes {
             .query::<cluster::Paging>()
             .may_be_stale()
             .gives_json::<Page<RedundancyRow>>(),
+        Route::new("GET /redundancy/efficiency", READ, cluster::efficiency)
+            .summary(
+                "What each scheme costs, by calculation and for the videos that the caller sees",
+            )
+            .may_be_stale()
+            .gives_json::<Page<EfficiencyRow>>(),
         Route::new("GET /jobs", OPERATE, cluster::jobs)
             .summary("Open and recent jobs")
             .query::<cluster::Paging>()

@@ -9,7 +9,7 @@ use vsd_core_state::{
     meta::{
         View,
         table::{
-            Role, VideoRecord,
+            Role, Scope, VideoRecord,
             streams::{PUBLISHER_SILENCE_MS, StreamRecord, StreamState},
         },
     },
@@ -36,6 +36,7 @@ impl LiveService {
             .map(|publisher| publisher.node)
             .filter(|node| is_recent && self.hub.is_up(*node));
 
+        let owner = view.owner(&video.access)?.filter(|_| caller.has(Scope::Read));
         let viewers = if stream.is_open() { self.viewers_of(stream) } else { 0 };
         Ok(v1::Stream {
             video: video.id.to_string(),
@@ -62,6 +63,7 @@ impl LiveService {
             on_break: stream.called_break.is_some(),
             break_ends_at_ms: stream.called_break.and_then(|it| it.ends_ms).unwrap_or(0),
             channel: stream.schedule.channel.map(|id| id.to_string()).unwrap_or_default(),
+            owner: owner.map(|account| account.name).unwrap_or_default(),
             ..v1::Stream::default()
         })
     }

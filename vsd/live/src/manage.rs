@@ -107,6 +107,17 @@ impl LiveService {
 
     #[boxed]
     pub async fn list(&self, call: &Call) -> Result<Vec<v1::Stream>, Failure> {
+        self.list_matching(call, None, None).await
+    }
+
+    /// Lists the streams that are in this state and of this account, where those are given.
+    #[boxed]
+    pub async fn list_matching(
+        &self,
+        call: &Call,
+        wanted_state: Option<StreamState>,
+        wanted_owner: Option<&str>,
+    ) -> Result<Vec<v1::Stream>, Failure> {
         let state = self.hub.meta.freshest().await;
         let warning = self.journal_warning(&state).await;
         let view = state.view();
@@ -119,7 +130,14 @@ impl LiveService {
                 let video = view
                     .video(stream.video)?
                     .filter(|video| video.trashed.is_none() && visibility.sees(video));
-                found.extend(video.map(|video| (video, stream)));
+                let Some(video) = video else { continue };
+
+                let owner = view.owner(&video.access)?.map(|account| account.name);
+                if wanted_state.is_none_or(|wanted| wanted == stream.state())
+                    && wanted_owner.is_none_or(|wanted| owner.as_deref() == Some(wanted))
+                {
+                    found.push((video, stream));
+                }
             }
             page = view.streams(Some(last))?;
         }

@@ -18639,6 +18639,9 @@ pub struct Stream {
     /// The id of its channel, if it has one.
     #[prost(string, tag = "24")]
     pub channel: ::prost::alloc::string::String,
+    /// Empty for those who have only a link.
+    #[prost(string, tag = "25")]
+    pub owner: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListStreamsRequest {}

@@ -6,6 +6,7 @@ use axum::http::StatusCode;
 use vs_json::{
     access::{AccountRow, GroupRow},
     cluster::JobRow,
+    settings::SettingRow,
     video::RedundancyRow,
 };
 use vsd_base::http::{response::JSON, route::Route};
@@ -59,6 +60,17 @@ pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
             .summary("Choose how it is stored, and with it all videos of the same content")
             .takes::<storage::NewRedundancy>(JSON)
             .gives_json::<RedundancyRow>(),
+        Route::new("GET /redundancy/policy", OPERATE, storage::policy)
+            .summary("The settings by which a video with the redundancy `auto` gets its scheme")
+            .may_be_stale()
+            .gives_json::<Page<SettingRow>>(),
+        Route::new("PUT /redundancy/policy/{name}", OPERATE, storage::set_policy)
+            .summary("Change one of them; stored videos are converted")
+            .takes::<storage::NewValue>(JSON)
+            .gives_json::<SettingRow>(),
+        Route::new("DELETE /redundancy/policy/{name}", OPERATE, storage::reset_policy)
+            .summary("Give it its default again")
+            .gives_json::<SettingRow>(),
         Route::new("GET /videos/{id}/segments", OPERATE, storage::segments)
             .summary("The segments of its stored tracks, with the places of their chunks")
             .query::<storage::SegmentParams>()

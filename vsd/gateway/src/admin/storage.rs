@@ -1,9 +1,9 @@
-//! How and where a video is stored.
+//! How and where videos are stored.
 
 use axum::extract::State;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_json::video::RedundancyRow;
+use vs_json::{settings::SettingRow, video::RedundancyRow};
 use vs_wire::v1;
 use vsd_base::{
     call::Call,
@@ -22,6 +22,13 @@ use crate::{json::Page, state::Shared};
 pub(super) struct NewRedundancy {
     /// `auto`, `replicate:N`, `erasure` or `tier:NAME`.
     redundancy: String,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewValue {
+    /// In the unit of the setting.
+    value: u64,
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -92,4 +99,32 @@ pub(super) async fn segments(
 ) -> Reply {
     let page = gateway.library().segments(&call.caller, &video, &page_token).await?;
     Ok(json(&Page::new(page.items.into_iter().map(Segment::from), &page.next_page_token)))
+}
+
+pub(super) async fn policy(State(gateway): Shared, call: Call) -> Reply {
+    let settings = gateway.node.admin.redundancy_policy(call.consistency).await?;
+    Ok(json(&Page::new(settings.iter().map(SettingRow::new), "")))
+}
+
+pub(super) async fn set_policy(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(name): InPath,
+    JsonBody(NewValue { value }): JsonBody<NewValue>,
+) -> Reply {
+    Ok(json(&SettingRow::new(
+        &gateway.node.admin.change_redundancy_policy(&call, name, Some(value)).await?,
+    )))
+}
+
+pub(super) async fn reset_policy(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(name): InPath,
+) -> Reply {
+    Ok(json(&SettingRow::new(
+        &gateway.node.admin.change_redundancy_policy(&call, name, None).await?,
+    )))
 }

@@ -29,6 +29,7 @@ fn of_streams() -> Routes {
     vec![
         Route::new("GET /streams", READ, streams::list)
             .summary("List live streams")
+            .query::<streams::StreamFilter>()
             .gives_json::<Page<StreamRow>>(),
         Route::new("POST /streams", UPLOAD, streams::create)
             .summary("Schedule one")

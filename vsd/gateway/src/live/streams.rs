@@ -10,11 +10,12 @@ use vsd_base::{
     call::Call,
     http::{
         problem::Reply,
-        request::{InPath, JsonBody},
+        request::{InPath, JsonBody, Params},
         response::json,
     },
     system::wall_ms,
 };
+use vsd_core_state::meta::table::streams::StreamState;
 
 use crate::{
     caching::NOT_STORED,
@@ -55,6 +56,21 @@ pub(super) struct NewBreak {
     /// Viewers see a countdown if it is given.
     #[serde(default)]
     length_ms: u64,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(super) struct StreamFilter {
+    state: Option<WantedState>,
+    /// The name of an account.
+    owner: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum WantedState {
+    Scheduled,
+    Live,
+    Ended,
 }
 
 impl Gateway {
@@ -107,8 +123,17 @@ fn request_for(video: String, action: StreamAction) -> v1::ControlStreamRequest 
     v1::ControlStreamRequest { video, action: action.into(), ..Default::default() }
 }
 
-pub(super) async fn list(State(gateway): Shared, call: Call) -> Reply {
-    let streams = gateway.node.live.list(&call).await?;
+pub(super) async fn list(
+    State(gateway): Shared,
+    call: Call,
+    Params(filter): Params<StreamFilter>,
+) -> Reply {
+    let state = filter.state.map(|wanted| match wanted {
+        WantedState::Scheduled => StreamState::Scheduled,
+        WantedState::Live => StreamState::Live,
+        WantedState::Ended => StreamState::Ended,
+    });
+    let streams = gateway.node.live.list_matching(&call, state, filter.owner.as_deref()).await?;
     Ok(json(&Page::new(streams.iter().map(StreamRow::new), "")))
 }
 

@@ -161,7 +161,9 @@ impl About<'_> {
                     a.button href=(urls::play(call, id, ClipList { all: true, ..*list })) { "Play all" }
                 }
             }
-            @if call.caller.viewer().is_some() { (keep_buttons(call, self.video, self.detail, &urls::watch_page_in(call, id, *list))) }
+            @if call.caller.viewer().is_some() {
+                (keep_buttons(call, self.video, self.detail, &urls::watch_page_in(call, id, *list)))
+            }
             @if self.may_change {
                 @if self.video.stream().is_open() {
                     a.button href={ "/live/" (id) } { "Send or end" }
