@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn an_impossible_date_is_refused() {
-        for text in ["", "87", "1987-13", "2023-02-29", "1066-10-14T09:00", "undated", "13.8.1966"]
+        for text in ["", "87", "1987-13", "2023-02-29", "1066-10-14T09:00", "undated", "31.2.1966"]
         {
             assert!(parse_date(text).is_err(), "{text}");
         }

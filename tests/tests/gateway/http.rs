@@ -84,6 +84,12 @@ pub(super) fn assert_conforms(api: &Value, schema: &Value, value: &Value, place:
     let name = schema["$ref"].as_str().unwrap_or_default();
     let schema = name.strip_prefix('#').and_then(|name| api.pointer(name)).unwrap_or(schema);
 
+    // An enum that is flattened into an object adds the keys of one of its variants.
+    let variants = || schema["anyOf"].as_array().into_iter().flatten().chain([schema]);
+    let schema_of = |key: &str| {
+        variants().find_map(|variant| variant["properties"].get(key)).unwrap_or(&Value::Null)
+    };
+
     let kind = match value {
         Value::Null => "null",
         Value::Bool(_) => "boolean",
@@ -105,12 +111,7 @@ pub(super) fn assert_conforms(api: &Value, schema: &Value, value: &Value, place:
         let missing: Vec<_> = required.filter(|key| value.get(string(key)).is_none()).collect();
         assert!(missing.is_empty(), "{place} has no {missing:?}");
         for key in keys(value) {
-            assert_conforms(
-                api,
-                &schema["properties"][key],
-                &value[key],
-                &format!("{place}.{key}"),
-            );
+            assert_conforms(api, schema_of(key), &value[key], &format!("{place}.{key}"));
         }
     }
 }

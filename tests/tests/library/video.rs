@@ -32,6 +32,7 @@ const UPLOAD_KEYS: &[&str] = &[
     "sidecars",
     "warnings",
     "notices",
+    "trashed",
 ];
 const LS_KEYS: &[&str] = &[
     "id",

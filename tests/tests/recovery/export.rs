@@ -41,7 +41,7 @@ const CHANGES: [&str; 16] = [
 ];
 
 /// The keys of a video that differ from library to library.
-const STORAGE_KEYS: [&str; 3] = ["revision", "asset_id", "redundancy"];
+const STORAGE_KEYS: [&str; 3] = ["revision", "asset", "redundancy"];
 
 fn library_with_accounts() -> Library {
     let library = Library::start(&[]);
@@ -107,8 +107,8 @@ fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
     let old = library_with_accounts();
     let admin = old.admin();
     fill(admin, &mut Rng::new());
-    let link = Issued::by(admin, &["share", "Twice"]);
     let expected = contents(admin);
+    let link = Issued::by(admin, &["share", "Twice"]);
 
     must(admin, "export direct");
     vsctl(admin, "export direct").ok().says(&["5 present"]);
@@ -144,9 +144,12 @@ fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
     must(admin, "video viewers diary ben");
     must(admin, "export out");
     let folder = admin.home().join("out");
-    let read_back = format!("upload -r {}", folder.display());
+    let read_back = format!("upload --continue-on-error -r {}", folder.display());
 
     let without_accounts = Node::start(&[]);
+    vsctl(without_accounts.tools(), &format!("export {}", folder.display()))
+        .exits(6)
+        .says(&["another library"]);
     vsctl(without_accounts.tools(), &read_back).exits(9).says(&["has no accounts"]);
     assert_eq!(titles(without_accounts.tools(), &[]), ["talk"]);
 

@@ -11,7 +11,7 @@ use vs_tests::repo;
 /// Each crate's top-level modules, the highest first: a module uses those below it.
 /// The crate's README says what each is for.
 const LAYERS: &[(&str, &[&str])] = &[
-    ("vsd/core/engine/src", &["testing", "film_ages", "copies", "maintenance", "storage", "rate"]),
+    ("vsd/core/engine/src", &["testing", "copies", "maintenance", "storage", "rate"]),
     (
         "vsd/core/state/src",
         &["testing", "access", "recorded", "raft", "meta", "stream_format", "timing"],
@@ -57,6 +57,8 @@ const LAYERS: &[(&str, &[&str])] = &[
             "videos",
             "upload",
             "saved_facts",
+            "seen_by",
+            "film_ages",
             "copies",
             "ffmpeg",
         ],

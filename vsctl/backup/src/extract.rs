@@ -21,6 +21,7 @@ use crate::{
     export::{
         describe::WrittenVideo,
         folder::{ExportFolder, LibraryTables},
+        index::ExportOrigin,
     },
     format::contents::{Backup, Record, SalvagedTrack, TrackFile},
     joined::join_tracks_of,
@@ -59,7 +60,8 @@ pub async fn run(
 ) -> Result<Option<Failure>, Failure> {
     let selected = selection.of(backup)?;
 
-    let export = as_export.then(|| ExportFolder::open(to, context)).transpose()?;
+    let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
+    let export = as_export.then(|| ExportFolder::open(to, origin, context)).transpose()?;
     let mut extractor =
         Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };
     for record in selected.records(context)? {

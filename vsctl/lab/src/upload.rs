@@ -10,8 +10,9 @@ use vsctl_transfer::{
     scan::files::Input,
     upload::{
         limits::RateLimiter,
-        one_file::{TransferOptions, UploadOutcome, upload_file},
+        one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        transfer::{TransferOptions, UploadOutcome},
         turn::Turn,
     },
 };

@@ -23,9 +23,10 @@ use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
         limits::RateLimiter,
-        one_file::{TransferOptions, upload_file},
+        one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         source::FileSource,
+        transfer::TransferOptions,
         turn::Turn,
     },
 };

@@ -69,10 +69,8 @@ mod tests {
     use vs_wire::v1;
 
     use vs_client::cli::OutputFormat;
-    use vs_wire::scheme_to_wire;
-
     use vs_core::layout::Scheme;
-
+    use vs_wire::scheme_to_wire;
     use vsctl_terminal::testing::{assert_keys, rendered, test_style};
 
     use super::*;

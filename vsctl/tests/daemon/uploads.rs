@@ -44,7 +44,7 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     assert_eq!(
         keys.join(" "),
         "path status video_id bytes sha256 deduplicated code error title restored missing_ms \
-         sidecars warnings notices"
+         sidecars warnings notices trashed"
     );
     assert_eq!(object["sha256"], Hash::of(&bytes).to_string());
     assert_eq!((&object["status"], &object["path"]), (&"ready".into(), &path.into()));

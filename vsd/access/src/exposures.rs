@@ -21,7 +21,10 @@ use vsd_core_state::{
         table::{Directory, Grant, Placed, Principals, TokenRecord, VideoRecord},
     },
 };
-use vsd_library::videos::{audience::seen_by, find::find_own_video, related::path_of};
+use vsd_library::{
+    seen_by::seen_by,
+    videos::{find::find_own_video, related::path_of},
+};
 
 use crate::{
     service::AccessService,

@@ -8,6 +8,7 @@ pub mod film_ages;
 pub mod grpc;
 pub mod inbox;
 mod saved_facts;
+pub mod seen_by;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod thumbnails;

@@ -7,7 +7,6 @@ use vs_wire::v1::{self, change_playlist_request, create_token_request::Grant};
 
 use super::{
     playlists::{self, Membership},
-    related::related_to,
     row_text::name_of,
     undo::{Detail, DetailChange, Undo},
 };
@@ -229,4 +228,18 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
 fn deletion_of(playlist: &str) -> Undo {
     let deletion = change_playlist_request::Change::Delete(v1::DeletePlaylist {});
     Undo::Playlist(v1::ChangePlaylistRequest::of(playlist, deletion))
+}
+
+/// Lists the related videos. A node of an earlier release knows none.
+pub(super) async fn related_to(
+    videos: &[String],
+    library: &Library,
+) -> Result<Vec<v1::RelatedVideo>, Failure> {
+    let request = v1::ListRelatedRequest { videos: videos.to_vec() };
+    match library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.list_related)).await {
+        Ok(related) => Ok(related.value.items),
+        Err(failure) if failure.code.is_retryable() => Err(failure),
+        // The change itself tells what is wrong with a video.
+        Err(_) => Ok(Vec::new()),
+    }
 }

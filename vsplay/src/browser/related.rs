@@ -1,11 +1,10 @@
 //! Asks whether a change is also meant for the copies, parts and extras of a film.
 
-use vs_client::rpc;
 use vs_core::error::Failure;
 use vs_wire::v1::{self, create_token_request::Grant};
 
-use super::change::{Change, Edit};
-use crate::playback::open::{ANSWER_TIMEOUT, Library};
+use super::change::{Change, Edit, related_to};
+use crate::playback::open::Library;
 
 /// A change that waits for that answer.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,20 +52,6 @@ impl RelatedChoice {
             _ => return Ok(None),
         };
         Ok((!related.is_empty()).then(|| Self { what, related, all, chosen_only: change.clone() }))
-    }
-}
-
-/// Lists the related videos. A node of an earlier release knows none.
-pub(super) async fn related_to(
-    videos: &[String],
-    library: &Library,
-) -> Result<Vec<v1::RelatedVideo>, Failure> {
-    let request = v1::ListRelatedRequest { videos: videos.to_vec() };
-    match library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.list_related)).await {
-        Ok(related) => Ok(related.value.items),
-        Err(failure) if failure.code.is_retryable() => Err(failure),
-        // The change itself tells what is wrong with a video.
-        Err(_) => Ok(Vec::new()),
     }
 }
 

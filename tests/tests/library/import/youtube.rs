@@ -143,14 +143,14 @@ fn a_video_whose_subtitles_fail_is_stored_and_completed_later() {
     site["videos"][0]["subtitles_429"] = json!(["en"]);
     let youtube = YouTube::start(&site);
     youtube.import(&[CHANNEL], &[]).ok().says(&["1 imported", "`--refresh` tries again"]);
-    assert_eq!(youtube.subtitle_languages("Talk 0"), ["de"]);
+    assert_eq!(youtube.subtitle_languages("Talk 0"), ["deu"]);
 
     site["videos"][0]["subtitles_429"] = json!([]);
     site["videos"][0]["license"] = json!("Creative Commons");
     youtube.set(&site);
     for _ in 0..2 {
         youtube.import(&[CHANNEL, "--refresh"], &[]).ok();
-        assert_eq!(youtube.subtitle_languages("Talk 0"), ["de", "en"]);
+        assert_eq!(youtube.subtitle_languages("Talk 0"), ["deu", "eng"]);
     }
     assert_eq!(youtube.tools().show("Talk 0")["tags"]["license"], "Creative Commons");
     assert_eq!(youtube.requests("media"), [""; 0]);
@@ -171,7 +171,7 @@ fn a_video_keeps_its_title_and_tags_and_gets_captions_or_the_named_languages() {
     let essay = youtube.tools().show(title);
     assert_eq!(essay["kind"], "clip");
     assert!(essay["tags"].to_string().contains("essay"), "{essay}");
-    assert_eq!([title, "Heat"].map(|title| youtube.subtitle_languages(title)), [["fr"], ["en"]]);
+    assert_eq!([title, "Heat"].map(|title| youtube.subtitle_languages(title)), [["fra"], ["eng"]]);
     assert_eq!(youtube.requests("subtitles").len(), 2);
 }
 

@@ -28,7 +28,7 @@ use vsctl_transfer::{
 
 use super::{
     describe::{WrittenVideo, detail_for_nfo, exported_video, file_date_ms},
-    index::{self, Index, ListedVideo},
+    index::{self, ExportOrigin, Index, ListedVideo},
 };
 use crate::{
     format::contents::{Record, lower_case},
@@ -67,7 +67,11 @@ pub(crate) struct ExportFolder<'a> {
 
 impl<'a> ExportFolder<'a> {
     /// Takes a folder that is new, empty, or an earlier export.
-    pub(crate) fn open(root: &'a Path, context: &'a Context) -> Result<Self, Failure> {
+    pub(crate) fn open(
+        root: &'a Path,
+        origin: ExportOrigin,
+        context: &'a Context,
+    ) -> Result<Self, Failure> {
         let earlier = Index::read(root)?;
         if earlier.is_none() && fs::read_dir(root).is_ok_and(|mut files| files.next().is_some()) {
             return Err(Failure::new(
@@ -77,8 +81,17 @@ impl<'a> ExportFolder<'a> {
             .hint("name a new folder, which may be inside that one"));
         }
 
-        let earlier =
-            Index { format: EXPORT_FORMAT, is_complete: false, ..earlier.unwrap_or_default() };
+        if earlier.as_ref().is_some_and(|earlier| earlier.origin != origin) {
+            let what = format!("{} is the export of another library or account", root.display());
+            return Err(Failure::new(ErrorCode::Conflict, what).hint("name a new folder"));
+        }
+
+        let earlier = Index {
+            format: EXPORT_FORMAT,
+            origin,
+            is_complete: false,
+            ..earlier.unwrap_or_default()
+        };
         let marker = to_json(&earlier)?;
         let mut folder = Self {
             root,
@@ -166,6 +179,7 @@ impl<'a> ExportFolder<'a> {
         }
         let index = Index {
             format: EXPORT_FORMAT,
+            origin: self.earlier.origin.clone(),
             is_complete: !report.has_failures(),
             videos: std::mem::take(&mut self.videos),
             outdated,

@@ -33,6 +33,7 @@ use vsctl_transfer::download::{
 use super::{
     describe::WrittenVideo,
     folder::{ExportFolder, LibraryTables},
+    index::ExportOrigin,
 };
 use crate::{
     added_tracks::AddedTracks,
@@ -71,8 +72,13 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         )));
     }
 
-    // The oldest come first, so that a later run gives files the same numbers.
-    let folder = ExportFolder::open(root, context)?;
+    let account = if is_admin(context).await? {
+        None
+    } else {
+        identity(context).await?.token.map(|token| token.account)
+    };
+    let origin = ExportOrigin { cluster: context.stale_status().await?.cluster_id, account };
+    let folder = ExportFolder::open(root, origin, context).map_err(with_hint_for_full_disk)?;
     let mut exporter = Exporter {
         root,
         context,
@@ -81,6 +87,8 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         position: String::new(),
         written_bytes: 0,
     };
+
+    // The oldest come first, so that a later run gives files the same numbers.
     for (number, video) in (1..).zip(videos.iter().rev()) {
         let id = video
             .id
@@ -89,7 +97,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         exporter.position = format!("{number}/{}", videos.len());
         match Box::pin(exporter.export(&video.id)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
-                return Err(failure.hint("free some space, then run the same command"));
+                return Err(with_hint_for_full_disk(failure));
             }
             Err(failure)
                 if failure.code.is_retryable() && context.stale_status().await.is_err() =>
@@ -99,7 +107,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
             outcome => report.add(id, &video.title, outcome),
         }
     }
-    exporter.folder.finish(tables, report)
+    exporter.folder.finish(tables, report).map_err(with_hint_for_full_disk)
 }
 
 impl Exporter<'_> {
@@ -217,9 +225,9 @@ impl Exporter<'_> {
             files.push(LocalTrack { path, language: track.language.clone() });
         }
         let joined = scratch.path().join(&as_mp4.file_name);
-        join_tracks(&files, &joined)
-            .await
-            .map_err(|failure| failure.hint("a video without an original needs ffmpeg"))?;
+        join_tracks(&files, &joined).await.map_err(|failure| {
+            failure.hint("a video without an original needs ffmpeg, and room for twice its size")
+        })?;
 
         let content = content_of(&joined)?;
         let path = match self.taken.take(paths, content).await {
@@ -259,6 +267,14 @@ impl Exporter<'_> {
 fn create_parent(path: &Path) -> Result<(), Failure> {
     fs::create_dir_all(path.parent().unwrap_or(path))
         .map_err(|error| file_error(path, "write", &error))
+}
+
+fn with_hint_for_full_disk(failure: Failure) -> Failure {
+    if failure.code == ErrorCode::NoSpace {
+        failure.hint("free some space, then run the same command")
+    } else {
+        failure
+    }
 }
 
 /// Stands in for the stored facts, which only those get who may change the video.

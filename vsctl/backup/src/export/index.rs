@@ -22,6 +22,7 @@ const FILE_BYTES_MAX: u64 = 256 << 20;
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Index {
     pub(super) format: u32,
+    pub(super) origin: ExportOrigin,
     /// Whether the last run has ended, and has written every video.
     pub(super) is_complete: bool,
     /// Oldest first.
@@ -32,6 +33,14 @@ pub(super) struct Index {
     pub(super) playlists: Vec<SavedPlaylist>,
     /// The downloads that were trashed or purged, and that an import is not to fetch again.
     pub(super) removed_sources: Vec<RemovedSource>,
+}
+
+/// Whose videos an export has.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ExportOrigin {
+    pub(crate) cluster: String,
+    /// `None` if it has all videos, as that of an admin or of a backup does.
+    pub(crate) account: Option<String>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -7,5 +7,5 @@
 pub(crate) mod describe;
 pub(crate) mod folder;
 pub mod from_library;
-mod index;
+pub(crate) mod index;
 pub mod read_back;

@@ -11,8 +11,9 @@ use vsctl_transfer::{
     scan::files::Input,
     upload::{
         limits::RateLimiter,
-        one_file::{TransferOptions, upload_file},
+        one_file::upload_file,
         options::{OnDuplicate, Redundancy, RestoredVideo, VideoOptions, WaitUntil},
+        transfer::TransferOptions,
         turn::Turn,
     },
 };

@@ -11,10 +11,11 @@ use vsctl_transfer::{
     scan::{files::Input, sidecars::find::SidecarFinder},
     upload::{
         limits::RateLimiter,
-        one_file::{TransferOptions, UploadOutcome, upload_file},
+        one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
         resume::delete_finished,
         spelling::existing_spelling,
+        transfer::{TransferOptions, UploadOutcome},
         turn::Turn,
     },
 };
@@ -22,9 +23,9 @@ use vsctl_transfer::{
 use super::{
     captions,
     entry::{Entry, Source},
-    importer::Importer,
+    fate::Fate,
     lists::Subscription,
-    tally::Fate,
+    state::Importer,
     work_dir::Pending,
     yt_dlp::{Message, Parts, RunOutcome},
 };

@@ -6,45 +6,24 @@ use vs_core::{
     error::Failure,
     text::{counted, sanitize},
 };
-use vsctl_base::ui::ProgressReporter;
-use vsctl_terminal::app::App;
 use vsctl_transfer::scan::sidecars::info_json::is_plain_site;
 
 use super::{
     availability::Unavailable,
     download::{ending_without_space, tags_of, video_options},
     entry::{Entry, WebPlaylist},
+    fate::Fate,
     ids,
-    known::ImportIndex,
     lists::Subscription,
-    playlist,
-    refresh::{self, Census},
-    report::Report,
+    playlist, refresh,
     setup::INSTALL,
-    tally::{self, Fate},
-    work_dir::WorkDir,
-    yt_dlp::{Address, Message, Parts, RunOutcome, YtDlp},
+    state::Importer,
+    tally,
+    yt_dlp::{Message, Parts, RunOutcome},
 };
 
 /// How far lists are followed that have lists: from a channel to its tabs, and from there to its playlists.
 const NESTING_MAX: usize = 3;
-
-/// One run of `vsctl import`. What fails for one video or address goes into `report`, and an error ends the run.
-pub(super) struct Importer<'a> {
-    pub(super) app: &'a App,
-    pub(super) yt_dlp: YtDlp,
-    pub(super) work_dir: WorkDir,
-    pub(super) known: ImportIndex,
-    pub(super) report: Report<'a>,
-    pub(super) progress: ProgressReporter,
-    pub(super) cluster: String,
-    pub(super) is_private: bool,
-    /// Present with `--refresh`.
-    pub(super) census: Option<Census>,
-    /// The hosts that have asked for fewer requests, and get no more in this run.
-    pub(super) throttled_hosts: HashSet<String>,
-    pub(super) has_untried_address: bool,
-}
 
 impl Importer<'_> {
     pub(super) async fn import_all(
@@ -310,13 +289,6 @@ impl Importer<'_> {
         let mut outcome = run.end().await?;
         outcome.errors.retain(|error| Unavailable::of_error(error).is_none());
         self.add_outcome(subscription, outcome)
-    }
-
-    pub(super) fn address_of<'a>(&mut self, subscription: &'a Subscription) -> Address<'a> {
-        let url = &subscription.url;
-        let mut kept_parameters = self.known.notes.of_list(url).kept_parameters.clone();
-        kept_parameters.extend(ids::parameters_of_named_file(url));
-        Address { url, kept_parameters }
     }
 
     /// Lists an address, and once more if its videos need more of their queries to be told apart.

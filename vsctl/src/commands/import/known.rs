@@ -9,8 +9,8 @@ use vsctl_terminal::app::App;
 
 use super::{
     entry::{Entry, Source, is_unique},
+    fate::Fate,
     notes::Notes,
-    tally::Fate,
 };
 
 #[derive(Debug, Default)]

@@ -59,12 +59,9 @@ pub(super) fn read_subscriptions(
         })
     };
 
-    // The head of YouTube's table is in the language of its user.
-    let has_head = filled_lines(&text).nth(1).is_some_and(|(_, line)| url_in_csv(line).is_some());
-    filled_lines(&text)
-        .skip_while(|(_, line)| has_head && !line.contains("://"))
-        .map(parse)
-        .collect()
+    // YouTube's table has a head in the language of its user, and a spreadsheet may add rows without an address.
+    let is_table = filled_lines(&text).any(|(_, line)| url_in_csv(line).is_some());
+    filled_lines(&text).filter(|(_, line)| !is_table || line.contains("://")).map(parse).collect()
 }
 
 /// `URL`, or `URL FOLDER`. A comment may follow. It may also be a row of YouTube's `subscriptions.csv`.

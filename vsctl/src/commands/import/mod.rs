@@ -12,6 +12,7 @@ mod availability;
 mod captions;
 mod download;
 mod entry;
+mod fate;
 mod ids;
 mod importer;
 mod known;
@@ -21,6 +22,7 @@ mod playlist;
 mod refresh;
 mod report;
 mod setup;
+mod state;
 mod tally;
 mod work_dir;
 mod yt_dlp;
@@ -34,11 +36,11 @@ use vs_library::folder::FolderPath;
 use vsctl_base::calls::find_cluster;
 use vsctl_terminal::app::App;
 
-use importer::Importer;
 use known::ImportIndex;
 use lists::{Subscription, read_archive, read_subscriptions};
 use refresh::Census;
 use report::Report;
+use state::Importer;
 use work_dir::WorkDir;
 use yt_dlp::YtDlp;
 
@@ -91,7 +93,7 @@ pub(crate) struct ImportArgs {
 /// Runs `vsctl import`.
 pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
     let report = Report::new(app)?;
-    let yt_dlp = YtDlp::new(args.options, args.pause).await?;
+    let mut yt_dlp = YtDlp::new(args.options, args.pause)?;
     let archived = args.archive.as_deref().map(read_archive).transpose()?.unwrap_or_default();
 
     let mut subscriptions: Vec<_> = args
@@ -103,6 +105,9 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
         subscriptions.extend(read_subscriptions(path, args.folder.as_ref())?);
     }
 
+    if !subscriptions.is_empty() {
+        yt_dlp.read_setup().await?;
+    }
     app.require(Feature::Playlists, "imports").await?;
     let cluster = find_cluster(app).await?;
     // What the library has is asked only now, since the import that was waited for has added to it.

@@ -15,12 +15,12 @@ use vsctl_terminal::{
         schema::{Column, Schema, keys},
     },
 };
-use vsctl_transfer::upload::one_file::UploadOutcome;
+use vsctl_transfer::upload::transfer::UploadOutcome;
 
 use super::{
     entry::{Entry, Source},
+    fate::Fate,
     refresh::Completion,
-    tally::Fate,
     work_dir::Pending,
     yt_dlp::RunOutcome,
 };

@@ -169,10 +169,7 @@ pub(super) enum Parts {
 }
 
 impl YtDlp {
-    pub(super) async fn new(
-        options: Vec<OsString>,
-        pause: Option<Duration>,
-    ) -> Result<Self, Failure> {
+    pub(super) fn new(options: Vec<OsString>, pause: Option<Duration>) -> Result<Self, Failure> {
         for option in options.iter().filter_map(|option| option.to_str()?.split('=').next()) {
             if let Some((_, hint)) = REFUSED.iter().find(|(names, _)| names.contains(&option)) {
                 return Err(Failure::new(
@@ -183,15 +180,21 @@ impl YtDlp {
             }
         }
 
+        Ok(Self { options, pause, setup: Setup(String::new()) })
+    }
+
+    /// Asks the program for its helpers and its configuration.
+    pub(super) async fn read_setup(&mut self) -> Result<(), Failure> {
         // Without an address it ends with an error, after it has described itself.
         let mut probe = Command::new(PROGRAM);
         probe
-            .args(&options)
+            .args(&self.options)
             .args(["--verbose", "--simulate", "--flat-playlist"])
             .stdin(Stdio::null())
             .kill_on_drop(true);
         let described = probe.output().await.map_err(cannot_start)?.stderr;
-        Ok(Self { options, pause, setup: Setup(String::from_utf8_lossy(&described).into_owned()) })
+        self.setup = Setup(String::from_utf8_lossy(&described).into_owned());
+        Ok(())
     }
 
     /// Lists the videos of an address, mostly without opening their pages.

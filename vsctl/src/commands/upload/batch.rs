@@ -34,10 +34,11 @@ use vsctl_transfer::{
     },
     upload::{
         albums::UploadedFolders,
-        one_file::{DUPLICATE, TransferOptions, UploadOutcome, upload_file},
+        one_file::upload_file,
         options::{Redundancy, VideoOptions},
         resume::{delete_finished, records_of_other_clusters},
         source::FileSource,
+        transfer::{DUPLICATE, TransferOptions, UploadOutcome},
         turn::Turn,
     },
 };

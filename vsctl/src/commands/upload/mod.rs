@@ -30,9 +30,9 @@ use vsctl_transfer::{
     upload::{
         beside,
         limits::RateLimiter,
-        one_file::TransferOptions,
         options::{OnDuplicate, Redundancy, VideoOptions},
         spelling::existing_spelling,
+        transfer::TransferOptions,
     },
 };
 

@@ -7,7 +7,7 @@ use vsctl_terminal::output::{
     schema::{Column, Schema, keys, row},
     style::Style,
 };
-use vsctl_transfer::upload::one_file::UploadOutcome;
+use vsctl_transfer::upload::transfer::UploadOutcome;
 
 /// The message for a successful upload.
 pub(crate) fn summary(outcome: &UploadOutcome, style: &Style) -> String {
@@ -121,7 +121,7 @@ mod tests {
     fn an_object_a_file() {
         let row = |state| UploadOutcomeRow::new(&outcome(state));
         let keys = "path status video_id bytes sha256 deduplicated code error title restored \
-                    missing_ms sidecars warnings notices";
+                    missing_ms sidecars warnings notices trashed";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [
             (SessionState::Ready, Some("ready"), None),

@@ -21,8 +21,8 @@ use vsctl_transfer::{
     scan::files::{FolderOptions, collect_inputs},
     upload::{
         limits::RateLimiter,
-        one_file::TransferOptions,
         options::{OnDuplicate, Redundancy, VideoOptions},
+        transfer::TransferOptions,
     },
 };
 

@@ -8,7 +8,7 @@ use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsctl_base::context::Context;
 
-use super::one_file::UploadOutcome;
+use super::transfer::UploadOutcome;
 
 #[derive(Debug, Default)]
 pub struct UploadedFolders(BTreeMap<FolderPath, BTreeSet<String>>);

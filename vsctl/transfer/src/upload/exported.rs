@@ -20,8 +20,8 @@ use vsctl_base::{calls::identity, context::Context};
 
 use super::{
     fill_in::mark_as_watched,
-    one_file::{TransferOptions, UploadOutcome},
     options::{OnDuplicate, RestoredVideo, VideoOptions},
+    transfer::{TransferOptions, UploadOutcome},
 };
 use crate::scan::sidecars::exported::ExportedVideo;
 
@@ -58,7 +58,7 @@ impl ExportedUpload {
                 ErrorCode::Conflict,
                 "this video is private, and the library has no accounts",
             )
-            .hint("run `vsctl cluster secure` first"));
+            .hint("run `vsctl cluster secure` first; `--continue-on-error` uploads only the other videos"));
         }
         let is_operator = token.as_ref().is_none_or(|token| {
             token.scopes.iter().any(|scope| matches!(scope.as_str(), "operate" | "admin"))
@@ -69,9 +69,9 @@ impl ExportedUpload {
         }) {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                "the library has this video already, with another file",
+                "the library has this video already, with another file or without an original",
             )
-            .hint("to add this file too, move its JSON file away and upload it with `--private`"));
+            .hint("`--continue-on-error` uploads the other videos"));
         }
 
         let keeps_id = is_operator && present.is_none();
@@ -89,7 +89,7 @@ impl ExportedUpload {
 
     /// Adds what the upload itself has not carried.
     pub(super) async fn finish(
-        self,
+        mut self,
         outcome: &mut UploadOutcome,
         context: &Context,
     ) -> Result<(), Failure> {
@@ -105,6 +105,15 @@ impl ExportedUpload {
         let Some(stored) = find_video(&id, context).await?.and_then(|detail| detail.video) else {
             return Ok(());
         };
+
+        // An interrupted run has left out the viewers that the library did not have. Finishing it adds none.
+        if !is_new
+            && stored.private
+            && self.video.viewers.as_ref().is_some_and(|all| *all != stored.viewers)
+        {
+            self.video.viewers = Some(stored.viewers.clone());
+            self.video.own_viewers = Some(stored.viewers.clone());
+        }
         if !self.is_unfinished(&stored, is_new) {
             if self.video.is_duplicate && !self.is_operator && !is_new {
                 outcome.warnings.push(

@@ -20,4 +20,5 @@ pub mod resume;
 pub mod send;
 pub mod source;
 pub mod spelling;
+pub mod transfer;
 pub mod turn;

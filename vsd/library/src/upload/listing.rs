@@ -19,7 +19,7 @@ use vsd_core_state::{
 };
 use vsd_meta::Meta;
 
-use crate::{copies::may_have_copies, videos::audience::seen_by};
+use crate::{copies::may_have_copies, seen_by::seen_by};
 
 /// Returns the rules of a new upload, without a confinement.
 pub(super) fn rules_for(

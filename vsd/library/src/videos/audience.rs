@@ -10,22 +10,16 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{AccountId, VideoId},
     limit::PAGE_ITEMS_MAX,
-    text::counted,
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{boxed, rpc::find_account, system::wall_ms};
 use vsd_core_state::{
-    access::{
-        audience::{Audience, Audiences},
-        caller::Caller,
-        routes::Need,
-        visibility::Visibility,
-    },
+    access::{audience::Audiences, caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         View,
         table::{
-            AccountRecord, Placed, Principals, Scope, VideoAccess, VideoRecord,
+            AccountRecord, Placed, Principals, Scope, VideoAccess,
             age_rating::AgeRating,
             verdict::{Admission, DenialReason, Verdict},
         },
@@ -33,9 +27,8 @@ use vsd_core_state::{
 };
 
 use super::{find::find_video, service::Library};
+use crate::seen_by::{summary, with_links};
 
-/// The most accounts that one sentence names.
-const NAMES_MAX: usize = 10;
 const PLACEMENTS_MAX: usize = 100;
 
 impl Library {
@@ -198,45 +191,6 @@ impl<'a> Tally<'a> {
             accounts: self.accounts.into_iter().map(str::to_owned).collect(),
             has_links: self.has_links,
         }
-    }
-}
-
-/// `every account`, `every account but tom`, or `admin, ana and ben`.
-fn summary(audience: &Audience<'_>) -> String {
-    match audience.kept_out().count() {
-        0 if audience.is_open => "every account".to_owned(),
-        1..=NAMES_MAX if audience.is_open => {
-            format!("every account but {}", names_of(audience.kept_out()))
-        }
-        _ => names_of(audience.admitted()),
-    }
-}
-
-/// Says who sees a video, as in `admin and ana, and whoever has a link`.
-#[must_use]
-pub fn seen_by(audiences: &Audiences, video: &VideoRecord) -> String {
-    let folder = video.folder();
-    let placed = Placed::new(video, &folder);
-    with_links(&summary(&audiences.of(placed)), audiences.links_to(placed) > 0)
-}
-
-fn with_links(accounts: &str, has_links: bool) -> String {
-    if has_links { format!("{accounts}, and whoever has a link") } else { accounts.to_owned() }
-}
-
-/// `ana, ben and cem`. It gives the names of the accounts, since display names need not be unique.
-pub fn names_of<'a>(accounts: impl IntoIterator<Item = &'a AccountRecord>) -> String {
-    let mut names: Vec<_> = accounts.into_iter().map(|account| account.name.clone()).collect();
-    names.sort();
-    if names.len() > NAMES_MAX {
-        let others = names.split_off(NAMES_MAX);
-        names.push(counted(others.len(), "other account"));
-    }
-
-    match names.split_last() {
-        Some((last, [])) => last.clone(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-        None => "no account".to_owned(),
     }
 }
 

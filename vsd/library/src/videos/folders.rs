@@ -21,7 +21,8 @@ use vsd_core_state::{
     },
 };
 
-use super::{audience::names_of, browse::no_folder, find::find_own_video, service::Library};
+use super::{browse::no_folder, find::find_own_video, service::Library};
+use crate::seen_by::names_of;
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;

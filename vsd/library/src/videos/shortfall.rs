@@ -16,9 +16,10 @@ use vsd_core_state::{
 };
 
 use super::{
-    audience::{NO_VIDEO, denial_text, names_of},
+    audience::{NO_VIDEO, denial_text},
     describe::viewer_names,
 };
+use crate::seen_by::names_of;
 
 /// An account that is meant to see a video, and what keeps it out.
 type Blocked<'a> = (&'a AccountRecord, DenialReason<'a>);

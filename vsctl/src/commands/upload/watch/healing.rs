@@ -12,8 +12,9 @@ use vsctl_transfer::{
     scan::files::Input,
     upload::{
         healable::fetch_healable,
-        one_file::{TransferOptions, upload_file},
+        one_file::upload_file,
         options::{OnDuplicate, Redundancy},
+        transfer::TransferOptions,
         turn::Turn,
     },
 };

@@ -15,7 +15,7 @@ use vs_library::{
 use vs_wire::v1;
 use vsctl_base::text::short_id;
 use vsctl_terminal::app::App;
-use vsctl_transfer::upload::one_file::TransferOptions;
+use vsctl_transfer::upload::transfer::TransferOptions;
 
 /// Changes the video whose file was at `from`, and is now at `to`.
 pub(super) async fn follow(

@@ -7,8 +7,7 @@ use vs_library::folder::FolderPath;
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
-    NewAgeLimit,
-    command::access::{AccountChanges, ExternalProfile, NewLimit},
+    command::access::{AccountChanges, ExternalProfile, NewAgeLimit, NewLimit},
     table::{
         accounts::{
             ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, EXTERNAL_ID_CHARS_MAX, ExternalId,

@@ -11,8 +11,10 @@ use vs_core::{
 use vs_library::naming::VideoFacts;
 
 use super::{
-    AccountRole, Principals, VideoRecord, accounts::VideoAccess, clock::ClusterTime,
-    rejection::Reason, videos::FIRST_REVISION,
+    accounts::{AccountRole, Principals, VideoAccess},
+    clock::ClusterTime,
+    rejection::Reason,
+    videos::{FIRST_REVISION, VideoRecord},
 };
 use crate::meta::{
     table_def::{TableDef, load},

@@ -1,0 +1,49 @@
+//! Says in words who sees a video.
+
+use vs_core::text::counted;
+use vsd_core_state::{
+    access::audience::{Audience, Audiences},
+    meta::table::{AccountRecord, Placed, VideoRecord},
+};
+
+/// The most accounts that one sentence names.
+pub(crate) const NAMES_MAX: usize = 10;
+
+/// Says who sees a video, as in `admin and ana, and whoever has a link`.
+#[must_use]
+pub fn seen_by(audiences: &Audiences, video: &VideoRecord) -> String {
+    let folder = video.folder();
+    let placed = Placed::new(video, &folder);
+    with_links(&summary(&audiences.of(placed)), audiences.links_to(placed) > 0)
+}
+
+pub(crate) fn with_links(accounts: &str, has_links: bool) -> String {
+    if has_links { format!("{accounts}, and whoever has a link") } else { accounts.to_owned() }
+}
+
+/// `every account`, `every account but tom`, or `admin, ana and ben`.
+pub(crate) fn summary(audience: &Audience<'_>) -> String {
+    match audience.kept_out().count() {
+        0 if audience.is_open => "every account".to_owned(),
+        1..=NAMES_MAX if audience.is_open => {
+            format!("every account but {}", names_of(audience.kept_out()))
+        }
+        _ => names_of(audience.admitted()),
+    }
+}
+
+/// `ana, ben and cem`. It gives the names of the accounts, since display names need not be unique.
+pub fn names_of<'a>(accounts: impl IntoIterator<Item = &'a AccountRecord>) -> String {
+    let mut names: Vec<_> = accounts.into_iter().map(|account| account.name.clone()).collect();
+    names.sort();
+    if names.len() > NAMES_MAX {
+        let others = names.split_off(NAMES_MAX);
+        names.push(counted(others.len(), "other account"));
+    }
+
+    match names.split_last() {
+        Some((last, [])) => last.clone(),
+        Some((last, others)) => format!("{} and {last}", others.join(", ")),
+        None => "no account".to_owned(),
+    }
+}
