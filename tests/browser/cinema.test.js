@@ -135,6 +135,7 @@ async function watchWithSubtitles(tv) {
   for (let step = 0; step < 6; step++) await tv.keyboard.press('ArrowRight');
   await Promise.all([tv.waitForResponse(/position$/), tv.keyboard.press('Enter')]);
   await pressCode(tv, 461);
+  await tv.waitForFunction(() => performance.getEntriesByType('navigation')[0]?.type === 'reload');
   await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
 
   // A browser applies `autofocus` when it first draws the page, which may be after that has loaded.

@@ -59,7 +59,7 @@ async function uploadKnownFilm(page) {
   };
 
   await press(page, 'Upload');
-  await upload('in the library already; in Films, seen by admin and ben');
+  await upload('in the library already, from somebody else; in Films, seen by admin and ben');
 
   await page.reload();
   await page.locator('form summary').tap();

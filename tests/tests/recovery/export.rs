@@ -13,6 +13,7 @@ use vs_tests::{
 
 use crate::browsing::household::{SUBTITLES, column, titles, upload, write};
 
+const SEED: u64 = 0x9e37_79b9_7f4a_7c15;
 const FILES: [&str; 4] = [
     "Films/Heat (1995).mp4",
     "Shows/Lost S01E02.mp4",
@@ -106,8 +107,8 @@ fn contents(admin: &Tools) -> Vec<Value> {
 fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
     let old = library_with_accounts();
     let admin = old.admin();
-    fill(admin, &mut Rng::new());
-    let expected = contents(admin);
+    fill(admin, &mut Rng::seeded(SEED));
+    let mut expected = contents(admin);
     let link = Issued::by(admin, &["share", "Twice"]);
 
     must(admin, "export direct");
@@ -120,6 +121,14 @@ fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
         assert_eq!(fs::metadata(&folder).expect("it exists").permissions().mode() & 0o777, 0o700);
         admin.shell(&format!("cd {name} && sha256sum --check --strict SHA256SUMS")).ok();
         admin.shell(&format!("grep -rF -e argon2 -e {} {name}", &link.path()[3..])).exits(1);
+
+        // A backup is read without an account, so it marks nothing as watched.
+        if name == "extracted" {
+            expected
+                .iter_mut()
+                .filter_map(|video| video.get_mut("watched"))
+                .for_each(|watched| *watched = json!(false));
+        }
 
         let new = library_with_accounts();
         for _ in 0..2 {
@@ -142,6 +151,7 @@ fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
     let admin = old.admin();
     upload(admin, &["diary.mp4", "talk.mp4"]);
     must(admin, "video viewers diary ben");
+    must(admin, "video owner diary ana");
     must(admin, "export out");
     let folder = admin.home().join("out");
     let read_back = format!("upload --continue-on-error -r {}", folder.display());
@@ -163,6 +173,7 @@ fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
     edit_json(&file, "viewers", Value::Null);
     edit_json(&file, "own_viewers", Value::Null);
     must(admin, &read_back);
+    assert_eq!(admin.ls(&[]).len(), 2);
     assert_eq!(admin.show("diary")["viewers"], json!(["ben"]));
 
     edit_json(

@@ -13,7 +13,7 @@ use std::{
 
 use tempfile::NamedTempFile;
 use vs_core::{error::Failure, hash::Hasher};
-use vsctl_transfer::download::{file::has_content, sink::file_error};
+use vsctl_transfer::{download::sink::file_error, scan::checksum::has_content};
 
 use crate::{format::contents::lower_case, medium::source::Content};
 

@@ -14,9 +14,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
 };
-use vsctl_transfer::download::{
-    file::{TrackSource, has_content},
-    sink::file_error,
+use vsctl_transfer::{
+    download::{file::TrackSource, sink::file_error},
+    scan::checksum::has_content,
 };
 
 use super::{

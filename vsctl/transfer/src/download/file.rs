@@ -6,8 +6,8 @@
 //! there each chunk is hashed before it is written.
 
 use std::{
-    fs::{self, File, OpenOptions, TryLockError},
-    io::{self, Read},
+    fs::{self, OpenOptions, TryLockError},
+    io,
     path::Path,
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
@@ -26,12 +26,13 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::{Hash, Hasher},
+    hash::Hash,
     manifest::{ChunkRef, Part, Track},
 };
 use vsctl_base::ui::ProgressTask;
 
 use super::sink::{PartFile, Sink, TrackHasher, file_error};
+use crate::scan::checksum::has_content;
 
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;
@@ -53,27 +54,6 @@ pub fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
 /// Whether DEST is a complete download of the track.
 pub async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
     has_content(dest, track.bytes, track.sha256).await
-}
-
-/// Whether DEST is a regular file of this size and hash. False if it cannot be read.
-pub async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
-    let dest = dest.to_owned();
-    let read = move || -> io::Result<bool> {
-        let mut file = File::open(dest)?;
-        if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
-            return Ok(false);
-        }
-
-        let mut hasher = Hasher::default();
-        let mut buffer = vec![0; 1 << 20];
-        loop {
-            match file.read(&mut buffer)? {
-                0 => return Ok(hasher.finish() == sha256),
-                length => hasher.update(&buffer[..length]),
-            }
-        }
-    };
-    matches!(tokio::task::spawn_blocking(read).await, Ok(Ok(true)))
 }
 
 fn exists(dest: &Path) -> Failure {

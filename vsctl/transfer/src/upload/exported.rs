@@ -23,7 +23,7 @@ use super::{
     options::{OnDuplicate, RestoredVideo, VideoOptions},
     transfer::{TransferOptions, UploadOutcome},
 };
-use crate::scan::sidecars::exported::ExportedVideo;
+use crate::scan::{checksum::has_content, sidecars::exported::ExportedVideo};
 
 /// One such upload.
 pub(super) struct ExportedUpload {
@@ -34,6 +34,8 @@ pub(super) struct ExportedUpload {
     is_operator: bool,
     /// The sidecars that do not fit into the upload.
     later_sidecars: Vec<v1::Sidecar>,
+    /// The video that has its id in the library, unless it is known to be damaged.
+    present: Option<v1::Video>,
 }
 
 impl ExportedUpload {
@@ -81,10 +83,52 @@ impl ExportedUpload {
             account: token.map(|token| token.account),
             is_operator,
             later_sidecars: Vec::new(),
+            present: present
+                .filter(|detail| {
+                    detail.redundancy.as_ref().is_some_and(|chunks| chunks.missing == 0)
+                })
+                .and_then(|detail| detail.video),
         };
         let mut options = upload.options(&given.options, keeps_id)?;
         options.restored.sidecars = upload.read_sidecars(path, outcome);
         Ok(Some((upload, TransferOptions { options, ..given.clone() })))
+    }
+
+    /// Returns the outcome without an upload if the library has this very video. An upload would add a second one
+    /// where the first is of another account.
+    pub(super) async fn outcome_if_present(
+        &self,
+        path: &Path,
+        given: &TransferOptions,
+    ) -> Option<UploadOutcome> {
+        let present = self.present.as_ref()?;
+        let is_finished = present.status() == v1::VideoStatus::Ready
+            && present.created_at_ms == self.video.created_at_ms;
+        let needs_upload =
+            given.verifies_duplicates || given.options.on_duplicate != OnDuplicate::Leave;
+        let bytes = path.metadata().ok()?.len();
+        if !is_finished
+            || needs_upload
+            || !has_content(path, bytes, self.video.sha256.parse().ok()?).await
+        {
+            return None;
+        }
+
+        let session = v1::Session {
+            video: present.id.clone(),
+            title: present.title.clone(),
+            state: v1::SessionState::Ready.into(),
+            deduplicated: true,
+            ..Default::default()
+        };
+        Some(UploadOutcome {
+            path: path.display().to_string(),
+            session: Some(session),
+            bytes,
+            sha256: Some(self.video.sha256.clone()),
+            notices: vec!["its copy in the library was not read; `--verify` does that".to_owned()],
+            ..UploadOutcome::default()
+        })
     }
 
     /// Adds what the upload itself has not carried.

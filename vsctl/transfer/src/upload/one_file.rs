@@ -61,6 +61,10 @@ pub async fn upload_file(
     match (exported, input) {
         (Err(failure), _) => UploadOutcome { failure: Some(failure), ..outcome },
         (Ok(Some((exported, mut transfer))), Input::File(path, _)) => {
+            if let Some(known) = exported.outcome_if_present(path, &transfer).await {
+                return known;
+            }
+
             // The owner and the viewers can be set only once the video is listed.
             transfer.wait = WaitUntil::Ready;
             let alone = Input::File(path.clone(), Vec::new());
