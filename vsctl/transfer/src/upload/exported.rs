@@ -65,7 +65,7 @@ impl ExportedUpload {
         let is_operator = token.as_ref().is_none_or(|token| {
             token.scopes.iter().any(|scope| matches!(scope.as_str(), "operate" | "admin"))
         });
-        let present = find_video(&video.id.to_string(), context).await?;
+        let present = find_video(&video.id.to_string(), true, context).await?;
         if present.as_ref().is_some_and(|present| {
             video.sha256.parse::<Hash>().is_ok_and(|exported| present.sha256 != exported.0)
         }) {
@@ -146,7 +146,8 @@ impl ExportedUpload {
             .session
             .as_ref()
             .is_some_and(|session| !session.deduplicated || session.is_added);
-        let Some(stored) = find_video(&id, context).await?.and_then(|detail| detail.video) else {
+        let Some(stored) = find_video(&id, false, context).await?.and_then(|detail| detail.video)
+        else {
             return Ok(());
         };
 
@@ -357,8 +358,13 @@ impl ExportedUpload {
     }
 }
 
-async fn find_video(id: &str, context: &Context) -> Result<Option<v1::VideoDetail>, Failure> {
-    let request = v1::GetVideoRequest { video: id.to_owned(), ..Default::default() };
+/// With `measure`, the nodes are asked for its chunks.
+async fn find_video(
+    id: &str,
+    measure: bool,
+    context: &Context,
+) -> Result<Option<v1::VideoDetail>, Failure> {
+    let request = v1::GetVideoRequest { video: id.to_owned(), measure, ..Default::default() };
     match context.query(request, rpc!(meta.get_video)).await {
         Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
         found => found.map(Some),
