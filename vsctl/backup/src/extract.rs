@@ -119,7 +119,7 @@ impl Extractor<'_> {
         if let Some(export) = self.export.as_mut().filter(|_| has_media && !self.context.dry_run) {
             let sha256 = match record.original() {
                 Some(original) => original.sha256.clone(),
-                None => content_of(&main_path)?.sha256.to_string(),
+                None => content_of(&main_path).await?.sha256.to_string(),
             };
             export.add(
                 record,
@@ -157,7 +157,7 @@ impl Extractor<'_> {
         let mut scratch = Scratch::default();
         let why = match join_tracks_of(self.backup, record, &mut scratch).await {
             Ok(joined) => {
-                let content = content_of(&joined)?;
+                let content = content_of(&joined).await?;
                 let paths = self.paths_for(record, "joined.mp4", ORIGINAL_TRACK);
                 return self.write(record, Origin::Local(&joined, content), paths).await;
             }

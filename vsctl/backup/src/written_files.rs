@@ -13,7 +13,10 @@ use std::{
 
 use tempfile::NamedTempFile;
 use vs_core::{error::Failure, hash::Hasher};
-use vsctl_transfer::{download::sink::file_error, scan::checksum::has_content};
+use vsctl_transfer::{
+    download::sink::file_error,
+    scan::checksum::{has_content, length_and_hash},
+};
 
 use crate::{format::contents::lower_case, medium::source::Content};
 
@@ -42,21 +45,10 @@ pub(crate) fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Res
         .map_err(|refused| file_error(path, "write", &refused.error))
 }
 
-pub(crate) fn content_of(path: &Path) -> Result<Content, Failure> {
-    let failed = |error| file_error(path, "read", &error);
-    let mut file = File::open(path).map_err(failed)?;
-    let mut hasher = Hasher::default();
-    let mut block = vec![0; 1 << 20];
-    let mut bytes = 0;
-    loop {
-        match file.read(&mut block).map_err(failed)? {
-            0 => return Ok(Content { bytes, sha256: hasher.finish() }),
-            read => {
-                hasher.update(&block[..read]);
-                bytes += read as u64;
-            }
-        }
-    }
+pub(crate) async fn content_of(path: &Path) -> Result<Content, Failure> {
+    let (bytes, sha256) =
+        length_and_hash(path).await.map_err(|error| file_error(path, "read", &error))?;
+    Ok(Content { bytes, sha256 })
 }
 
 /// The paths that one run has given to files, in lower case.

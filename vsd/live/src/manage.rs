@@ -132,10 +132,13 @@ impl LiveService {
                     .filter(|video| video.trashed.is_none() && visibility.sees(video));
                 let Some(video) = video else { continue };
 
-                let owner = view.owner(&video.access)?.map(|account| account.name);
-                if wanted_state.is_none_or(|wanted| wanted == stream.state())
-                    && wanted_owner.is_none_or(|wanted| owner.as_deref() == Some(wanted))
-                {
+                let has_wanted_owner = match wanted_owner {
+                    Some(wanted) => {
+                        view.owner(&video.access)?.is_some_and(|owner| owner.name == wanted)
+                    }
+                    None => true,
+                };
+                if has_wanted_owner && wanted_state.is_none_or(|wanted| wanted == stream.state()) {
                     found.push((video, stream));
                 }
             }

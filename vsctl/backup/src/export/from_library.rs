@@ -229,7 +229,7 @@ impl Exporter<'_> {
             failure.hint("a video without an original needs ffmpeg, and room for twice its size")
         })?;
 
-        let content = content_of(&joined)?;
+        let content = content_of(&joined).await?;
         let path = match self.taken.take(paths, content).await {
             Destination::Present(path) => path,
             Destination::Free(path) => {

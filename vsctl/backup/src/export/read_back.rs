@@ -163,11 +163,8 @@ impl Export {
             Some((video.id.to_string(), uploaded.get(&self.root.join(&video.path))?))
         }));
         let account = identity(context).await?.token.map(|token| token.account);
-        let present = if is_admin(context).await? && !is_private {
-            Some(playlists::fetch(context).await?)
-        } else {
-            None
-        };
+        let keeps_owners = !is_private && is_admin(context).await?;
+        let present = if keeps_owners { playlists::fetch(context).await? } else { Vec::new() };
 
         let mut missing = HashSet::<String>::from_iter(
             self.index.videos.iter().map(|video| video.id.to_string()),
@@ -175,7 +172,7 @@ impl Export {
         missing.retain(|id| !new_ids.contains_key(id));
 
         for saved in &self.index.playlists {
-            if present.iter().flatten().any(|own| own.is_same_list(saved)) {
+            if present.iter().any(|own| own.is_same_list(saved)) {
                 continue;
             }
 
@@ -201,7 +198,7 @@ impl Export {
             }
 
             let restored =
-                restore_playlist(playlist, present.is_some(), account.as_deref(), context).await;
+                restore_playlist(playlist, keeps_owners, account.as_deref(), context).await;
             warn_unless_transient(
                 restored,
                 &format!("the playlist {} was not restored", saved.name),
@@ -212,14 +209,14 @@ impl Export {
     }
 }
 
-/// Restores a playlist for its owner if the caller is an admin and the library has that account, and otherwise for the caller.
+/// Restores a playlist for its owner if `keeps_owner` is set and the library has that account, and otherwise for the caller.
 async fn restore_playlist(
     playlist: v1::SavedPlaylist,
-    is_admin: bool,
+    keeps_owner: bool,
     account: Option<&str>,
     context: &Context,
 ) -> Result<(), Failure> {
-    if is_admin {
+    if keeps_owner {
         let request =
             v1::RestorePlaylistRequest { playlist: Some(playlist.clone()), dry_run: false };
         match context.query(request, rpc!(backup.restore_playlist)).await {

@@ -8,23 +8,25 @@ use std::{
 
 use vs_core::hash::{Hash, Hasher};
 
-/// Whether DEST is a regular file of this size and hash. False if it cannot be read.
-pub async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
-    let dest = dest.to_owned();
-    let read = move || -> io::Result<bool> {
-        let mut file = File::open(dest)?;
-        if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
-            return Ok(false);
-        }
-
+/// Returns the length and the SHA-256 of a file.
+pub async fn length_and_hash(path: &Path) -> io::Result<(u64, Hash)> {
+    let path = path.to_owned();
+    let reading = tokio::task::spawn_blocking(move || {
+        let mut file = File::open(path)?;
         let mut hasher = Hasher::default();
         let mut buffer = vec![0; 1 << 20];
-        loop {
-            match file.read(&mut buffer)? {
-                0 => return Ok(hasher.finish() == sha256),
-                length => hasher.update(&buffer[..length]),
-            }
+        let mut bytes = 0;
+        while let length @ 1.. = file.read(&mut buffer)? {
+            hasher.update(&buffer[..length]);
+            bytes += length as u64;
         }
-    };
-    matches!(tokio::task::spawn_blocking(read).await, Ok(Ok(true)))
+        Ok((bytes, hasher.finish()))
+    });
+    reading.await?
+}
+
+/// Whether DEST is a regular file of this size and hash. False if it cannot be read.
+pub async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
+    let has_length = dest.metadata().is_ok_and(|file| file.is_file() && file.len() == bytes);
+    has_length && length_and_hash(dest).await.is_ok_and(|found| found == (bytes, sha256))
 }

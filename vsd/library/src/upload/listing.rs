@@ -134,14 +134,15 @@ fn viewers_of_same_file(
     }
 
     let audiences = Audiences::new(view, wall_ms())?;
-    let folders = [folder_in(&upload.tags), other.folder()];
-    let bound = Placed::new(other, &folders[1]);
+    let own_folder = folder_in(&upload.tags);
+    let other_folder = other.folder();
+    let bound = Placed::new(other, &other_folder);
     if audiences.of(bound).is_open {
         return Ok(None);
     }
     Ok(audiences.confining_viewers(
         view,
-        Placed::unrated(upload.video, &folders[0], &upload.access),
+        Placed::unrated(upload.video, &own_folder, &upload.access),
         &[bound],
     )?)
 }
