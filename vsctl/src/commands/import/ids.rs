@@ -42,7 +42,7 @@ const LAST_QUERY: &str = "(?!.*@https?://)";
 /// The value of a parameter, also of one before the address.
 const VALUE: &str = "(?:(?!@https?://)[^&])*";
 
-type Query<'a> = BTreeMap<String, &'a str>;
+pub(super) type Query<'a> = BTreeMap<String, &'a str>;
 
 /// Returns the options with which yt-dlp makes these ids. `kept` are further parameters that tell videos apart.
 pub(super) fn options(kept: &BTreeSet<String>) -> Vec<String> {
@@ -85,6 +85,21 @@ pub(super) fn parameters_of_named_file(url: &str) -> impl Iterator<Item = String
         .unwrap_or_default()
         .into_keys()
         .filter(|name| !SIGNATURE_PARAMETERS.contains(&name.as_str()))
+}
+
+/// Splits the address of a media file whose id is only its path into that path and the parameters of unknown meaning.
+pub(super) fn ignored_parameters<'a>(
+    url: &'a str,
+    kept: &BTreeSet<String>,
+) -> Option<(&'a str, Query<'a>)> {
+    let (path, query) = url.split_once('?').unwrap_or((url, ""));
+    let mut query = parse_query(query);
+    query.retain(|name, value| !value.is_empty() && !SIGNATURE_PARAMETERS.contains(&name.as_str()));
+
+    let has_guid = url.contains('#');
+    let has_id =
+        query.keys().any(|name| kept.contains(name) || ID_PARAMETERS.contains(&name.as_str()));
+    (is_media(path) && !has_guid && !has_id).then_some((path, query))
 }
 
 /// Adds the parameters to `kept` without which two of these addresses would get one id. Returns whether there are any.

@@ -132,6 +132,7 @@ impl Importer<'_> {
         }
         self.add_outcome(subscription, outcome)?;
 
+        self.end_trial(subscription, &settled);
         self.note_members(subscription, &settled, is_complete)?;
         self.complete_playlist(subscription, of_site, &settled).await?;
         if self.census.is_some() && !self.throttled_hosts.contains(&subscription.host()) {
@@ -181,6 +182,20 @@ impl Importer<'_> {
             self.throttled_hosts.insert(host);
         }
         self.report.add_ending(&subscription.shown_url(), outcome)
+    }
+
+    /// Decides whether the [parameters on trial](super::changed_queries) are signatures, unless a download is still missing.
+    fn end_trial(&mut self, subscription: &Subscription, settled: &[(Entry, Fate)]) {
+        let is_fetched =
+            settled.iter().all(|(_, fate)| matches!(fate, Fate::Stored(_) | Fate::Unwanted));
+        if settled.is_empty() || !is_fetched {
+            return;
+        }
+
+        let list = self.known.notes.of_list(&subscription.url);
+        let mut videos = settled.iter().filter_map(|(_, fate)| fate.video());
+        let has_found_video = videos.any(|video| !list.videos.contains(video));
+        list.queries.end_trial(has_found_video, &mut list.kept_parameters);
     }
 
     /// Remembers which videos a list has, so that a later refresh can miss them.
@@ -300,8 +315,12 @@ impl Importer<'_> {
         let of_plain_sites = entries
             .iter()
             .filter(|entry| entry.source().is_none_or(|source| is_plain_site(&source.site)));
-        let kept = &mut self.known.notes.of_list(&subscription.url).kept_parameters;
-        if ids::tell_apart(of_plain_sites.map(|entry| entry.url.0.as_str()), kept) {
+        let urls = Vec::from_iter(of_plain_sites.map(|entry| entry.url.0.as_str()));
+
+        let list = self.known.notes.of_list(&subscription.url);
+        let had_shared_ids = ids::tell_apart(urls.iter().copied(), &mut list.kept_parameters);
+        let has_new_trial = list.queries.observe(&urls, &mut list.kept_parameters);
+        if had_shared_ids || has_new_trial {
             return self.list(subscription).await;
         }
         Ok((entries, outcome))

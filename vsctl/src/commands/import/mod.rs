@@ -10,6 +10,7 @@
 
 mod availability;
 mod captions;
+mod changed_queries;
 mod download;
 mod entry;
 mod fate;

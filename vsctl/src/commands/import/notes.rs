@@ -1,12 +1,14 @@
 //! What imports remember on this machine, beside what the library knows.
 //!
-//! No video depends on it. Without it, some are downloaded once more and then found to be known, and those that
-//! were taken out of a playlist are put back.
+//! No stored video depends on it. Without it, some are downloaded once more and then found to be known, those that
+//! were taken out of a playlist are put back, and a file whose query has changed since the last import counts as the same.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use vs_core::hash::Hash;
+
+use super::changed_queries::QueryHistory;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -30,10 +32,16 @@ pub(super) struct ListNotes {
     pub(super) kept_parameters: BTreeSet<String>,
     /// The videos that it has ever had.
     pub(super) videos: BTreeSet<String>,
+    pub(super) queries: QueryHistory,
 }
 
 impl Notes {
     pub(super) fn of_list(&mut self, url: &str) -> &mut ListNotes {
         self.lists.entry(Hash::of(url.as_bytes()).to_string()).or_default()
+    }
+
+    /// Whether an id may have a parameter that turns out to be a signature.
+    pub(super) fn has_trial(&self) -> bool {
+        self.lists.values().any(|list| list.queries.has_trial())
     }
 }
