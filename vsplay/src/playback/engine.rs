@@ -120,7 +120,8 @@ impl Engine {
     ) -> Result<Self, Failure> {
         let (events, queue) = mpsc::channel(QUEUED_EVENTS_MAX);
         let tracks = [&selected[..], &alternatives].concat();
-        let outputs = Outputs::open(&tracks, options.output.as_deref(), &events).await?;
+        let outputs =
+            Outputs::open(&tracks, options.output.as_deref(), &options.settings, &events).await?;
 
         let reader = Arc::new(reader);
         let manifest = reader.manifest();
@@ -279,7 +280,10 @@ impl Engine {
         let event = tokio::select! {
             biased;
             Some(event) = self.queue.recv() => event,
-            _ = self.ticks.tick() => EngineEvent::Event(Event::Tick),
+            _ = self.ticks.tick() => {
+                self.outputs.tick();
+                EngineEvent::Event(Event::Tick)
+            }
         };
         self.handle(event);
     }

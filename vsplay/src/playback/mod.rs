@@ -12,6 +12,7 @@ mod netem;
 pub(crate) mod open;
 pub(crate) mod outbox;
 pub(crate) mod outputs;
+mod paced_hash;
 pub(crate) mod positions;
 pub(crate) mod presenter;
 pub(crate) mod report;

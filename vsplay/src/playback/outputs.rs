@@ -18,24 +18,31 @@ use tokio::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::{Hash, Hasher},
+    hash::Hash,
     manifest::{Track, TrackKind},
 };
 use vsplay_core::{
     event::{ChunkIndex, Generation},
     player::Player,
     report::TrackReport,
+    settings::PlayerSettings,
 };
 
-use super::transfer::{EngineEvent, EventSender, WriteError};
+use super::{
+    paced_hash::PacedHasher,
+    transfer::{EngineEvent, EventSender, WriteError},
+};
 use crate::options::is_stdout;
+
+/// This part of `--mem` may wait to be hashed. The buffer mostly holds the same bytes.
+const UNHASHED_MEMORY_DIVISOR: u64 = 16;
 
 type QueuedWrite = (ChunkIndex, Generation, Bytes);
 
 #[derive(Debug)]
 struct TrackOutput {
     name: String,
-    hasher: Hasher,
+    hasher: PacedHasher,
     bytes: u64,
     file: Option<Writer>,
     is_fed: bool,
@@ -59,8 +66,14 @@ impl Outputs {
     pub(crate) async fn open(
         tracks: &[Track],
         output: Option<&Path>,
+        settings: &PlayerSettings,
         events: &EventSender,
     ) -> Result<Self, Failure> {
+        let unhashed_bytes_max = if settings.real_time {
+            settings.memory_bytes_max / UNHASHED_MEMORY_DIVISOR
+        } else {
+            0
+        };
         let mut outputs = Vec::new();
         for (no, track) in tracks.iter().enumerate() {
             let path = output.and_then(|path| path_for(path, track, no == 0));
@@ -69,8 +82,8 @@ impl Outputs {
                 None => None,
             };
 
-            let mut hasher = Hasher::default();
-            hasher.update(&track.init);
+            let mut hasher = PacedHasher::new(unhashed_bytes_max.try_into().unwrap_or(usize::MAX));
+            hasher.push(track.init.clone().into());
             let bytes = u64::try_from(track.init.len()).unwrap_or(u64::MAX);
             outputs.push(TrackOutput {
                 name: track.name.clone(),
@@ -87,13 +100,18 @@ impl Outputs {
     /// reports it.
     pub(crate) fn feed(&mut self, at: ChunkIndex, generation: Generation, bytes: &Bytes) -> bool {
         let Some(track) = self.tracks.get_mut(at.track) else { return true };
-        track.hasher.update(bytes);
+        track.hasher.push(bytes.clone());
         track.is_fed = true;
         track.bytes += u64::try_from(bytes.len()).unwrap_or(u64::MAX);
 
         // A writer that has failed takes no more chunks, and has reported its error itself.
         let Some(file) = &track.file else { return true };
         file.chunks.send((at, generation, bytes.clone())).is_err()
+    }
+
+    /// Hashes a little of what was fed.
+    pub(crate) fn tick(&mut self) {
+        self.tracks.iter_mut().for_each(|track| track.hasher.step());
     }
 
     /// Waits until everything is written.
@@ -117,7 +135,7 @@ impl Outputs {
     pub(crate) fn reports(&self, selected: &[usize]) -> Vec<TrackReport> {
         let report = |track: &TrackOutput| TrackReport {
             name: track.name.clone(),
-            sha256: track.hasher.clone().finish().to_string(),
+            sha256: track.hasher.hash().to_string(),
             bytes: track.bytes,
         };
         self.tracks
@@ -131,7 +149,7 @@ impl Outputs {
     /// Checks the whole output of each track against the manifest.
     pub(crate) fn verify_tracks(&self, player: &Player) -> Result<(), Failure> {
         for (output, track) in player.selected().map(|no| (&self.tracks[no], player.track(no))) {
-            let played: Hash = output.hasher.clone().finish();
+            let played: Hash = output.hasher.hash();
             if played != track.sha256 {
                 let what = format!("track {} does not match the hash in its manifest", track.name);
                 return Err(Failure::new(ErrorCode::Integrity, what)
