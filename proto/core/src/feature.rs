@@ -87,6 +87,8 @@ pub enum Feature {
     AgeLimits,
     /// Log-ins that only watch, hide private videos, or have a PIN.
     SharedScreens,
+    /// The bytes that gateways send of a video count for its day.
+    ServedBytes,
 }
 
 impl Feature {
@@ -128,6 +130,7 @@ impl Feature {
             | Self::RecordedDates
             | Self::UnplayableFiles
             | Self::Albums
+            | Self::ServedBytes
             | Self::Phones
             | Self::ListingRules
             | Self::RelatedVideos

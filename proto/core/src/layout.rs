@@ -6,6 +6,8 @@
 //!   the slot's `i`-th node.
 //! - A layout with nodes has a node in every slot.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -41,7 +43,24 @@ pub struct Layout {
     pub epoch: Epoch,
     pub nodes: Vec<LayoutNode>,
     /// For each slot its nodes in order, as positions in `nodes`. All slots list equally many.
-    pub(crate) slots: Vec<Vec<u16>>,
+    pub(crate) slots: SharedSlots,
+}
+
+/// The slot table of a layout. Clones share it, since it has thousands of allocations.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(from = "Vec<Vec<u16>>")]
+pub(crate) struct SharedSlots(Arc<[Vec<u16>]>);
+
+impl From<Vec<Vec<u16>>> for SharedSlots {
+    fn from(slots: Vec<Vec<u16>>) -> Self {
+        Self(slots.into())
+    }
+}
+
+impl Serialize for SharedSlots {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.0[..].serialize(serializer)
+    }
 }
 
 /// A slot table that breaks the invariants above.
@@ -112,7 +131,11 @@ impl Layout {
         let last = u16::try_from(self.nodes.len()).ok()?;
         self.nodes.push(LayoutNode { id: successor, ..listed });
 
-        for position in self.slots.iter_mut().flatten().filter(|position| **position >= at) {
+        for position in Arc::make_mut(&mut self.slots.0)
+            .iter_mut()
+            .flatten()
+            .filter(|position| **position >= at)
+        {
             *position = if *position == at { last } else { *position - 1 };
         }
         Some(Self { epoch, ..self })
@@ -121,7 +144,7 @@ impl Layout {
     /// The layout of a cluster of one: every slot on that node.
     #[must_use]
     pub fn single(node: LayoutNode) -> Self {
-        Self { epoch: Epoch(1), nodes: vec![node], slots: vec![vec![0]; SLOTS] }
+        Self { epoch: Epoch(1), nodes: vec![node], slots: vec![vec![0]; SLOTS].into() }
     }
 
     /// Creates a layout from a slot table.
@@ -133,7 +156,7 @@ impl Layout {
         nodes: Vec<LayoutNode>,
         slots: Vec<Vec<u16>>,
     ) -> Result<Self, InvalidLayout> {
-        let layout = Self { epoch, nodes, slots };
+        let layout = Self { epoch, nodes, slots: slots.into() };
         layout.check()?;
         Ok(layout)
     }
@@ -141,13 +164,13 @@ impl Layout {
     /// For each slot its nodes in order, as positions in `nodes`.
     #[must_use]
     pub fn slots(&self) -> &[Vec<u16>] {
-        &self.slots
+        &self.slots.0
     }
 
     /// How many nodes each slot has.
     #[must_use]
     pub fn width(&self) -> usize {
-        self.slots.first().map_or(0, Vec::len)
+        self.slots().first().map_or(0, Vec::len)
     }
 
     /// Whether the layout has this node, with or without slots.
@@ -161,14 +184,14 @@ impl Layout {
     /// # Errors
     /// When it breaks an invariant of this module.
     pub fn check(&self) -> Result<(), InvalidLayout> {
-        if self.slots.is_empty() || !self.slots.len().is_power_of_two() {
+        if self.slots().is_empty() || !self.slots().len().is_power_of_two() {
             return Err(InvalidLayout {
                 slot: 0,
                 why: "the number of slots is not a power of two",
             });
         }
 
-        for (slot, list) in self.slots.iter().enumerate() {
+        for (slot, list) in self.slots().iter().enumerate() {
             if let Some(why) = self.slot_fault(list) {
                 return Err(InvalidLayout { slot, why });
             }
@@ -180,7 +203,7 @@ impl Layout {
     fn slot_fault(&self, list: &[u16]) -> Option<&'static str> {
         if list.len() > SLOT_NODES_MAX {
             Some("too many nodes")
-        } else if list.len() != self.slots[0].len() {
+        } else if list.len() != self.slots()[0].len() {
             Some("another number of nodes than slot 0")
         } else if list.is_empty() && !self.nodes.is_empty() {
             Some("no node")
@@ -196,19 +219,20 @@ impl Layout {
     /// The slot of a key: its leading bits.
     #[must_use]
     pub fn slot(&self, key: &Hash) -> usize {
-        let bits = self.slots.len().trailing_zeros();
+        let bits = self.slots().len().trailing_zeros();
         // With one slot the shift would be 64, which overflows. The remainder then gives 0.
-        usize::try_from(key.leading_u64() >> (64 - bits).min(63)).unwrap_or(0) % self.slots.len()
+        usize::try_from(key.leading_u64() >> (64 - bits).min(63)).unwrap_or(0) % self.slots().len()
     }
 
     /// The first `n` nodes of the key's slot; fewer when the layout has fewer.
     #[must_use]
     pub fn nodes_for(&self, key: &Hash, n: usize) -> Vec<NodeId> {
-        self.slots[self.slot(key)]
-            .iter()
-            .take(n)
-            .map(|&at| self.nodes[usize::from(at)].id)
-            .collect()
+        self.slot_nodes(key).take(n).collect()
+    }
+
+    /// All nodes of the key's slot, in order.
+    pub fn slot_nodes(&self, key: &Hash) -> impl Iterator<Item = NodeId> + use<'_> {
+        self.slots()[self.slot(key)].iter().map(|&at| self.nodes[usize::from(at)].id)
     }
 }
 

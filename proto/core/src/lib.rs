@@ -26,6 +26,7 @@ pub mod media;
 pub mod mutant;
 pub mod natural;
 pub mod placement;
+pub mod pool;
 pub mod random;
 pub mod read;
 pub mod running_hash;

@@ -1,15 +1,16 @@
-//! A pool of read buffers.
+//! Pools of buffers for chunks.
 //!
 //! A new buffer of 2 MiB costs a page fault for every 4 KiB, about as much as reading it from the
 //! page cache.
 
 use std::{
     ops::Range,
-    sync::{Arc, Mutex},
+    sync::{Arc, LazyLock, Mutex},
 };
 
 use bytes::Bytes;
-use vs_core::sync::lock;
+
+use crate::sync::lock;
 
 /// Shorter buffers are not pooled.
 const KEPT_BYTES_MIN: usize = 64 << 10;
@@ -18,7 +19,14 @@ const IDLE_BYTES_MAX: usize = 64 << 20;
 
 const PAGE_BYTES: usize = 4096;
 
-/// Shared by all readers of a directory.
+/// Returns a buffer from the pool that all transfers of this process share. It may still hold the bytes of its last use.
+#[must_use]
+pub fn transfer_buffer(length: usize) -> PooledBuffer {
+    static POOL: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
+    POOL.take(length)
+}
+
+/// Buffers that are not in use.
 #[derive(Debug, Default)]
 pub struct BufferPool(Mutex<Vec<Vec<u8>>>);
 

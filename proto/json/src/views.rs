@@ -19,6 +19,8 @@ row! {
         views: u64 = day.views,
         /// For how long it was played, by all viewers together.
         watched_ms: u64 = day.watched_ms,
+        /// What gateways have sent of it over HTTP.
+        served_bytes: u64 = day.served_bytes,
     }
 }
 
@@ -27,7 +29,7 @@ row! {
 pub fn last_days(history: &v1::ViewHistory, count: u32) -> Vec<v1::DayViews> {
     let counted = |day| {
         let known = history.days.iter().find(|known| known.day == day);
-        known.copied().unwrap_or(v1::DayViews { day, views: 0, watched_ms: 0 })
+        known.copied().unwrap_or(v1::DayViews { day, ..Default::default() })
     };
     (0..count).rev().filter_map(|ago| history.today.checked_sub(ago)).map(counted).collect()
 }
@@ -62,7 +64,7 @@ mod tests {
 
     #[test]
     fn days_without_views_are_filled_in() {
-        let on = |day, views| v1::DayViews { day, views, watched_ms: 0 };
+        let on = |day, views| v1::DayViews { day, views, ..Default::default() };
         let history = v1::ViewHistory { today: 20_000, days: vec![on(19_000, 9), on(19_999, 2)] };
 
         assert_eq!(last_days(&history, 3), [on(19_998, 0), on(19_999, 2), on(20_000, 0)]);

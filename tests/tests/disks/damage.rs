@@ -81,7 +81,12 @@ fn refusal_of_other_bytes(library: &Library, tools: &Tools, video: &str) -> Stri
         size: 1,
         ..Default::default()
     };
-    let append = v1::AppendRequest { upload: id(), offset: 0, data: b"x".as_slice().into() };
+    let append = v1::AppendRequest {
+        upload: id(),
+        offset: 0,
+        data: b"x".as_slice().into(),
+        in_advance: false,
+    };
     let finish = v1::FinishRequest { upload: id(), size: 1, ..Default::default() };
 
     let finished = library.tunnel.block_on(async {

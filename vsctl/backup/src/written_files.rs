@@ -4,15 +4,14 @@
 
 use std::{
     collections::HashSet,
-    fs::{DirBuilder, File, Permissions},
-    io::Read,
+    fs::{DirBuilder, Permissions},
     os::unix::fs::{DirBuilderExt, PermissionsExt},
     path::{Path, PathBuf},
     time::{Duration, SystemTime},
 };
 
 use tempfile::NamedTempFile;
-use vs_core::{error::Failure, hash::Hasher};
+use vs_core::error::Failure;
 use vsctl_transfer::{
     download::sink::file_error,
     scan::checksum::{has_content, length_and_hash},

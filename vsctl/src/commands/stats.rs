@@ -47,6 +47,7 @@ static DAYS: Schema = Schema {
         Column::text("day", "DAY"),
         Column::number("views", "VIEWS"),
         Column::duration("watched_ms", "WATCHED"),
+        Column::bytes("served_bytes", "SERVED"),
     ],
 };
 
@@ -113,7 +114,8 @@ mod tests {
     #[test]
     fn a_single_view_has_a_bar_beside_a_thousand() {
         let video = v1::Video { title: "Tide".to_owned(), views: 2_000, ..Default::default() };
-        let on = |day, views| v1::DayViews { day, views, watched_ms: views * 60_000 };
+        let on =
+            |day, views| v1::DayViews { day, views, watched_ms: views * 60_000, served_bytes: 0 };
 
         let expected = [
             "Tide",

@@ -107,7 +107,7 @@ pub(crate) struct Views {
     pub(crate) last_viewed_at: Option<Timestamp>,
     /// By this node, since it has started.
     pub(crate) served_bytes: u64,
-    /// The days of the last year on which it was watched. Null unless the caller may change it.
+    /// The days of the last year on which it was watched or served. Null unless the caller may change it.
     pub(crate) days: Option<Vec<DayRow>>,
 }
 

@@ -237,11 +237,14 @@ impl Gateway {
     ) -> Result<Response, Failure> {
         let first = bytes.try_next().await?;
 
-        let of_video = self.served_bytes.counter_of(media.manifest().id);
+        let video = media.manifest().id;
+        let usage = self.library().usage.clone();
+        let of_video = self.served_bytes.counter_of(video);
         let of_all = self.all_served_bytes.clone();
         let body = stream::iter(first.map(Ok)).chain(bytes).inspect_ok(move |bytes| {
             of_video.fetch_add(bytes.len() as u64, Relaxed);
             of_all.fetch_add(bytes.len() as u64, Relaxed);
+            usage.add_served(video, bytes.len() as u64);
         });
         Ok(([(header::CONTENT_LENGTH, length)], Body::from_stream(body)).into_response())
     }

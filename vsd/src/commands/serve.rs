@@ -487,7 +487,7 @@ fn spawn_background(
         // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
         tokio::spawn(node.library.positions.clone().run()),
-        tokio::spawn(node.library.watch_time.clone().run()),
+        tokio::spawn(node.library.usage.clone().run()),
         tokio::spawn(node.thumbnails.clone().run()),
     ];
     tasks.map(AbortOnDropHandle::new).into()

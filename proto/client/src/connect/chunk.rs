@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Either, Empty, Full};
 use hyper::{Method, Request, Response, StatusCode, body::Incoming};
@@ -19,6 +19,7 @@ use vs_core::{
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
+    pool::transfer_buffer,
     text::sanitize,
 };
 
@@ -402,19 +403,20 @@ where
     B: hyper::body::Body<Data = Bytes, Error: std::fmt::Display> + Unpin,
 {
     let whole = async {
-        let mut bytes = BytesMut::with_capacity(CHUNK_BYTES_MAX);
+        let announced = body.size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
+        let mut buffer = transfer_buffer(announced.unwrap_or(CHUNK_BYTES_MAX).min(CHUNK_BYTES_MAX));
+        let mut length = 0;
         while let Some(frame) =
             timeout(stall, body.frame()).await.map_err(|_| BodyError::Stalled)?
         {
             let frame = frame.map_err(|error| BodyError::Broken(error.to_string()))?;
             let Ok(data) = frame.into_data() else { continue };
-            if bytes.len() + data.len() > CHUNK_BYTES_MAX {
-                return Err(BodyError::TooLong);
-            }
-            bytes.extend_from_slice(&data);
-            on_bytes(bytes.len());
+            let room = buffer.as_mut().get_mut(length..length + data.len());
+            room.ok_or(BodyError::TooLong)?.copy_from_slice(&data);
+            length += data.len();
+            on_bytes(length);
         }
-        Ok(bytes.freeze())
+        Ok(buffer.freeze().slice(..length))
     };
     timeout(limit, whole).await.unwrap_or(Err(BodyError::TooSlow))
 }

@@ -8,12 +8,13 @@ use std::{collections::BTreeMap, ops::Range};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::recipe::{self, CopiedRange, Recipe};
+use super::recipe::{self, CopiedRange};
 use crate::{
     crc::Crc,
     error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     manifest::{ChunkRef, Part, REST_TRACK, Track},
+    pool::transfer_buffer,
     read::{
         cache::ChunkCache,
         chunk_list::{ChunkList, ListedChunk},
@@ -109,9 +110,10 @@ impl RebuildInputs {
     ) -> Result<SalvagedChunk, Failure> {
         let encoded = self.read_recipe(recipe, stored).await?;
         let source_bytes: Vec<_> = self.sources.iter().map(ChunkList::bytes).collect();
-        let Recipe { mut frame, copies } =
-            recipe::decode(&encoded, chunk_bytes as usize, &source_bytes)
-                .map_err(|error| not_rebuilt(format!("its recipe is invalid: {error}")))?;
+        let mut buffer = transfer_buffer(chunk_bytes as usize);
+        let frame = buffer.as_mut();
+        let copies = recipe::decode_into(&encoded, frame, &source_bytes)
+            .map_err(|error| not_rebuilt(format!("its recipe is invalid: {error}")))?;
 
         // Each source chunk is read once, and dropped when its bytes are copied.
         let read = |((source, position), copies): ((usize, usize), Vec<CopiedRange>)| async move {
@@ -133,14 +135,18 @@ impl RebuildInputs {
                 let to = at..at + overlap.len();
                 match &bytes {
                     Some(bytes) => frame[to].copy_from_slice(slice(bytes, overlap)?),
-                    None => gaps.push(Gap {
-                        bytes: to.start as u64..to.end as u64,
-                        time_us: playing_time_us(&listed.part, &listed.chunk),
-                    }),
+                    None => {
+                        // The buffer may hold bytes of another video.
+                        frame[to.clone()].fill(0);
+                        gaps.push(Gap {
+                            bytes: to.start as u64..to.end as u64,
+                            time_us: playing_time_us(&listed.part, &listed.chunk),
+                        });
+                    }
                 }
             }
         }
-        Ok(SalvagedChunk { bytes: frame.into(), gaps })
+        Ok(SalvagedChunk { bytes: buffer.freeze(), gaps })
     }
 
     /// The size of a cache with which reading the original in order reads each stored chunk once.

@@ -101,6 +101,17 @@ pub fn decode(
     chunk_bytes: usize,
     source_bytes: &[u64],
 ) -> Result<Recipe, InvalidRecipe> {
+    let mut frame = vec![0; chunk_bytes];
+    let copies = decode_into(recipe, &mut frame, source_bytes)?;
+    Ok(Recipe { frame, copies })
+}
+
+/// Writes the literal bytes of a recipe into `frame`, and returns the copies that fill all the rest of it.
+pub(super) fn decode_into(
+    recipe: &[u8],
+    frame: &mut [u8],
+    source_bytes: &[u64],
+) -> Result<Vec<CopiedRange>, InvalidRecipe> {
     let (&format, mut body) = recipe.split_first().ok_or(InvalidRecipe::Truncated)?;
     if format != FORMAT {
         return Err(InvalidRecipe::UnknownFormat(format));
@@ -109,7 +120,7 @@ pub fn decode(
     let (mut ops, mut literals) =
         body.split_at_checked(ops_bytes).ok_or(InvalidRecipe::Truncated)?;
 
-    let mut frame = vec![0; chunk_bytes];
+    let chunk_bytes = frame.len();
     let mut copies = Vec::new();
     let mut source_ends = vec![0; source_bytes.len()];
     let mut done = 0;
@@ -134,7 +145,7 @@ pub fn decode(
         return Err(InvalidRecipe::WrongLength);
     }
     frame[done..].copy_from_slice(literals);
-    Ok(Recipe { frame, copies })
+    Ok(copies)
 }
 
 /// Reads the last two numbers of an op, and checks that the copy is inside its source.

@@ -73,7 +73,7 @@ impl FullNodes {
     /// does not have the node there.
     fn can_release(&self, slot: usize, index: usize, node: NodeId) -> bool {
         let has_place = |layout: &Layout| {
-            let at = layout.slots.get(slot).and_then(|list| list.get(index));
+            let at = layout.slots().get(slot).and_then(|list| list.get(index));
             at.is_some_and(|at| layout.nodes[usize::from(*at)].id == node)
         };
         self.nodes.contains(&node) && !self.layouts_in_use.iter().all(has_place)
@@ -92,11 +92,11 @@ pub fn compute_layout_with_full_nodes(
     nodes.sort_by_key(|node| node.id);
     nodes.truncate(usize::from(u16::MAX));
     let eligible = eligible_nodes(&nodes);
-    let slots = previous.map_or(SLOTS, |layout| layout.slots.len());
+    let slots = previous.map_or(SLOTS, |layout| layout.slots().len());
     let width = eligible.len().min(SLOT_NODES_MAX);
 
     let is_unchanged = |layout: &&Layout| {
-        layout.nodes == nodes && layout.slots.iter().all(|list| list.len() == width)
+        layout.nodes == nodes && layout.slots().iter().all(|list| list.len() == width)
     };
     if let Some(previous) = previous.filter(is_unchanged) {
         return Layout { epoch, ..previous.clone() };
@@ -108,7 +108,9 @@ pub fn compute_layout_with_full_nodes(
 
     // The table has positions among the eligible nodes, and a layout among all nodes.
     let position = |node: u16| eligible[usize::from(node)].node_index;
-    let slots = slots.into_iter().map(|list| list.into_iter().map(position).collect()).collect();
+    let slots =
+        Vec::from_iter(slots.into_iter().map(|list| list.into_iter().map(position).collect()))
+            .into();
     Layout { epoch, nodes, slots }
 }
 
@@ -150,8 +152,8 @@ fn carry_over(
     };
     let positions: Vec<u16> = previous.nodes.iter().map(position).collect();
 
-    let mut lists = vec![vec![empty; width]; previous.slots.len()];
-    for (slot, list) in previous.slots.iter().enumerate() {
+    let mut lists = vec![vec![empty; width]; previous.slots().len()];
+    for (slot, list) in previous.slots().iter().enumerate() {
         for (index, &at) in list.iter().enumerate().take(width) {
             let at = usize::from(at);
             if !full.can_release(slot, index, previous.nodes[at].id) {

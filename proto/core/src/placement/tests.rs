@@ -31,7 +31,7 @@ fn equal(n: u64, zones: u64) -> Vec<LayoutNode> {
 /// How many slots each node holds within a prefix.
 fn held(layout: &Layout, length: usize) -> Vec<usize> {
     let mut held = vec![0; layout.nodes.len()];
-    for &at in layout.slots.iter().flat_map(|list| &list[..length]) {
+    for &at in layout.slots().iter().flat_map(|list| &list[..length]) {
         held[usize::from(at)] += 1;
     }
     held
@@ -39,7 +39,7 @@ fn held(layout: &Layout, length: usize) -> Vec<usize> {
 
 /// The share of the slots that each node should hold within a prefix, by bisection.
 fn shares(layout: &Layout, length: usize) -> Vec<f64> {
-    let slots = layout.slots.len() as f64;
+    let slots = layout.slots().len() as f64;
     let weight = |node: &LayoutNode| {
         if node.desired_state == DesiredState::In { f64::from(node.weight_milli) } else { 0.0 }
     };
@@ -59,9 +59,9 @@ fn crowded(layout: &Layout, length: usize) -> (usize, usize) {
     let mut zones: BTreeMap<&str, usize> = BTreeMap::new();
     let mut crowded = 0;
     let zone = |at: &u16| layout.nodes[usize::from(*at)].zone.as_str();
-    let count = layout.slots.iter().flatten().map(zone).collect::<BTreeSet<_>>().len();
+    let count = layout.slots().iter().flatten().map(zone).collect::<BTreeSet<_>>().len();
     let max = length.div_ceil(count);
-    for list in &layout.slots {
+    for list in layout.slots() {
         for (index, at) in list[..length].iter().enumerate() {
             *zones.entry(zone(at)).or_default() += 1;
             crowded += usize::from(
@@ -69,13 +69,13 @@ fn crowded(layout: &Layout, length: usize) -> (usize, usize) {
             );
         }
     }
-    let room = max * layout.slots.len();
+    let room = max * layout.slots().len();
     (crowded, zones.values().map(|held| held.saturating_sub(room)).sum())
 }
 
 /// The nodes of a slot's prefix.
 fn ids(layout: &Layout, slot: usize, length: usize) -> Vec<NodeId> {
-    layout.slots[slot].iter().take(length).map(|&at| layout.nodes[usize::from(at)].id).collect()
+    layout.slots()[slot].iter().take(length).map(|&at| layout.nodes[usize::from(at)].id).collect()
 }
 
 /// How many nodes are new in a prefix, over all slots.
@@ -84,7 +84,7 @@ fn moved(before: &Layout, after: &Layout, length: usize) -> usize {
         let was = ids(before, slot, length);
         ids(after, slot, length).iter().filter(|id| !was.contains(id)).count()
     };
-    (0..after.slots.len()).map(added).sum()
+    (0..after.slots().len()).map(added).sum()
 }
 
 /// How many nodes stayed in a slot, but at another index.
@@ -97,7 +97,7 @@ fn reindexed(before: &Layout, after: &Layout) -> usize {
             .filter(|(index, id)| was.contains(id) && was.get(*index) != Some(id))
             .count()
     };
-    (0..after.slots.len()).map(other_index).sum()
+    (0..after.slots().len()).map(other_index).sum()
 }
 
 fn check(layout: &Layout) {
@@ -108,7 +108,7 @@ fn check(layout: &Layout) {
         .iter()
         .filter(|node| node.desired_state == DesiredState::In && node.weight_milli > 0);
     let eligible: Vec<_> = eligible.collect();
-    let width = layout.slots[0].len();
+    let width = layout.slots()[0].len();
     assert_eq!(width, eligible.len().min(SLOT_NODES_MAX));
 
     let is_even = eligible.iter().all(|node| node.weight_milli == eligible[0].weight_milli);
@@ -125,7 +125,7 @@ fn check(layout: &Layout) {
         let most = if is_even {
             forced as f64
         } else {
-            forced as f64 + CROWDED_MAX * layout.slots.len() as f64
+            forced as f64 + CROWDED_MAX * layout.slots().len() as f64
         };
         assert!(
             crowded as f64 <= most,
@@ -143,8 +143,8 @@ fn one_more_or_fewer_node_moves_little_more_than_its_share() {
             let after = compute_layout(Epoch(2), Some(&before), equal(n, zones));
             check(&after);
             let larger = n.max(before.nodes.len() as u64) as f64;
-            for length in 1..=after.slots[0].len().min(before.slots[0].len()) {
-                let share = (after.slots.len() * length) as f64 / larger;
+            for length in 1..=after.slots()[0].len().min(before.slots()[0].len()) {
+                let share = (after.slots().len() * length) as f64 / larger;
                 let moved = moved(&before, &after, length) as f64;
                 assert!(
                     moved <= most * share + 1.0,
@@ -171,9 +171,9 @@ fn draining_and_zero_weight_nodes_get_no_slots() {
     for node in &mut nodes {
         node.desired_state = DesiredState::Out;
     }
-    assert_eq!(compute_layout(Epoch(2), Some(&layout), nodes).slots[0].len(), 4);
+    assert_eq!(compute_layout(Epoch(2), Some(&layout), nodes).slots()[0].len(), 4);
     let nothing = compute_layout(Epoch(3), Some(&layout), vec![]);
-    assert_eq!((nothing.check(), nothing.slots.len()), (Ok(()), SLOTS));
+    assert_eq!((nothing.check(), nothing.slots().len()), (Ok(()), SLOTS));
 }
 
 #[derive(Clone, Debug)]
@@ -239,7 +239,7 @@ proptest! {
 fn tables_match_earlier_releases() {
     let digest = |layouts: &[Layout]| {
         let mut hasher = Hasher::default();
-        for at in layouts.iter().flat_map(|layout| &layout.slots).flatten() {
+        for at in layouts.iter().flat_map(|layout| layout.slots()).flatten() {
             hasher.update(&at.to_be_bytes());
         }
         hasher.finish().short()
@@ -290,7 +290,7 @@ fn full_node_releases_unwritten_slots_first() {
         let is_new = |slot: &usize| {
             ids(layout, *slot, 3).contains(&full) && !ids(&older, *slot, 3).contains(&full)
         };
-        (0..layout.slots.len()).filter(is_new).count()
+        (0..layout.slots().len()).filter(is_new).count()
     };
 
     let full_nodes =

@@ -148,6 +148,9 @@ pub struct BeginRequest {
     /// A duplicate that is in the trash stays there.
     #[prost(bool, tag = "22")]
     pub leave_trashed: bool,
+    /// Earlier files of the batch have not ended. The call fails with `conflict` where it might end the upload as a duplicate.
+    #[prost(bool, tag = "23")]
+    pub in_advance: bool,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -270,6 +273,9 @@ pub struct Chapter {
 pub struct BeginResponse {
     #[prost(message, optional, tag = "1")]
     pub session: ::core::option::Option<Session>,
+    /// False from a node that ignores `in_advance`.
+    #[prost(bool, tag = "2")]
+    pub knows_in_advance: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendRequest {
@@ -281,6 +287,9 @@ pub struct AppendRequest {
     /// At most 1 MiB.
     #[prost(bytes = "bytes", tag = "3")]
     pub data: ::prost::bytes::Bytes,
+    /// On the first message: `Finish` waits for earlier files, so the node makes the tracks once it has all bytes.
+    #[prost(bool, tag = "4")]
+    pub in_advance: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendResponse {
@@ -1974,6 +1983,9 @@ pub struct DayViews {
     /// For how long it was played, by all viewers together.
     #[prost(uint64, tag = "3")]
     pub watched_ms: u64,
+    /// What gateways have sent of it over HTTP. 0 before cluster version 24.
+    #[prost(uint64, tag = "4")]
+    pub served_bytes: u64,
 }
 /// Probe results for the uploaded file.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8549,6 +8561,18 @@ pub struct CheckChunksRequest {
     /// Read each chunk from the device and verify it, including SHA-256. Otherwise nothing is read.
     #[prost(bool, tag = "4")]
     pub deep: bool,
+    /// Also sum up all chunks that the node has of the asset.
+    #[prost(bool, tag = "5")]
+    pub with_tally: bool,
+}
+/// A chunk that is in two directories of the node counts twice.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChunkTally {
+    #[prost(uint64, tag = "1")]
+    pub chunks: u64,
+    /// The wrapping sum of the first eight bytes of their hashes, big-endian.
+    #[prost(fixed64, tag = "2")]
+    pub hash_sum: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CheckChunksResponse {
@@ -8557,6 +8581,9 @@ pub struct CheckChunksResponse {
     pub states: ::prost::alloc::vec::Vec<u8>,
     #[prost(uint64, tag = "2")]
     pub node: u64,
+    /// Absent if a chunk of the asset may be damaged or is being deleted, and from older nodes.
+    #[prost(message, optional, tag = "3")]
+    pub tally: ::core::option::Option<ChunkTally>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCareRequest {

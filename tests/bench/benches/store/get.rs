@@ -4,8 +4,8 @@ use std::{fs::File, os::unix::fs::FileExt, path::Path, sync::Arc};
 
 use bytes::Bytes;
 use tokio::runtime::Runtime;
-use vs_core::{hash::Hash, id::AssetId};
-use vsd_core_engine::storage::{ChunkKey, Location, Put, VerifiedChunk, pool::BufferPool};
+use vs_core::{hash::Hash, id::AssetId, pool::BufferPool};
+use vsd_core_engine::storage::{ChunkKey, Location, Put, VerifiedChunk};
 use vsd_store::bench::{BenchDir, config};
 
 use crate::{

@@ -46,6 +46,7 @@ const COMMANDS: &[&str] = &[
 
 const REQUESTS: &[(&str, &str, &str)] = &[
     ("PATCH", "/languages", r#"{"audio":"de","subtitles":"en"}"#),
+    ("GET", "/videos/Film/stream", ""),
     ("PUT", "/videos/Film/position", r#"{"position_ms":500}"#),
     ("POST", "/videos/Film/views", ""),
 ];
@@ -75,7 +76,10 @@ pub(super) fn fill(library: &Library) {
     // A node gathers views for a while before it stores them.
     poll_slowly("the view and its time", || {
         let days = admin.items(&["video", "stats", "Film"]);
-        ["views", "watched_ms"].iter().all(|key| days.iter().any(|day| day[key] != 0)).then_some(())
+        ["views", "watched_ms", "served_bytes"]
+            .iter()
+            .all(|key| days.iter().any(|day| day[key] != 0))
+            .then_some(())
     });
 }
 

@@ -413,6 +413,7 @@ impl<'a> Copier<'a> {
             chat: SavedChat::of(&manifest.video, self.context).await?,
             redundancy,
             tier,
+            served_bytes: days.iter().map(|day| day.served_bytes).collect(),
             days: days.into_iter().map(SavedDay::from).collect(),
             first_run_ms: self.run_ms,
             ..record_of(manifest)

@@ -145,6 +145,9 @@ pub struct Record {
     /// An earlier record has none, because they are the first of those of the current one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub days: Vec<SavedDay>,
+    /// The bytes served on each of `days`. They have their own key, since earlier releases read three numbers for a day.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) served_bytes: Vec<u64>,
     /// 0 if unknown.
     #[serde(default)]
     pub(crate) viewed_at_ms: u64,
@@ -245,13 +248,7 @@ impl From<SavedDay> for (u32, u64, u64) {
 }
 
 impl From<v1::DayViews> for SavedDay {
-    fn from(v1::DayViews { day, views, watched_ms }: v1::DayViews) -> Self {
-        Self { day, views, watched_ms }
-    }
-}
-
-impl From<SavedDay> for v1::DayViews {
-    fn from(SavedDay { day, views, watched_ms }: SavedDay) -> Self {
+    fn from(v1::DayViews { day, views, watched_ms, .. }: v1::DayViews) -> Self {
         Self { day, views, watched_ms }
     }
 }
@@ -260,7 +257,12 @@ impl Record {
     /// Whether it says the same of its video as an earlier one. A revision rises without a change
     /// too, as when a title is changed and changed back. The days are saved with the next view.
     pub(crate) fn is_same_as(&self, earlier: &Self) -> bool {
-        Self { revision: earlier.revision, days: earlier.days.clone(), ..self.clone() } == *earlier
+        Self {
+            revision: earlier.revision,
+            days: earlier.days.clone(),
+            served_bytes: earlier.served_bytes.clone(),
+            ..self.clone()
+        } == *earlier
     }
 
     pub(crate) fn tags_to_wire(&self) -> Vec<v1::Tag> {
@@ -358,6 +360,18 @@ impl Record {
         if let (Some(viewers), Some(earlier)) = (&mut self.viewers, &earlier.viewers) {
             viewers.extend(earlier.iter().filter(|name| removed_accounts.contains(name)).cloned());
         }
+    }
+
+    pub(crate) fn days_to_wire(&self) -> Vec<v1::DayViews> {
+        let served_bytes = self.served_bytes.iter().copied().chain(std::iter::repeat(0));
+        let days = self.days.iter().zip(served_bytes);
+        days.map(|(&SavedDay { day, views, watched_ms }, served_bytes)| v1::DayViews {
+            day,
+            views,
+            watched_ms,
+            served_bytes,
+        })
+        .collect()
     }
 }
 

@@ -112,7 +112,11 @@ impl History {
         let current = backup.records.values().filter(|record| !unreadable.contains(&record.id));
         let as_of_run = |current: &Record| {
             let days = current.days.iter().copied().filter(|day| day.begins_ms() <= run.at_ms);
-            Some(Record { days: days.collect(), ..self.record_at(current, run)?.clone() })
+            Some(Record {
+                days: days.collect(),
+                served_bytes: current.served_bytes.clone(),
+                ..self.record_at(current, run)?.clone()
+            })
         };
         current.filter_map(as_of_run).collect()
     }
@@ -170,7 +174,7 @@ impl History {
         if let Some(old) = backup.records.get(&record.id) {
             let earlier = EarlierRecord {
                 until_ms: run_ms,
-                record: Record { days: Vec::new(), ..old.clone() },
+                record: Record { days: Vec::new(), served_bytes: Vec::new(), ..old.clone() },
             };
             self.earlier.entry(record.id).or_default().push(earlier);
             self.save_earlier(backup, record.id).await?;

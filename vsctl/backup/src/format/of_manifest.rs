@@ -75,6 +75,7 @@ pub(crate) fn record_of(manifest: &VideoManifest) -> Record {
         is_removed: false,
         views: video.views,
         days: Vec::new(),
+        served_bytes: Vec::new(),
         viewed_at_ms: video.viewed_at_ms,
         file_modified_ms: video.file_modified_ms,
         source: None,

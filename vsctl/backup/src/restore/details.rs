@@ -111,7 +111,7 @@ impl Restorer<'_> {
             created_at_ms,
             file_modified_ms: record.file_modified_ms,
             views: record.views,
-            days: record.days.iter().copied().map(Into::into).collect(),
+            days: record.days_to_wire(),
             viewed_at_ms: record.viewed_at_ms,
             owner: record.owner.clone(),
             private: record.viewers.is_some(),

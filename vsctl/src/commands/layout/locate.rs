@@ -296,7 +296,7 @@ async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Resul
         let mut states = Vec::new();
         for some in hashes.chunks(CHECK_HASHES) {
             let hashes = some.iter().flat_map(|hash| hash.0).collect();
-            let request = v1::CheckChunksRequest { asset: asset.0, hashes, index: 0, deep: false };
+            let request = v1::CheckChunksRequest { asset: asset.0, hashes, ..Default::default() };
             let answer =
                 app.call_node("CheckChunks", at.client.admin().check_chunks(request)).await?;
             states.extend(answer.states);

@@ -39,7 +39,7 @@ use vsctl_transfer::{
         resume::{delete_finished, records_of_other_clusters},
         source::FileSource,
         transfer::{DUPLICATE, TransferOptions, UploadOutcome},
-        turn::Turn,
+        turn::{FILES_IN_FLIGHT, Turn},
     },
 };
 
@@ -57,6 +57,12 @@ pub(crate) fn validate_input(input: InputResult) -> InputResult {
         return Err((path.display().to_string(), failure));
     }
     input
+}
+
+/// `None` for a stream, a disc folder, and a file that cannot be read.
+fn file_bytes(input: &InputResult) -> Option<u64> {
+    let Ok(Input::File(path, _)) = input else { return None };
+    path.metadata().ok().filter(fs::Metadata::is_file).map(|file| file.len())
 }
 
 /// Prints what `--dry-run` would upload.
@@ -148,7 +154,7 @@ impl Batch {
         let total = inputs.len();
         let stop = AtomicBool::new(false);
         let upload = async |(input, turn): (InputResult, Turn)| {
-            turn.until_previous_is_accepted().await;
+            turn.until_may_send(file_bytes(&input)).await;
             if stop.load(Ordering::Relaxed) {
                 return None;
             }
@@ -158,8 +164,12 @@ impl Batch {
                     UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
                 }
             };
-            if outcome.failure.is_some() && turn.is_cancelled() {
-                return None;
+
+            // A turn ends only after all before it, and passes their stop on.
+            turn.until_previous_has_ended().await;
+            if turn.is_cancelled() {
+                turn.cancel_next();
+                return Some(outcome).filter(|outcome| outcome.failure.is_none());
             }
             if outcome.failure.is_some() && !self.continue_on_error {
                 stop.store(true, Ordering::Relaxed);
@@ -169,8 +179,7 @@ impl Batch {
         };
         let uploads = stream::iter(inputs.into_iter().zip(self.turns(total))).map(upload);
         let mut outcomes = match self.jobs {
-            // One file is processed, and the next one is sent.
-            1 => uploads.buffered(2).left_stream(),
+            1 => uploads.buffered(FILES_IN_FLIGHT).left_stream(),
             jobs => uploads.buffer_unordered(jobs).right_stream(),
         };
 

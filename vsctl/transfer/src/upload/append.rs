@@ -24,6 +24,7 @@ pub(crate) async fn send_blocks(
     mut blocks: Blocks,
     queue: mpsc::Sender<v1::AppendRequest>,
     upload: String,
+    in_advance: bool,
     limiter: RateLimiter,
     sent: Arc<AtomicU64>,
 ) -> Result<SendResult, Failure> {
@@ -35,7 +36,8 @@ pub(crate) async fn send_blocks(
 
         let end = block.offset + block.data.len() as u64;
         let upload = upload.take().unwrap_or_default();
-        let request = v1::AppendRequest { upload, offset: block.offset, data: block.data };
+        let request =
+            v1::AppendRequest { upload, offset: block.offset, data: block.data, in_advance };
         if queue.send(request).await.is_err() {
             return Ok(SendResult::Part);
         }
@@ -49,6 +51,7 @@ pub(crate) async fn send_blocks(
             upload,
             offset: sent.load(Ordering::Relaxed),
             data: bytes::Bytes::new(),
+            in_advance,
         };
         let _ = queue.send(request).await;
     }

@@ -411,6 +411,7 @@ async fn upload_input(
         client,
         retry_budget: RetryBudget::new(),
         has_begun: false,
+        node_knows_in_advance: false,
         has_warned_of_record: false,
     };
     let result = uploader.run(transfer.wait).await;

@@ -187,6 +187,7 @@ impl VideoOptions {
         sha256: Vec<u8>,
     ) -> v1::BeginRequest {
         v1::BeginRequest {
+            in_advance: false,
             tus_metadata: String::new(),
             facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
             upload,

@@ -72,6 +72,8 @@ pub(crate) struct Uploader<'a> {
     pub(crate) retry_budget: RetryBudget,
     /// Whether a node has answered `Begin`. Until then only `Busy` is retried.
     pub(crate) has_begun: bool,
+    /// Whether that node lets later files begin without effect on the library.
+    pub(crate) node_knows_in_advance: bool,
     pub turn: &'a Turn,
     /// False if the user named the session, because its options are not known for a new one.
     pub(crate) may_start_over: bool,
@@ -280,6 +282,9 @@ impl Uploader<'_> {
         }
         let blocks = self.blocks_from(from).await?;
         self.append(blocks, from).await?;
+        if self.node_knows_in_advance {
+            self.turn.mark_sent();
+        }
 
         self.wait_for_previous_file().await?;
         self.finish().await
@@ -304,9 +309,14 @@ impl Uploader<'_> {
     /// library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
         let overlaps = self.turn.is_previous_running();
+        if !overlaps {
+            // The batch may have stopped while this file was hashed.
+            self.wait_for_previous_file().await?;
+        }
+
         let mut session = self.begin_session().await;
         if session.is_err() && overlaps {
-            // The file before this one takes room in the spool, and counts against limits.
+            // The files before this one take room in the spool and count against limits, and a duplicate must wait for them.
             self.wait_for_previous_file().await?;
             session = self.begin_session().await;
         }
@@ -352,12 +362,14 @@ impl Uploader<'_> {
         let sha256 = self.known_hash.map(|hash| hash.0.to_vec()).unwrap_or_default();
         let size = self.size().unwrap_or(0);
         let mut request = self.options.begin(self.upload.to_string(), self.file_name, size, sha256);
+        request.in_advance = self.turn.is_previous_running();
         if let Source::File(file) = &self.source {
             request.file_modified_ms = file.version.modified_ns / 1_000_000;
         }
 
         let answer = self.context.mutate_via(&self.client, request, rpc!(upload.begin)).await?;
         self.client = answer.client;
+        self.node_knows_in_advance = answer.value.knows_in_advance;
         answer.value.session.ok_or_else(|| {
             Failure::new(ErrorCode::Internal, "the server answered without a session")
         })
@@ -478,6 +490,7 @@ impl Uploader<'_> {
             blocks,
             queue,
             self.upload.to_string(),
+            self.turn.is_previous_running(),
             self.limiter.clone(),
             Arc::clone(&sent),
         );

@@ -24,6 +24,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
     limit::APPEND_BYTES_MAX,
+    pool::transfer_buffer,
     sync::lock,
     text::shell_quote_path,
 };
@@ -263,14 +264,13 @@ impl FileSource {
         while offset < to {
             self.check_size()?;
             let length = usize::try_from(to - offset).unwrap_or(usize::MAX).min(block_bytes);
-            let mut buffer = vec![0; length];
-            let read = read_some(&mut file, &mut buffer).map_err(fail)?;
+            let mut buffer = transfer_buffer(length);
+            let read = read_some(&mut file, buffer.as_mut()).map_err(fail)?;
             if read == 0 {
                 return Err(self.changed());
             }
 
-            buffer.truncate(read);
-            if !take(Block { offset, data: buffer.into() }) {
+            if !take(Block { offset, data: buffer.freeze().slice(..read) }) {
                 return Ok(());
             }
             offset += read as u64;

@@ -1,14 +1,20 @@
-//! Lets the next file of a batch be sent while the cluster processes the one before it.
+//! Lets the next files of a batch be sent, and their tracks be made, while the cluster processes an earlier one.
 //!
-//! The library still gets the files in their order. A file is sent only once the one before it has
-//! been accepted as a video, and it is handed in only once that one has ended.
+//! The library still gets the files in their order, since a file is handed in only once all before it have ended. A short
+//! file is sent right after the one before it. A long one waits until that one has been accepted as a video, so that a
+//! spool holds at most two long files.
 
 use tokio::sync::watch;
 
+/// How many files of a batch are under way at a time. A node makes the tracks of three in advance.
+pub const FILES_IN_FLIGHT: usize = 4;
+const SHORT_FILE_BYTES_MAX: u64 = 256 << 20;
+
 /// What an upload tells the one after it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
     Begun,
+    Sent,
     Accepted,
     /// The upload has failed, and the batch stops there.
     Stopped,
@@ -34,6 +40,11 @@ impl Turn {
         Self { previous: Some(self.progress.subscribe()), ..Self::first(false) }
     }
 
+    /// The node has all bytes of the file.
+    pub(crate) fn mark_sent(&self) {
+        self.progress.send_replace(Progress::Sent);
+    }
+
     /// The cluster has probed the file, and makes its tracks.
     pub(crate) fn mark_accepted(&self) {
         self.progress.send_replace(Progress::Accepted);
@@ -52,11 +63,14 @@ impl Turn {
         self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok())
     }
 
-    pub async fn until_previous_is_accepted(&self) {
-        self.wait_for_previous(|progress| *progress == Progress::Accepted).await;
+    /// Waits until a file of this length may be sent. One of unknown length counts as long.
+    pub async fn until_may_send(&self, bytes: Option<u64>) {
+        let is_short = bytes.is_some_and(|bytes| bytes <= SHORT_FILE_BYTES_MAX);
+        let needed = if is_short { Progress::Sent } else { Progress::Accepted };
+        self.wait_for_previous(|progress| *progress >= needed).await;
     }
 
-    pub(crate) async fn until_previous_has_ended(&self) {
+    pub async fn until_previous_has_ended(&self) {
         self.wait_for_previous(|_| false).await;
     }
 
@@ -77,9 +91,20 @@ mod tests {
     /// Whether an upload may be sent, and whether it may be handed in.
     fn may(turn: &Turn) -> [bool; 2] {
         [
-            turn.until_previous_is_accepted().now_or_never().is_some(),
+            turn.until_may_send(None).now_or_never().is_some(),
             turn.until_previous_has_ended().now_or_never().is_some(),
         ]
+    }
+
+    #[test]
+    fn only_a_short_file_is_sent_before_the_one_before_it_is_accepted() {
+        let first = Turn::first(false);
+        let second = first.next();
+        assert!(second.until_may_send(Some(1)).now_or_never().is_none());
+
+        first.mark_sent();
+        assert!(second.until_may_send(Some(SHORT_FILE_BYTES_MAX)).now_or_never().is_some());
+        assert!(second.until_may_send(Some(SHORT_FILE_BYTES_MAX + 1)).now_or_never().is_none());
     }
 
     #[test]

@@ -255,10 +255,12 @@ impl BackupService {
             viewers = folders::own_viewers(&state.view(), &video.folder(), owner, own, viewers)?;
         }
 
+        let has_served_bytes = state.view().upgrade()?.supports(Feature::ServedBytes);
         let has_days = state.view().upgrade()?.supports(Feature::DailyViews);
         let days = request.days.iter().filter(|_| has_days).rev().take(DAYS_KEPT as usize);
-        let days = days.map(|&v1::DayViews { day, views, watched_ms }| {
-            (Day(day), DailyViews { views, watched_ms })
+        let days = days.map(|&v1::DayViews { day, views, watched_ms, served_bytes }| {
+            let served_bytes = if has_served_bytes { served_bytes } else { 0 };
+            (Day(day), DailyViews { views, watched_ms, served_bytes })
         });
 
         let has_offsets = state.view().upgrade()?.supports(Feature::RestoredOffsets);

@@ -49,6 +49,11 @@ impl AdminService {
         // The order of these steps is the module's invariant.
         self.store.record_sender_index(asset, request.index);
         let is_settled = self.store.wait_for_deletes(asset).await;
+        let tally =
+            if request.with_tally && is_settled { self.store.intact_tally(asset) } else { None };
+        let tally =
+            tally.map(|tally| v1::ChunkTally { chunks: tally.chunks, hash_sum: tally.hash_sum });
+
         let state = |key: ChunkKey| async move {
             match self.store.known_status(&key) {
                 ReplicaState::Missing => ReplicaState::Missing,
@@ -65,7 +70,7 @@ impl AdminService {
             .map(result_code)
             .collect::<Vec<_>>();
         tokio::select! {
-            states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0 }),
+            states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0, tally }),
             _ = closed.wait_for(|closed| *closed) => {
                 Err(Failure::new(ErrorCode::Busy, "this node is stopping"))
             }

@@ -24,7 +24,9 @@ use vs_core::{
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_base::{boxed, metrics::Metrics, steps};
 use vsd_core_cluster::cluster::{ChunkQuery, PutOptions};
+use vsd_core_engine::storage::{ChunkTally, Put, VerifiedChunk, WriteError};
 use vsd_meta::Meta;
+use vsd_store::storage::store::ChunkStore;
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -73,7 +75,7 @@ impl ChunkQueryClient {
         let batch_max = if query.verify_data { READ_BATCH_MAX } else { LOOKUP_BATCH_MAX };
         let mut statuses = Vec::with_capacity(hashes.len());
         for some in hashes.chunks(batch_max) {
-            match self.send_query(query, addr, some).await {
+            match self.send_query(query, addr, some).await.map(|response| response.states) {
                 Ok(states) if states.len() == some.len() => {
                     statuses.extend(states.iter().map(|state| replica_state((*state).into())))
                 }
@@ -89,12 +91,21 @@ impl ChunkQueryClient {
         statuses
     }
 
+    /// The tally of the asset on the node at `addr`, if it gives one.
+    #[boxed]
+    pub(crate) async fn query_tally(&self, query: ChunkQuery, addr: &str) -> Option<ChunkTally> {
+        let response = self.send_query(query, addr, &[]).await;
+        let tally = response.inspect_err(|_| self.mark_unreachable(addr)).ok()?.tally?;
+        Some(ChunkTally { chunks: tally.chunks, hash_sum: tally.hash_sum })
+    }
+
+    /// Asks for these chunks, or for the tally if there are none.
     async fn send_query(
         &self,
         query: ChunkQuery,
         addr: &str,
         hashes: &[ChunkHash],
-    ) -> Result<Vec<u8>, String> {
+    ) -> Result<v1::CheckChunksResponse, String> {
         let ChunkQuery { node, asset, log_index: index, verify_data: deep } = query;
         let client = self.client(addr).await?;
         let many = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
@@ -104,7 +115,8 @@ impl ChunkQueryClient {
         } else {
             self.lookup_timeout
         };
-        let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep };
+        let request =
+            v1::CheckChunksRequest { asset: asset.0, hashes, index, deep, with_tally: many == 0 };
 
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {
@@ -112,7 +124,7 @@ impl ChunkQueryClient {
                 v1::CheckChunksResponse { node: who, .. } if who != node.0 => {
                     Err(format!("{} is there now", NodeId(who)))
                 }
-                v1::CheckChunksResponse { states, .. } => Ok(states),
+                response => Ok(response),
             },
             Ok(Err(status)) => Err(status.message().to_owned()),
             Err(_) => Err("no answer in time".to_owned()),
@@ -165,6 +177,7 @@ fn replica_state(checked: ChunkCheckResult) -> ReplicaState {
 pub struct ChunkSender {
     client: ChunkClient,
     meta: Meta,
+    store: Arc<ChunkStore>,
     counts: Arc<SendCounts>,
 }
 
@@ -177,8 +190,8 @@ struct SendCounts {
 }
 
 impl ChunkSender {
-    pub fn new(client: ChunkClient, meta: Meta) -> Self {
-        Self { client, meta, counts: Arc::default() }
+    pub fn new(client: ChunkClient, meta: Meta, store: Arc<ChunkStore>) -> Self {
+        Self { client, meta, store, counts: Arc::default() }
     }
 
     /// Writes a chunk to a node; durable when this returns.
@@ -210,11 +223,40 @@ impl ChunkSender {
 
         let PutOptions { log_index: index, frees_space, crc } = terms;
         let headers = PutHeaders { node, index, frees_space, crc };
-        let put = self.client.put(&addr, headers, asset, hash, bytes, deadline).await;
+        let is_first_own_copy = node == self.meta.node()
+            && crc.is_some()
+            && self.store.chunk_bytes(asset, hash).is_none();
+        let put = if is_first_own_copy {
+            let storing = timeout(deadline, self.put_own_copy(&addr, asset, hash, bytes, terms));
+            storing.await.unwrap_or_else(|_| Err(unavailable(&addr, "its disk does not respond")))
+        } else {
+            self.client.put(&addr, headers, asset, hash, bytes, deadline).await.map(drop)
+        };
         put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
         steps::record("durable", || step(String::new()));
         self.counts.acks.fetch_add(1, Relaxed);
         Ok(())
+    }
+
+    /// Stores a new chunk of an upload on this node, without the three copies in memory that HTTP would cost.
+    async fn put_own_copy(
+        &self,
+        addr: &str,
+        asset: AssetId,
+        hash: ChunkHash,
+        bytes: Bytes,
+        terms: PutOptions,
+    ) -> Result<(), ChunkError> {
+        let chunk =
+            VerifiedChunk::receive(bytes, hash, terms.crc).map_err(|why| unavailable(addr, why))?;
+
+        // The index comes first, so that garbage collection does not delete a replica that the upload counts on.
+        self.store.record_sender_index(asset, terms.log_index);
+        match self.store.put(Put { asset, chunk, frees_space: terms.frees_space }).await {
+            Ok(_) => Ok(()),
+            Err(WriteError::Full) => Err(ChunkError::Full { addr: addr.to_owned() }),
+            Err(why) => Err(unavailable(addr, why)),
+        }
     }
 
     /// Counts a new replica, for this purpose.
@@ -259,4 +301,8 @@ impl ChunkSender {
             moved.iter().map(|(kind, sums)| (kind, sums.1)),
         );
     }
+}
+
+fn unavailable(addr: &str, why: impl std::fmt::Display) -> ChunkError {
+    ChunkError::Unavailable { addr: addr.to_owned(), why: why.to_string() }
 }

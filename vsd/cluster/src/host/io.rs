@@ -28,7 +28,7 @@ use vsd_core_cluster::{
     repair::scheme_policy::scheme_label,
     tier::inventory::find_future_object,
 };
-use vsd_core_engine::storage::ChunkKey;
+use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_state::{
     meta::{
         Command, LayoutCache,
@@ -69,7 +69,7 @@ impl DaemonHost {
         buckets: Arc<Buckets>,
         chunks: ChunkClient,
     ) -> Self {
-        let sender = ChunkSender::new(chunks.clone(), meta.clone());
+        let sender = ChunkSender::new(chunks.clone(), meta.clone(), store.clone());
         let chunk_queries = ChunkQueryClient::new(meta.connector());
         Self {
             meta,
@@ -234,6 +234,10 @@ impl NodeHost for DaemonHost {
             Some(addr) => self.chunk_queries.query_chunks(query, &addr, chunks).await,
             None => vec![ReplicaState::Unknown; chunks.len()],
         }
+    }
+
+    async fn query_tally(&self, query: ChunkQuery) -> Option<ChunkTally> {
+        self.chunk_queries.query_tally(query, &self.sender.node_addr(query.node)?).await
     }
 
     async fn put_chunk(

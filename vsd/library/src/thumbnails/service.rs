@@ -42,6 +42,8 @@ const WORKER_TIMEOUT: Duration = Duration::from_secs(10);
 /// A large library is searched so seldom that this many times as long is spent waiting.
 const IDLE_PER_SCAN: u32 = 500;
 const IDLE_MAX: Duration = Duration::from_secs(30);
+/// How many thumbnails may wait for a batch of uploads to end.
+const POSTPONED_MAX: usize = 10_000;
 
 /// The thumbnails of one node.
 #[derive(Debug)]
@@ -189,20 +191,31 @@ impl Thumbnails {
         let pause_min = self.meta.timing().thumbnail_scan;
         let mut pause = pause_min;
         let mut seen = self.files.kept();
-
+        let mut postponed = Vec::new();
         loop {
             self.meta.poller().sleep(pause).await;
             let began = Instant::now();
             let new = self.scan(&mut seen).await;
             pause = (began.elapsed() * IDLE_PER_SCAN).min(IDLE_MAX).max(pause_min);
 
+            // While videos keep coming, their uploads need the processor. A page still gets the thumbnails that it shows.
+            let is_batch_running = !new.is_empty() && self.has_open_uploads().await;
+            postponed.splice(..0, new);
+            if is_batch_running && postponed.len() < POSTPONED_MAX {
+                continue;
+            }
+
             // One that fails here is tried again when somebody asks for it.
-            for video in new {
+            for video in std::mem::take(&mut postponed) {
                 if let Err(failure) = self.own(&caller, &video.to_string()).await {
                     tracing::debug!(%video, %failure, "cannot make a thumbnail");
                 }
             }
         }
+    }
+
+    async fn has_open_uploads(&self) -> bool {
+        self.meta.catalog().await.is_ok_and(|(_, catalog)| catalog.has_open_uploads())
     }
 
     /// Deletes what no asset needs. Returns this worker's videos that were not `seen`, newest first.

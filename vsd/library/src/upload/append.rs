@@ -87,6 +87,7 @@ impl Uploader {
             live,
             offsets,
             replaced: replaced.clone(),
+            is_in_advance: first.in_advance,
         };
         let writing = tokio::spawn(writer.run(queued));
 
@@ -150,6 +151,8 @@ struct SpoolWriter {
     offsets: Offsets,
     /// Cancelled when a newer connection takes over.
     replaced: CancellationToken,
+    /// Whether the client finishes this upload only after earlier ones.
+    is_in_advance: bool,
 }
 
 impl SpoolWriter {
@@ -163,7 +166,9 @@ impl SpoolWriter {
         if synced < *self.live.offset.borrow() {
             *lock(&self.live.head_start) = HeadStartState::Over;
         }
-        self.uploader.try_head_start(&self.record, &self.live);
+        if !self.is_in_advance {
+            self.uploader.try_head_start(&self.record, &self.live);
+        }
 
         let written = self.write_all(&mut slot, queued).await;
 
@@ -178,6 +183,9 @@ impl SpoolWriter {
                 Failure::new(ErrorCode::Internal, "cannot sync the spool").because(error)
             })?;
             self.report(file.synced);
+            if self.is_in_advance && self.record.size == Some(file.synced) {
+                self.uploader.try_head_start_in_advance(&self.record, &self.live, &file);
+            }
             *slot = Some(file);
         }
         written

@@ -4,7 +4,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::{UploadId, VideoId},
-    limit::TITLE_CHARS_MAX,
+    limit::{PAGE_ITEMS_MAX, TITLE_CHARS_MAX},
     media::rendition::Rendition,
 };
 use vs_library::{dates::clues::DateClues, naming::VideoFacts};
@@ -128,6 +128,22 @@ pub(super) fn begin_command(
         tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },
         repairs: repaired.map(|old| old.id),
     })
+}
+
+/// Keeps an upload that begins in advance from ending as a duplicate, since its batch may yet stop at an earlier file.
+pub(super) fn withhold_duplicate(view: &View<'_>, begin: &mut UploadBegin) -> Result<(), Failure> {
+    let Some(offered) = begin.offered_sha256.take() else { return Ok(()) };
+    let Some(asset) = view.asset_with_content(&offered, &begin.options)? else { return Ok(()) };
+
+    // A confined uploader must not learn what other accounts have.
+    let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
+    if begin.access.is_confined
+        && videos.iter().all(|video| video.access.owner != begin.access.owner)
+    {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Conflict, "a file that the library has cannot begin in advance")
+        .hint("begin it once the files before it have ended"))
 }
 
 /// The asset of the video that an upload is to repair, if it names one.

@@ -195,7 +195,12 @@ impl UploadHandle<'_> {
 
             while !bytes.is_empty() {
                 let data = bytes.split_to(bytes.len().min(APPEND_BYTES_MAX)).freeze();
-                let block = v1::AppendRequest { upload: self.id.to_string(), offset, data };
+                let block = v1::AppendRequest {
+                    upload: self.id.to_string(),
+                    offset,
+                    data,
+                    in_advance: false,
+                };
                 offset += block.data.len() as u64;
                 blocks.send(block).await.map_err(|_| {
                     Failure::new(ErrorCode::Busy, "the upload takes no more bytes of this request")

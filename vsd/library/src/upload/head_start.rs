@@ -12,21 +12,41 @@ use super::{
     arriving::ArrivingFile,
     host::DaemonUploadHost,
     sessions::{HeadStartState, LiveSession, Uploader},
-    spool::SYNC_BYTES,
+    spool::{SYNC_BYTES, SpoolFile},
 };
 
 /// A shorter file has arrived before much of it is synced.
 const FILE_BYTES_MIN: u64 = 2 * SYNC_BYTES;
 
 impl Uploader {
-    /// Begins to make the tracks of an upload that receives bytes, unless that was tried before, or
-    /// is unlikely to be of use, or this node cannot spare the room or a slot.
+    /// Gives a head start to a long file that is still arriving.
     pub(super) fn try_head_start(&self, record: &UploadRecord, live: &LiveSession) {
         let Some(bytes) = record.size.filter(|bytes| *bytes >= FILE_BYTES_MIN) else { return };
         let is_known = is_likely_duplicate(&self.meta().local().view(), record).unwrap_or(true);
 
+        if !is_known {
+            self.spawn_head_start(record, live, bytes);
+        }
+    }
+
+    /// Gives a head start to a complete file whose client waits for earlier files of its batch.
+    pub(super) fn try_head_start_in_advance(
+        &self,
+        record: &UploadRecord,
+        live: &LiveSession,
+        file: &SpoolFile,
+    ) {
+        let sha256 = file.received().sha256();
+        let known = self.meta().local().view().asset_with_content(&sha256, &record.options);
+        if matches!(known, Ok(None)) {
+            self.spawn_head_start(record, live, file.synced);
+        }
+    }
+
+    /// Begins to make the tracks, unless that was tried before, or this node cannot spare the room or a slot.
+    fn spawn_head_start(&self, record: &UploadRecord, live: &LiveSession, bytes: u64) {
         let mut state = lock(&live.head_start);
-        if is_known || self.is_stopping() || !matches!(*state, HeadStartState::NotTried) {
+        if self.is_stopping() || !matches!(*state, HeadStartState::NotTried) {
             return;
         }
         if !self.has_room_for_head_start(bytes) {

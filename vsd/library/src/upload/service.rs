@@ -28,7 +28,7 @@ use vsd_core_state::{
 use vsd_meta::service::cluster_view::addrs_to_try;
 
 use super::{
-    begin::{access_of, begin_command, check_can_begin, invalid, upload_id},
+    begin::{access_of, begin_command, check_can_begin, invalid, upload_id, withhold_duplicate},
     sessions::Uploader,
 };
 use crate::ffmpeg::child::check_programs;
@@ -74,7 +74,12 @@ impl Uploader {
             }
         }
 
+        let is_in_advance = request.in_advance;
         let mut begin = begin_command(self, &call.caller, request, access)?;
+        if is_in_advance {
+            withhold_duplicate(&self.meta().local().view(), &mut begin)?;
+        }
+
         let upload = begin.upload;
         check_programs(&self.options().media)?;
         if let Some(offered) = begin.offered_sha256.filter(|_| !begin.access.is_confined)

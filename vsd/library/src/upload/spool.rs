@@ -14,7 +14,7 @@ use std::{
     io::{self, ErrorKind, Read},
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
-    sync::{Arc, LazyLock, Mutex},
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
@@ -25,10 +25,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
     limit::CHUNK_BYTES_MAX,
+    pool::transfer_buffer,
     sync::lock,
 };
 use vsd_core_cluster::derive::received::{ArrivalHasher, ReceivedFile};
-use vsd_core_engine::storage::{cipher::KeyRing, pool::BufferPool};
+use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::upload::sidecar::Sidecar;
 
 use super::spool_cipher::SpoolCipher;
@@ -114,8 +115,7 @@ impl Spool {
 
     /// Reads exactly `bytes` of an upload from the offset `at`, and decrypts them if needed.
     pub fn read(&self, upload: UploadId, at: u64, bytes: usize) -> io::Result<Bytes> {
-        static BUFFERS: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
-        let mut read = BUFFERS.take(bytes);
+        let mut read = transfer_buffer(bytes);
         read_at(&File::open(self.path(upload))?, self.cipher(upload)?.as_ref(), read.as_mut(), at)?;
         Ok(read.freeze())
     }

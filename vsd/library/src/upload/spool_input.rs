@@ -37,6 +37,10 @@ impl SpoolInput {
     }
 
     pub(super) async fn of_arriving(file: &ArrivingFile) -> io::Result<Self> {
+        if *file.synced.borrow() == file.bytes && !file.spool.is_encrypted(file.upload) {
+            return Self::open(&file.spool, file.upload).await;
+        }
+
         let served = file.clone();
         let read_at = move |at, bytes| {
             let served = served.clone();

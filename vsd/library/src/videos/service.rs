@@ -20,8 +20,8 @@ use vsd_core_state::{
 use vsd_meta::Meta;
 
 use super::{
-    piece_waits::PieceWaits, playbacks::Playbacks, positions::Positions, views::ViewCounter,
-    watch_time::WatchTime, zone::LibraryZone,
+    piece_waits::PieceWaits, playbacks::Playbacks, positions::Positions, usage::Usage,
+    views::ViewCounter, zone::LibraryZone,
 };
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
@@ -34,7 +34,7 @@ pub struct Library {
     views: ViewCounter,
     pub zone: LibraryZone,
     pub positions: Arc<Positions>,
-    pub watch_time: Arc<WatchTime>,
+    pub usage: Arc<Usage>,
     pub playbacks: Arc<Playbacks>,
     pub piece_waits: Arc<PieceWaits>,
     pub(super) playlist_changes: Arc<AtomicU64>,
@@ -45,7 +45,7 @@ impl Library {
         let positions = Arc::new(Positions::new(meta.clone()));
         Self {
             positions,
-            watch_time: Arc::new(WatchTime::new(meta.clone())),
+            usage: Arc::new(Usage::new(meta.clone())),
             piece_waits: Arc::default(),
             playbacks: Arc::default(),
             playlist_changes: Arc::default(),
@@ -96,7 +96,7 @@ impl Library {
         tokio::join!(
             self.positions.commit_before_stop(),
             self.views.commit_before_stop(),
-            self.watch_time.commit_before_stop()
+            self.usage.commit_before_stop()
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Adds up for how long each video is played, and commits the sums of ten seconds in one command.
+//! Adds up for how long each video is played and how much of it is served, and commits the sums of ten seconds together.
 //!
 //! The sums name no viewer. They are statistics, so those of a commit that fails are dropped, and so
 //! are those that wait in a node that is killed.
@@ -24,25 +24,37 @@ const GATHER: Duration = Duration::from_secs(10);
 /// The most that one report adds. Players report every ten seconds.
 const REPORT_MS_MAX: u64 = 30_000;
 
-/// The time watched that is not committed yet.
+/// The sums that are not committed yet.
 #[derive(Debug)]
-pub struct WatchTime {
+pub struct Usage {
     meta: Meta,
-    waiting: Mutex<BTreeMap<VideoId, u64>>,
+    watched_ms: Mutex<BTreeMap<VideoId, u64>>,
+    served_bytes: Mutex<BTreeMap<VideoId, u64>>,
     has_reports: Notify,
 }
 
-impl WatchTime {
+impl Usage {
     pub(super) fn new(meta: Meta) -> Self {
-        Self { meta, waiting: Mutex::default(), has_reports: Notify::new() }
+        Self {
+            meta,
+            watched_ms: Mutex::default(),
+            served_bytes: Mutex::default(),
+            has_reports: Notify::new(),
+        }
     }
 
     /// The video must exist, which bounds the memory.
-    pub(super) fn add(&self, video: VideoId, played_ms: u64) {
+    pub(super) fn add_played(&self, video: VideoId, played_ms: u64) {
         if played_ms > 0 {
-            *lock(&self.waiting).entry(video).or_default() += played_ms.min(REPORT_MS_MAX);
+            *lock(&self.watched_ms).entry(video).or_default() += played_ms.min(REPORT_MS_MAX);
             self.has_reports.notify_one();
         }
+    }
+
+    /// Counts bytes that a gateway has sent of a video that exists.
+    pub fn add_served(&self, video: VideoId, bytes: u64) {
+        *lock(&self.served_bytes).entry(video).or_default() += bytes;
+        self.has_reports.notify_one();
     }
 
     /// Commits what is waiting, for ever.
@@ -52,27 +64,42 @@ impl WatchTime {
             self.has_reports.notified().await;
             sleep(GATHER).await;
             if let Err(failure) = self.commit().await {
-                tracing::debug!(%failure, "the time watched could not be stored");
+                tracing::debug!(%failure, "the figures of usage could not be stored");
             }
         }
     }
 
-    /// Commits pending watch time at shutdown. Times out soon without a quorum, since the node must stop anyway.
+    /// Commits the pending sums at shutdown. Times out soon without a quorum, since the node must stop anyway.
     pub(super) async fn commit_before_stop(&self) {
         if !matches!(timeout(LAST_COMMIT_TIMEOUT, self.commit()).await, Ok(Ok(()))) {
-            tracing::warn!("the latest time watched could not be stored");
+            tracing::warn!("the latest figures of usage could not be stored");
         }
     }
 
     async fn commit(&self) -> Result<(), Failure> {
-        let sums = Vec::from_iter(std::mem::take(&mut *lock(&self.waiting)));
-        if !self.meta.local().view().upgrade()?.supports(Feature::DailyViews) {
+        self.commit_sums(&self.watched_ms, Feature::DailyViews, |watched_ms| {
+            LibraryCommand::WatchTimeAdd { watched_ms }
+        })
+        .await?;
+        self.commit_sums(&self.served_bytes, Feature::ServedBytes, |bytes| {
+            LibraryCommand::ServedBytesAdd { bytes }
+        })
+        .await
+    }
+
+    async fn commit_sums(
+        &self,
+        sums: &Mutex<BTreeMap<VideoId, u64>>,
+        feature: Feature,
+        to_command: fn(BTreeMap<VideoId, u64>) -> LibraryCommand,
+    ) -> Result<(), Failure> {
+        let sums = Vec::from_iter(std::mem::take(&mut *lock(sums)));
+        if !self.meta.local().view().upgrade()?.supports(feature) {
             return Ok(());
         }
 
         for batch in sums.chunks(PAGE_ITEMS_MAX as usize) {
-            let watched_ms = batch.iter().copied().collect();
-            self.meta.change_as_node(LibraryCommand::WatchTimeAdd { watched_ms }).await?;
+            self.meta.change_as_node(to_command(batch.iter().copied().collect())).await?;
         }
         Ok(())
     }

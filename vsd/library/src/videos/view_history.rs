@@ -35,8 +35,12 @@ impl Library {
 
         let today = Day::of(wall_ms());
         let days = view.daily_views(video.id, today.first_of_last(DAYS_KEPT))?.into_iter();
-        let to_wire =
-            |(Day(day), DailyViews { views, watched_ms })| v1::DayViews { day, views, watched_ms };
+        let to_wire = |(Day(day), DailyViews { views, watched_ms, served_bytes })| v1::DayViews {
+            day,
+            views,
+            watched_ms,
+            served_bytes,
+        };
         Ok(Some(v1::ViewHistory { today: today.0, days: days.map(to_wire).collect() }))
     }
 }

@@ -45,7 +45,7 @@ impl Library {
         // A jump ahead counts only for the time that has passed. A mark or a late report is no playback.
         if request.age_ms.is_none() && request.watched.is_none() {
             let advanced_ms = request.position_ms.saturating_sub(progress.position_ms);
-            self.watch_time.add(video, advanced_ms.min(at_ms.saturating_sub(progress.at_ms)));
+            self.usage.add_played(video, advanced_ms.min(at_ms.saturating_sub(progress.at_ms)));
             self.playbacks.note(caller, &found.video, &found.asset, Some(request.position_ms));
         }
 
@@ -79,7 +79,7 @@ impl Library {
         played_ms: u64,
     ) -> Result<(), Failure> {
         let found = self.find_playable_soon(caller, name).await?;
-        self.watch_time.add(found.video.id, played_ms);
+        self.usage.add_played(found.video.id, played_ms);
         self.playbacks.note(caller, &found.video, &found.asset, None);
         Ok(())
     }

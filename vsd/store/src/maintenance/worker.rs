@@ -278,6 +278,10 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     }
 
     /// A panic elsewhere leaves the state consistent: its values are figures, or replaced whole.
+    fn hash_lanes(&self) -> usize {
+        vs_core::hash::lanes()
+    }
+
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
         with(&mut lock(&self.state))
     }

@@ -32,7 +32,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use http_body_util::BodyExt;
 use tokio::{
@@ -48,6 +48,7 @@ use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
+    pool::transfer_buffer,
 };
 use vsd_core_engine::storage::{
     ChunkReadError, InvalidChunk, Put, VerifiedChunk, WriteError, WriteOutcome,
@@ -364,20 +365,20 @@ async fn reserve_memory(
 /// Reads a body that is no longer than a chunk.
 async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
     let deadline = Instant::now() + BODY_DEADLINE;
-    let mut bytes = BytesMut::with_capacity(expected_bytes(&body)?);
+    let mut buffer = transfer_buffer(expected_bytes(&body)?);
+    let mut length = 0;
     loop {
         let frame = timeout_at(deadline, body.frame()).await;
         let frame = frame
             .map_err(|_| HttpError::new(StatusCode::REQUEST_TIMEOUT, "the body took too long"))?;
-        let Some(frame) = frame else { return Ok(bytes.freeze()) };
+        let Some(frame) = frame else { return Ok(buffer.freeze().slice(..length)) };
         let frame =
             frame.map_err(|error| HttpError::new(StatusCode::BAD_REQUEST, error.to_string()))?;
         let Ok(data) = frame.into_data() else { continue };
 
-        if bytes.len() + data.len() > CHUNK_BYTES_MAX {
-            return Err(too_long());
-        }
-        bytes.extend_from_slice(&data);
+        let room = buffer.as_mut().get_mut(length..length + data.len()).ok_or_else(too_long)?;
+        room.copy_from_slice(&data);
+        length += data.len();
     }
 }
 

@@ -430,6 +430,18 @@ impl<D: Disk + 'static> ChunkStore<D> {
         tallies
     }
 
+    /// What is stored of one asset, if [`Self::known_status`] would call each of those chunks stored.
+    pub fn intact_tally(&self, asset: AssetId) -> Option<ChunkTally> {
+        let mut sum = ChunkTally::default();
+        for dir in self.dirs.iter().filter(|dir| !dir.is_lost()) {
+            sum.join(dir.reader().asset_tally(asset));
+            if dir.reader().has_doubtful_chunk(asset) {
+                return None;
+            }
+        }
+        Some(sum)
+    }
+
     /// The chunks of these assets, in no order and perhaps more than once. It reads all indexes.
     pub fn chunks_of(&self, assets: &BTreeSet<AssetId>) -> Vec<ChunkKey> {
         self.dirs.iter().flat_map(|dir| dir.reader().chunks_of(assets)).collect()

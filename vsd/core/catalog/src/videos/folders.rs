@@ -1,6 +1,6 @@
 //! Folders: what is in them, and which video, film or series stands for each.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use vs_core::{natural::NaturalKey, text::fold, words::searchable_words};
 use vs_library::{folder::FolderPath, naming::VideoKind};
@@ -188,8 +188,8 @@ impl<'a> Listings<'a> {
         );
     }
 
-    fn subfolders(self, path: &FolderPath, order: Order) -> HashMap<&'a str, Subfolder<'a>> {
-        let mut subfolders = HashMap::new();
+    fn subfolders(self, path: &FolderPath, order: Order) -> BTreeMap<&'a str, Subfolder<'a>> {
+        let mut subfolders = BTreeMap::new();
         let mut count_in = |video: &'a VideoSummary| {
             let Some(way) = path.way_to(&video.folder).filter(|way| !way.is_empty()) else {
                 return;

@@ -332,6 +332,11 @@ impl Catalog {
         self.trash.last().map(|(at, _)| *at)
     }
 
+    #[must_use]
+    pub fn has_open_uploads(&self) -> bool {
+        !self.open_uploads.is_empty()
+    }
+
     /// The records of the open uploads, without reading those of the many that have ended.
     ///
     /// # Errors

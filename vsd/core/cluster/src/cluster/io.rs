@@ -28,6 +28,7 @@ use vs_core::{
     state::ReplicaState,
     tier::ObjectKey,
 };
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{
     meta::{
         Command, LayoutCache, TableError, View,
@@ -334,6 +335,15 @@ pub trait NodeHost: ChunkSource {
         question: ChunkQuery,
         chunks: &[ChunkHash],
     ) -> impl Future<Output = Vec<ReplicaState>> + Send;
+
+    /// The tally of what a node stores of an asset. `None` unless it reports all of that as intact, and the caller then
+    /// asks for each chunk.
+    fn query_tally(
+        &self,
+        _question: ChunkQuery,
+    ) -> impl Future<Output = Option<ChunkTally>> + Send {
+        async { None }
+    }
 
     /// Writes a chunk to a node; it is durable there when this returns `Ok`.
     fn put_chunk(

@@ -9,10 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use vs_core::{
-    hash::ChunkHash,
-    id::{AssetId, NodeId},
-};
+use vs_core::id::{AssetId, NodeId};
 use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_state::meta::TableError;
 
@@ -66,7 +63,7 @@ impl GcCandidates {
             }
             match retention.needed_chunks(asset)? {
                 NeededChunks::All => {}
-                NeededChunks::Only(needed) if is_tally_of(&needed, tally) => {
+                NeededChunks::Only(needed) if tally.holds_exactly(needed.iter().collect()) => {
                     self.clean.insert(asset, tally);
                 }
                 _ => self.unlisted.push_back((asset, tally.chunks)),
@@ -103,14 +100,6 @@ impl GcCandidates {
         }
         slice
     }
-}
-
-/// Whether a node holds just these chunks, each once or, in a mirror, each twice.
-fn is_tally_of(needed: &BTreeSet<ChunkHash>, stored: ChunkTally) -> bool {
-    let once: ChunkTally = needed.iter().collect();
-    let mut twice = once;
-    twice.join(once);
-    stored == once || stored == twice
 }
 
 #[cfg(test)]

@@ -77,7 +77,10 @@ fn is_login_or_audit(command: &AccessCommand) -> bool {
 fn is_viewing_or_backup_note(command: &LibraryCommand) -> bool {
     use LibraryCommand::*;
 
-    matches!(command, ProgressPut { .. } | WatchTimeAdd { .. } | BackupListed { .. })
+    matches!(
+        command,
+        ProgressPut { .. } | WatchTimeAdd { .. } | ServedBytesAdd { .. } | BackupListed { .. }
+    )
 }
 
 fn is_tier_status(command: &TierCommand) -> bool {

@@ -13,6 +13,7 @@ use vs_core::{
     manifest::MisplacedReplica,
     state::{NodeState, ReplicaState},
 };
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::meta::{
     TableError, View, global_log_index,
     table::{JobState, LeaderTerm, SettingName},
@@ -55,6 +56,11 @@ impl MisplacedReplicas {
         rows.dedup();
         rows
     }
+
+    /// Whether a replica of this group is among them.
+    pub(super) fn concern(&self, group: &ChunkGroup) -> bool {
+        group.members.iter().any(|member| self.0.contains_key(&member.hash))
+    }
 }
 
 /// The state of replicas, as the nodes reported it.
@@ -74,6 +80,15 @@ impl ChunkReport {
             .iter()
             .filter(|(_, held)| **held == ReplicaState::Stored)
             .map(|((_, chunk), _)| *chunk)
+    }
+
+    /// The tally of the replicas that a node has reported as stored.
+    pub(super) fn tally_of(&self, node: NodeId) -> ChunkTally {
+        let stored = self
+            .0
+            .iter()
+            .filter(|((holder, _), held)| *holder == node && **held == ReplicaState::Stored);
+        stored.map(|((_, chunk), _)| chunk).collect()
     }
 
     /// The replicas of which their node has not said whether it has them.

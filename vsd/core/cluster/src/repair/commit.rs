@@ -5,19 +5,19 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     feature::Feature,
+    group::ChunkGroup,
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
     limit::PAGE_ITEMS_MAX,
-    manifest::Part,
     state::ReplicaState,
 };
-use vsd_core_state::meta::{Command, table::AssetRecord};
+use vsd_core_state::meta::Command;
 
 use super::{
+    asset_placement::{AssetPlacement, load_part, part_ids},
     cluster_state::{ChunkReport, PassContext, cluster_fingerprint, disk_reports_in},
     executor::Repairer,
-    plan::GroupPlacement,
-    survey::{AssetPlacement, load_part, part_ids},
+    settled::GroupSplit,
     verify::{AssetVerification, VerificationCache, VerifyStep},
 };
 use crate::cluster::io::{MetaState, NodeHost, RepairEvent, Unavailable};
@@ -32,20 +32,13 @@ struct PartLocations {
 }
 
 impl PartLocations {
-    fn of(subject: &AssetPlacement<'_>, asset: &AssetRecord, part: &Part, to: usize) -> Self {
-        let layouts = subject.epochs.layouts();
-        let target = &layouts[to];
+    fn of(subject: &AssetPlacement<'_>, groups: &[ChunkGroup], to: usize) -> Self {
+        let target = &subject.epochs.layouts()[to];
         let mut all = ReplicaLocations::new();
         let mut to_verify = ReplicaLocations::new();
-        for group in part.groups(asset.id, asset.scheme) {
-            let misplaced = subject.misplaced.of_group(&group);
-            let placement = GroupPlacement {
-                group: &group,
-                placed_layout: &layouts[0],
-                target,
-                fallback_layout: None,
-                misplaced: &misplaced,
-            };
+        for group in groups {
+            let misplaced = subject.misplaced.of_group(group);
+            let placement = subject.of_group(group, &misplaced, to);
             to_verify.extend(placement.replicas_to_verify());
             all.extend(group.replica_locations(target).map(|(node, chunk)| (node, chunk.hash)));
         }
@@ -84,48 +77,8 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(false);
         }
 
-        let seen = cluster_fingerprint(&self.host);
-        let names: Vec<_> = part_ids(&asset).collect();
-        let mut verifying = AssetVerification::new(names.len(), names.len());
-        loop {
-            let step = verifying.next_step(disk_reports_in(&self.host, target));
-            let at = match step {
-                VerifyStep::Read(at) | VerifyStep::Recheck(at) => at,
-                VerifyStep::Done => break,
-                VerifyStep::GiveUp => return Ok(false),
-            };
-            let Some(part) = load_part(&self.host, &self.host.local_state(), &asset, names[at])?
-            else {
-                return Ok(false);
-            };
-            let PartLocations { all, mut to_verify } =
-                PartLocations::of(&subject, &asset, &part, to);
-
-            if step == VerifyStep::Recheck(at) {
-                let report = now.query_chunks(&self.host, id, all.iter().copied(), false).await;
-                if !all.iter().all(|pair| is_stored(&report, pair)) {
-                    return Ok(false);
-                }
-                continue;
-            }
-
-            {
-                let verified = verified.lock();
-                to_verify.retain(|pair| !verified.contains(id, pair));
-            }
-            if to_verify.is_empty() {
-                continue;
-            }
-
-            let report = now.query_chunks(&self.host, id, to_verify.iter().copied(), true).await;
-            let (read, left): (Vec<_>, Vec<_>) =
-                to_verify.into_iter().partition(|pair| is_stored(&report, pair));
-            for (node, chunk) in read {
-                verified.lock().insert(id, node, chunk);
-            }
-            if !left.is_empty() || cluster_fingerprint(&self.host) != seen {
-                return Ok(false);
-            }
+        if !self.verify_replicas(&verified, &now, &subject, to).await? {
+            return Ok(false);
         }
 
         let placed = Command::AssetPlaced {
@@ -145,6 +98,77 @@ impl<S: NodeHost> Repairer<S> {
             Err(refused) => {
                 self.host.on_event(RepairEvent::PlacementRefused { asset: id, refused: &refused });
                 Ok(false)
+            }
+        }
+    }
+
+    /// Whether the new replicas by the layout at index `to` can be read, and all its replicas are stored after that.
+    async fn verify_replicas(
+        &self,
+        verified: &VerificationCache,
+        context: &PassContext,
+        subject: &AssetPlacement<'_>,
+        to: usize,
+    ) -> Result<bool, Unavailable> {
+        let host = &self.host;
+        let asset = subject.asset;
+        let target = &subject.epochs.layouts()[to];
+        let seen = cluster_fingerprint(host);
+        let names: Vec<_> = part_ids(asset).collect();
+        let split = GroupSplit::of(host, context, &host.local_state(), subject, to)?;
+
+        let mut verifying = AssetVerification::new(names.len(), names.len());
+        let mut confirmed = None;
+        loop {
+            let (at, is_recheck) = match verifying.next_step(disk_reports_in(host, target)) {
+                VerifyStep::Read(at) => (at, false),
+                VerifyStep::Recheck(at) => (at, true),
+                VerifyStep::Done => return Ok(true),
+                VerifyStep::GiveUp => return Ok(false),
+            };
+            if is_recheck
+                && at == 0
+                && let Some(split) = &split
+            {
+                confirmed = split.confirm(host, context, subject, to).await;
+            }
+
+            // A settled group has no new replica to read, and tallies can stand in for its recheck.
+            let groups = match &split {
+                Some(split) if !is_recheck || confirmed.is_some() => {
+                    split.parts[at].unsettled.clone()
+                }
+                _ => match load_part(host, &host.local_state(), asset, names[at])? {
+                    Some(part) => part.groups(asset.id, asset.scheme).collect(),
+                    None => return Ok(false),
+                },
+            };
+            let PartLocations { all, mut to_verify } = PartLocations::of(subject, &groups, to);
+
+            if is_recheck {
+                let report = match &confirmed {
+                    Some(report) => report,
+                    None => &context.query_chunks(host, asset.id, all.iter().copied(), false).await,
+                };
+                if !all.iter().all(|pair| is_stored(report, pair)) {
+                    return Ok(false);
+                }
+                continue;
+            }
+
+            to_verify.retain(|pair| !verified.lock().contains(asset.id, pair));
+            if to_verify.is_empty() {
+                continue;
+            }
+            let report =
+                context.query_chunks(host, asset.id, to_verify.iter().copied(), true).await;
+            let (read, left): (Vec<_>, Vec<_>) =
+                to_verify.into_iter().partition(|pair| is_stored(&report, pair));
+            for (node, chunk) in read {
+                verified.lock().insert(asset.id, node, chunk);
+            }
+            if !left.is_empty() || cluster_fingerprint(host) != seen {
+                return Ok(false);
             }
         }
     }

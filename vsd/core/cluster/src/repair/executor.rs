@@ -18,9 +18,15 @@ use std::{
     time::Duration,
 };
 
-use futures::{FutureExt, StreamExt, future::join4, stream::FuturesUnordered};
+use futures::{
+    FutureExt, StreamExt,
+    channel::mpsc,
+    future::{join4, pending, ready, select},
+    stream::FuturesUnordered,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::{AssetId, Epoch},
     limit::PAGE_ITEMS_MAX,
     sync::lock,
@@ -79,6 +85,9 @@ impl<S> std::fmt::Debug for Repairer<S> {
         f.debug_struct("Repairer").field("status", &self.status).finish_non_exhaustive()
     }
 }
+
+/// The results of the tasks that ran during a survey, by [`CopyTask::key`].
+type EarlyResults = BTreeMap<(AssetId, Hash), TaskResult>;
 
 /// How a pass ended, which decides the pause before the next one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -276,12 +285,8 @@ impl<S: NodeHost> Repairer<S> {
 
         let started_at = self.host.now();
         context.mark_full(term.recently_full(started_at, self.host.timing().full_node_backoff));
-        let failed = term.take_recent_failures(started_at);
-        let survey = term
-            .surveys
-            .survey(&self.host, &context, &state, failed, term.task_limit)
-            .boxed()
-            .await?;
+        let (survey, early_results) =
+            self.survey_while_copying(term, &context, &state).boxed().await?;
         let survey_time = self.since(started_at);
         term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
         // The next steps may take hours, so the snapshot is released first.
@@ -300,7 +305,8 @@ impl<S: NodeHost> Repairer<S> {
         with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
         self.confirm_losses(&with_losses).boxed().await?;
         if !survey.tasks.is_empty() {
-            pass = self.execute(term, &context, &survey, survey_time).boxed().await?;
+            pass =
+                self.execute(term, &context, &survey, survey_time, early_results).boxed().await?;
         }
         for asset in &survey.readable_again {
             self.set_damaged(&context, *asset, false).await?;
@@ -324,6 +330,54 @@ impl<S: NodeHost> Repairer<S> {
         }
         self.publish_progress(term, &context, &survey).await?;
         Ok(Some(pass))
+    }
+
+    /// Surveys the assets, and meanwhile runs the first repairs that are found. Their results count once the survey has
+    /// ended, so no status shows half a survey.
+    async fn survey_while_copying(
+        &self,
+        term: &mut TermState,
+        context: &PassContext,
+        state: &S::State,
+    ) -> Result<(Survey, EarlyResults), Unavailable> {
+        let failed = term.take_recent_failures(self.host.now());
+        let limit = term.task_limit;
+        let (sender, found) = mpsc::channel(limit.get());
+        let surveying =
+            term.surveys.survey(&self.host, context, state, failed, limit, Some(sender)).boxed();
+
+        let mut results = EarlyResults::new();
+        let mut copies =
+            found
+                .take(limit.get())
+                .take_while(|_| {
+                    ready(
+                        !self.is_repair_paused()
+                            && context.is_up_to_date(&self.host.cluster_view()),
+                    )
+                })
+                .map(|task: CopyTask| async move {
+                    (task.key(), self.run_throttled(&task, context).await)
+                })
+                .buffer_unordered(context.concurrency)
+                .boxed();
+        let copying = async {
+            while let Some((task, result)) = copies.next().await {
+                results.insert(task, result);
+            }
+            pending().await
+        };
+
+        let survey = select(surveying, copying.boxed()).await.factor_first().0?;
+        Ok((survey, results))
+    }
+
+    /// True also if the jobs cannot be read.
+    fn is_repair_paused(&self) -> bool {
+        let Ok(jobs) = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX) else {
+            return true;
+        };
+        jobs.iter().any(|job| job.kind == JobKind::Repair && job.state == JobState::Paused)
     }
 
     /// Checks once more, soon after the survey, which chunks are lost, and marks their assets as
@@ -371,6 +425,7 @@ impl<S: NodeHost> Repairer<S> {
         context: &PassContext,
         survey: &Survey,
         survey_time: Duration,
+        mut early_results: EarlyResults,
     ) -> Result<PassOutcome, Unavailable> {
         let started_at = self.host.now();
         let mut ahead = RemainingTasks::of(survey);
@@ -387,8 +442,11 @@ impl<S: NodeHost> Repairer<S> {
         let mut running = 0;
         loop {
             let started = allowed.by_ref().take(context.concurrency - running);
-            let started: Vec<_> =
-                started.map(|task| self.run_throttled(task, context).boxed()).collect();
+            let started: Vec<_> = started
+                .map(|task| {
+                    self.run_unless_done(task, early_results.remove(&task.key()), context).boxed()
+                })
+                .collect();
             running += started.len();
             open.extend(started);
 
@@ -439,13 +497,6 @@ impl<S: NodeHost> Repairer<S> {
         let now = self.host.now();
         let asset = task.asset;
         for (node, chunk, bytes) in done.written {
-            self.host.on_event(RepairEvent::Copied {
-                purpose: task.kind.purpose(),
-                asset,
-                node,
-                chunk,
-                bytes,
-            });
             term.written((task.kind, asset), node, chunk, bytes.into(), now);
         }
 
@@ -458,9 +509,33 @@ impl<S: NodeHost> Repairer<S> {
         }
     }
 
-    async fn run_throttled<'a>(&self, task: &'a CopyTask, context: &PassContext) -> Completion<'a> {
+    async fn run_unless_done<'a>(
+        &self,
+        task: &'a CopyTask,
+        early_result: Option<TaskResult>,
+        context: &PassContext,
+    ) -> Completion<'a> {
+        match early_result {
+            Some(result) => Completion::Task(task, result),
+            None => Completion::Task(task, self.run_throttled(task, context).await),
+        }
+    }
+
+    async fn run_throttled(&self, task: &CopyTask, context: &PassContext) -> TaskResult {
         self.acquire_quota(task.bytes(), context).await;
-        Completion::Task(task, task.run(&self.host, context).await)
+        let result = task.run(&self.host, context).await;
+
+        let purpose = task.kind.purpose();
+        for &(node, chunk, bytes) in &result.written {
+            self.host.on_event(RepairEvent::Copied {
+                purpose,
+                asset: task.asset,
+                node,
+                chunk,
+                bytes,
+            });
+        }
+        result
     }
 
     /// Waits until the rate limit allows this many bytes. Rereads the limit, because a pass may

@@ -36,9 +36,9 @@ use vsd_core_state::meta::{
 };
 
 use super::{
+    asset_placement::{load_part, part_ids},
     cluster_state::{LayoutHistory, PassContext, disk_reports_in, first_down_node},
     executor::{POLL_INTERVAL, Repairer},
-    survey::{load_part, part_ids},
     term_state::new_job,
     verify::{AssetVerification, VerifyStep, required_replica},
 };

@@ -13,6 +13,7 @@
 //!   deposed leader changes nothing.
 
 mod adoption;
+pub(crate) mod asset_placement;
 pub(crate) mod cluster_state;
 pub(crate) mod commit;
 pub mod drain;
@@ -25,6 +26,7 @@ pub mod open_uploads;
 pub mod plan;
 pub mod priority;
 pub mod scheme_policy;
+mod settled;
 mod shrink;
 mod shrink_queue;
 #[cfg(test)]

@@ -3,8 +3,9 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    future::pending,
+    future::{pending, poll_fn},
     sync::{Arc, Mutex, MutexGuard},
+    task::Poll,
     time::Duration,
 };
 
@@ -19,6 +20,7 @@ use vs_core::{
     state::{NodeState, ReplicaState},
     sync::lock,
 };
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{
     meta::{
         AssetChanges, Command, LayoutCache, MemKvStore, TableError, View,
@@ -58,6 +60,9 @@ struct TestClusterInner {
     crash_at: Option<CrashPoint>,
     proposed: Vec<Command>,
     queried: BTreeSet<AssetId>,
+    queried_chunks: usize,
+    chunks_of: BTreeMap<AssetId, [ChunkHash; 2]>,
+    gives_tallies: bool,
 }
 
 impl TestCluster {
@@ -81,6 +86,9 @@ impl TestCluster {
             crash_at: None,
             proposed: vec![],
             queried: BTreeSet::new(),
+            queried_chunks: 0,
+            chunks_of: BTreeMap::new(),
+            gives_tallies: true,
         };
         Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
     }
@@ -99,6 +107,7 @@ impl TestCluster {
     pub(crate) fn add_video(&self, n: u8) -> AssetId {
         let mut inner = self.inner();
         let asset = inner.meta.open(begin(n));
+        inner.chunks_of.insert(asset, [n, 100 + n].map(|byte| Hash::of(&[byte])));
         let ballot = Ballot(1);
         let nodes =
             inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
@@ -138,6 +147,27 @@ impl TestCluster {
     /// The assets about which nodes have been asked since the last call.
     pub(crate) fn take_queried(&self) -> BTreeSet<AssetId> {
         std::mem::take(&mut self.inner().queried)
+    }
+
+    /// How many single replicas nodes have been asked for.
+    pub(crate) fn queried_chunks(&self) -> usize {
+        self.inner().queried_chunks
+    }
+
+    /// From now on the nodes behave like those of a release without tallies.
+    pub(crate) fn refuse_tallies(&self) {
+        self.inner().gives_tallies = false;
+    }
+
+    /// Leaves only the replicas that the current layout places.
+    pub(crate) fn collect_garbage(&self, asset: AssetId) {
+        let width = self.asset(asset).scheme.width();
+        let mut inner = self.inner();
+        let layout = inner.meta.view().current_layout().expect("readable").expect("bootstrapped");
+        for chunk in inner.chunks_of[&asset] {
+            inner.held.get_mut(&chunk).expect("it was added").1 =
+                layout.slot_nodes(&chunk).take(width).collect();
+        }
     }
 
     /// Sets the number of replicas that video `n` should have.
@@ -313,12 +343,28 @@ impl NodeHost for TestCluster {
     async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
         let mut inner = self.inner();
         inner.queried.insert(query.asset);
+        inner.queried_chunks += chunks.len();
         let has =
             |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
         chunks
             .iter()
             .map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing })
             .collect()
+    }
+
+    async fn query_tally(&self, query: ChunkQuery) -> Option<ChunkTally> {
+        // Other work goes on while a node responds.
+        let mut has_yielded = false;
+        poll_fn(|context| {
+            context.waker().wake_by_ref();
+            if std::mem::replace(&mut has_yielded, true) { Poll::Ready(()) } else { Poll::Pending }
+        })
+        .await;
+
+        let mut inner = self.inner();
+        inner.queried.insert(query.asset);
+        let chunks = inner.chunks_of.get(&query.asset).filter(|_| inner.gives_tallies)?;
+        Some(chunks.iter().filter(|chunk| inner.held[*chunk].1.contains(&query.node)).collect())
     }
 
     async fn put_chunk(

@@ -1,33 +1,35 @@
 //! Inspects assets: which replicas are missing or in the wrong place. The
 //! [cache](super::survey_cache) decides which assets a pass inspects.
 //!
-//! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the
+//! Queries each node for the chunks that its [tally](super::settled) does not vouch for; [`plan`] evaluates the
 //! responses. Nodes respond from their index, and the task limit bounds memory.
 
 use std::collections::{BTreeMap, HashSet};
 
+use futures::channel::mpsc;
 use vs_core::{
-    error::{ErrorCode, Failure},
+    group::ChunkGroup,
     hash::{ChunkHash, Hash},
     id::{AssetId, Epoch},
-    manifest::Part,
 };
 use vsd_core_state::meta::{
-    TableError, View,
+    TableError,
     table::{
-        AssetRecord, AssetState,
+        AssetRecord,
         renditions::{RenditionKey, rendition_of_draft},
     },
 };
 
 use super::{
-    cluster_state::{ChunkReport, LayoutHistory, MisplacedReplicas, PassContext},
+    asset_placement::{AssetPlacement, load_part, part_ids},
+    cluster_state::{ChunkReport, PassContext},
     plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
     priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
+    settled::GroupSplit,
     task::{CopyTask, TaskKind},
     totals::Totals,
 };
-use crate::cluster::io::{BackgroundWork, MetaState, NodeHost};
+use crate::cluster::io::{MetaState, NodeHost};
 
 /// Disks whose usage differs by less count as equally full.
 const FULLNESS_STEP: u64 = 5;
@@ -92,6 +94,30 @@ impl AssetFindings {
         let losses = placements.iter().map(|placement| placement.survivable_losses(held));
         self.survivable_losses = losses.chain(self.survivable_losses).min();
     }
+
+    /// Adds the groups that tallies have shown to be whole.
+    fn add_settled(&mut self, asset: &AssetRecord, split: &GroupSplit) {
+        for (node, settled) in &split.settled_on {
+            *self.totals.placed_bytes.entry(*node).or_default() += settled.bytes;
+        }
+
+        for ((track, _), part) in part_ids(asset).zip(&split.parts) {
+            self.totals.healthy += part.settled_data_chunks;
+            if rendition_of_draft(&asset.tracks[track]).is_none() {
+                self.survivable_losses =
+                    part.survivable_losses.into_iter().chain(self.survivable_losses).min();
+            }
+        }
+    }
+}
+
+/// Some groups of one part of an asset.
+struct PartGroups<'a> {
+    subject: &'a AssetPlacement<'a>,
+    /// The index of the target layout.
+    to: usize,
+    track: usize,
+    groups: &'a [ChunkGroup],
 }
 
 /// The result of a survey: the health of all chunks, and the work to do.
@@ -119,78 +145,8 @@ pub(crate) struct Survey {
     pub(crate) made_at_ms: u64,
     recently_failed: HashSet<(AssetId, Hash)>,
     task_limit: TaskLimit,
-}
-
-/// An asset with its layouts and its misplaced replicas.
-pub(crate) struct AssetPlacement<'a> {
-    pub(crate) asset: &'a AssetRecord,
-    pub(crate) epochs: LayoutHistory,
-    pub(crate) misplaced: MisplacedReplicas,
-}
-
-impl<'a> AssetPlacement<'a> {
-    /// None when the asset is not live, or its layout is not kept.
-    pub(crate) fn new(
-        context: &PassContext,
-        view: &View<'_>,
-        asset: &'a AssetRecord,
-    ) -> Result<Option<Self>, TableError> {
-        if asset.state != AssetState::Live {
-            return Ok(None);
-        }
-        let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
-        let misplaced = MisplacedReplicas::load(view, asset.id)?;
-        Ok(Some(Self { asset, epochs, misplaced }))
-    }
-
-    /// Whether the asset is finished and has no pending version, so that it can move to a newer layout.
-    fn is_placeable(&self) -> bool {
-        self.asset.is_finished() && self.asset.pending.is_none()
-    }
-
-    /// The index of the [target layout](plan::target_layout) among its layouts.
-    pub(crate) fn target_index(&self, context: &PassContext) -> usize {
-        let layouts = self.epochs.layouts();
-        let target =
-            plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
-        let at = target
-            .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
-        at.filter(|_| self.is_placeable()).unwrap_or(0)
-    }
-}
-
-/// Tracks and numbers of all parts of an asset.
-pub(crate) fn part_ids(asset: &AssetRecord) -> impl Iterator<Item = (usize, u32)> + use<> {
-    let counts: Vec<_> = asset.tracks.iter().map(|track| track.parts.len()).collect();
-    counts
-        .into_iter()
-        .enumerate()
-        .flat_map(|(track, parts)| (0..).take(parts).map(move |no| (track, no)))
-}
-
-/// A part of the current version; none when the asset has changed meanwhile.
-///
-/// A part that cannot be decoded is reported to the host and is none as well. An error would end
-/// the whole pass, and so keep all other assets from being repaired.
-pub(crate) fn load_part(
-    host: &impl NodeHost,
-    state: &impl MetaState,
-    asset: &AssetRecord,
-    (track, no): (usize, u32),
-) -> Result<Option<Part>, TableError> {
-    let Some(track) = asset.tracks.get(track) else { return Ok(None) };
-    let bytes = state.view().part(asset.id, asset.version, track.ballot, &track.name, no)?;
-    let Some(bytes) = bytes else { return Ok(None) };
-
-    match Part::decode(&bytes) {
-        Ok(part) => Ok(Some(part)),
-        Err(error) => {
-            let what = format!("part {no} of track {} of {} is damaged", track.name, asset.id);
-            let failure = Failure::new(ErrorCode::Integrity, what).because(error);
-            BackgroundWork::ReadParts.report(host, failure);
-            Ok(None)
-        }
-    }
+    /// Takes the repairs that may begin before the survey has ended.
+    pub(super) early_repairs: Option<mpsc::Sender<CopyTask>>,
 }
 
 /// Asks all nodes for groups that cannot be read from their locations, unless a silent node may
@@ -280,7 +236,6 @@ impl Survey {
         subject: &AssetPlacement<'_>,
     ) -> Result<AssetReport, TableError> {
         let asset = subject.asset;
-        let layouts = subject.epochs.layouts();
         let to = subject.target_index(context);
         let mut seen = AssetFindings {
             totals: Totals::default(),
@@ -294,65 +249,26 @@ impl Survey {
             tasks: Vec::new(),
         };
 
-        // A newer layout that is not the target yet still has better locations than a node that is
-        // gone.
-        let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
-
-        for name in part_ids(asset) {
-            let Some(part) = load_part(host, state, asset, name)? else {
-                return Ok(AssetReport {
-                    totals: seen.totals,
-                    is_provisional: true,
-                    ..AssetReport::default()
-                });
-            };
-            let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
-            let misplaced: Vec<_> =
-                groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
-            let placements =
-                groups.iter().zip(&misplaced).map(|(group, misplaced)| GroupPlacement {
-                    group,
-                    placed_layout: &layouts[0],
-                    target: &layouts[to],
-                    fallback_layout: fallback,
-                    misplaced,
-                });
-            let placements: Vec<_> = placements.collect();
-
-            let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
-            let report = context.query_chunks(host, asset.id, queries, false).await;
-            seen.has_unanswered |=
-                report.unknown().any(|(node, _)| context.node_state(node).is_up());
-            let plan_group = |placement: &GroupPlacement<'_>| {
-                placement.plan_repair(
-                    |node| context.node_state(node),
-                    |node, chunk| report.status(node, chunk),
-                )
-            };
-            let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
-            let (track_at, _) = name;
-            let draft = rendition_of_draft(&asset.tracks[track_at]);
-            if search_all_nodes(host, context, asset.id, &placements, &mut plans).await {
-                match draft {
-                    Some(rendition) => {
-                        let key = RenditionKey { asset: asset.id, name: rendition.to_owned() };
-                        self.lost_drafts.insert(key, asset.rendition(rendition).generation);
-                    }
-                    None => seen.is_lost = true,
-                }
+        if let Some(split) = GroupSplit::of(host, context, state, subject, to)?
+            && let Some(report) = split.confirm(host, context, subject, to).await
+        {
+            seen.add_settled(asset, &split);
+            for ((track, _), part) in part_ids(asset).zip(&split.parts) {
+                let groups = PartGroups { subject, to, track, groups: &part.unsettled };
+                self.inspect_groups(host, context, groups, Some(&report), &mut seen).await;
             }
-            if draft.is_none() {
-                seen.add_margins(&placements, &plans, &report);
-            }
-
-            if let Some(newest) = layouts.last() {
-                for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest))
-                {
-                    *seen.totals.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
-                }
-            }
-            for (placement, plan) in placements.into_iter().zip(plans) {
-                self.add_finding(context, subject, placement, plan, &mut seen);
+        } else {
+            for name @ (track, _) in part_ids(asset) {
+                let Some(part) = load_part(host, state, asset, name)? else {
+                    return Ok(AssetReport {
+                        totals: seen.totals,
+                        is_provisional: true,
+                        ..AssetReport::default()
+                    });
+                };
+                let groups = Vec::from_iter(part.groups(asset.id, asset.scheme));
+                let groups = PartGroups { subject, to, track, groups: &groups };
+                self.inspect_groups(host, context, groups, None, &mut seen).await;
             }
         }
 
@@ -360,6 +276,62 @@ impl Survey {
             seen.totals.margin.add(&state.view(), asset, losses, context.width)?;
         }
         Ok(self.add_asset(context, subject, to, seen))
+    }
+
+    /// Plans the repair of some groups. The nodes are asked for them, unless their report is `known`.
+    async fn inspect_groups(
+        &mut self,
+        host: &impl NodeHost,
+        context: &PassContext,
+        PartGroups { subject, to, track, groups }: PartGroups<'_>,
+        known: Option<&ChunkReport>,
+        seen: &mut AssetFindings,
+    ) {
+        let asset = subject.asset;
+        let misplaced: Vec<_> =
+            groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
+        let placements: Vec<_> = groups
+            .iter()
+            .zip(&misplaced)
+            .map(|(group, misplaced)| subject.of_group(group, misplaced, to))
+            .collect();
+
+        let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
+        let report = match known {
+            Some(report) => report,
+            None => &context.query_chunks(host, asset.id, queries, false).await,
+        };
+        seen.has_unanswered |= report.unknown().any(|(node, _)| context.node_state(node).is_up());
+
+        let plan_group = |placement: &GroupPlacement<'_>| {
+            placement.plan_repair(
+                |node| context.node_state(node),
+                |node, chunk| report.status(node, chunk),
+            )
+        };
+        let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
+        let draft = rendition_of_draft(&asset.tracks[track]);
+        if search_all_nodes(host, context, asset.id, &placements, &mut plans).await {
+            match draft {
+                Some(rendition) => {
+                    let key = RenditionKey { asset: asset.id, name: rendition.to_owned() };
+                    self.lost_drafts.insert(key, asset.rendition(rendition).generation);
+                }
+                None => seen.is_lost = true,
+            }
+        }
+        if draft.is_none() {
+            seen.add_margins(&placements, &plans, report);
+        }
+
+        if let Some(newest) = subject.epochs.layouts().last() {
+            for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest)) {
+                *seen.totals.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
+            }
+        }
+        for (placement, plan) in placements.into_iter().zip(plans) {
+            self.add_finding(context, subject, placement, plan, seen);
+        }
     }
 
     /// Records what an asset needs, after all its groups were inspected. `to` is the index of its
@@ -518,6 +490,14 @@ impl Survey {
     }
 
     fn push_task(&mut self, task: CopyTask) {
+        if let Some(early) = &mut self.early_repairs
+            && task.class() == TaskClass::Repair
+            && !self.recently_failed.contains(&task.key())
+        {
+            // If the queue is full, the task waits for the end of the survey.
+            drop(early.try_send(task.clone()));
+        }
+
         self.tasks.push(task);
         if self.tasks.len() >= 2 * self.task_limit.get() {
             self.keep_most_urgent();
@@ -545,6 +525,7 @@ impl Survey {
 
 #[cfg(test)]
 mod tests {
+    use crate::repair::cluster_state::LayoutHistory;
     use std::time::Duration;
 
     use vs_core::{group::ChunkGroup, id::NodeId, manifest::ChunkRef};

@@ -17,6 +17,7 @@ use std::{
     time::Duration,
 };
 
+use futures::channel::mpsc;
 use vs_core::{
     hash::Hash,
     id::{AssetId, Epoch, NodeId},
@@ -29,6 +30,7 @@ use super::{
     margin::ClusterWidth,
     priority::{TaskClass, TaskLimit},
     survey::{AssetReport, Survey},
+    task::CopyTask,
     totals::Totals,
 };
 use crate::cluster::{
@@ -42,6 +44,8 @@ const FULL_SURVEY_PAUSE_MAX: Duration = Duration::from_secs(12 * 3_600);
 /// duration. The node may find one damaged chunk just as another is repaired, which leaves its
 /// count unchanged.
 const DAMAGE_PAUSE_FACTOR: u32 = 20;
+/// A survey of fewer assets ends so soon that all repairs wait for it, and then go by urgency.
+const LONG_SURVEY_ASSETS_MIN: usize = 64;
 
 /// What the leader knows of every live asset.
 #[derive(Debug, Default)]
@@ -103,7 +107,7 @@ impl SurveyCache {
     }
 
     /// The totals of all assets, and their most urgent tasks. `failed` are the tasks that have failed
-    /// recently.
+    /// recently. A long survey also sends repairs to `early_repairs` as it finds them.
     pub(super) async fn survey<S: NodeHost>(
         &mut self,
         host: &S,
@@ -111,6 +115,7 @@ impl SurveyCache {
         state: &S::State,
         failed: HashSet<(AssetId, Hash)>,
         task_limit: TaskLimit,
+        early_repairs: Option<mpsc::Sender<CopyTask>>,
     ) -> Result<Survey, TableError> {
         let began = host.now();
         let basis = Basis::of(context);
@@ -130,6 +135,7 @@ impl SurveyCache {
         outdated.append(&mut self.revisit);
         outdated.extend(failed.iter().map(|(asset, _)| asset));
         let mut survey = Survey::new(failed, task_limit);
+        survey.early_repairs = early_repairs.filter(|_| outdated.len() >= LONG_SURVEY_ASSETS_MIN);
         self.inspect(host, context, state, &outdated, &mut survey).await?;
 
         let urgent = self.most_urgent(&outdated, task_limit);

@@ -15,6 +15,7 @@ use std::{
 };
 
 use futures::future::join_all;
+use vs_core::{hash::hash_each, limit::CHUNK_BYTES_MAX};
 
 use super::{
     compact::CompactionReport,
@@ -32,6 +33,8 @@ use crate::storage::{
 
 /// Keys read from the index at a time.
 const KEY_BATCH: usize = 256;
+/// The scrub reads at once no more than its rate allows in this time.
+const BATCH_SECONDS_MAX: u64 = 2;
 /// Keys read at a time when looking for new chunks, which takes a scan of the whole index.
 const NEW_KEY_BATCH: usize = 4_096;
 /// The most damaged chunks that are remembered across a restart and reported.
@@ -51,6 +54,11 @@ pub trait MaintenanceHost: Send + Sync {
     /// The wall time, shifted to the time zone of the node.
     fn local_ms(&self) -> u64 {
         self.wall_ms()
+    }
+
+    /// How many chunks the processor hashes at once.
+    fn hash_lanes(&self) -> usize {
+        1
     }
 
     /// Locks the state for a moment.
@@ -120,6 +128,13 @@ struct Runner<D: Disk> {
     reported: BTreeSet<ChunkKey>,
     /// What was saved last.
     saved: Option<(Vec<ChunkKey>, MaintenanceCheckpoint)>,
+}
+
+struct CheckedChunk {
+    key: ChunkKey,
+    /// `None` if it was deleted.
+    bytes: Option<u32>,
+    result: Result<u32, ChunkReadError>,
 }
 
 /// Maintains the directory until the host stops.
@@ -202,68 +217,94 @@ impl<D: Disk + 'static> Runner<D> {
         }
     }
 
-    /// Checks the next chunk of the pass, or ends the pass if there is none.
+    /// Checks the next chunks of the pass, or ends the pass if there are none.
     async fn scrub_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
         let position = host.with_state(|state| state.scrub.position());
         if self.after != position || self.keys.is_empty() {
             self.keys = host.reader().list(&(0..=u64::MAX), position, KEY_BATCH).into();
             self.after = position;
         }
-        let Some(key) = self.keys.pop_front() else { return end_pass(host, position) };
+        if self.keys.is_empty() {
+            return end_pass(host, position);
+        }
 
-        let (bytes, checked) = self.check(host, key).await;
-
-        // An operator may have stopped or restarted the pass during the read.
-        let is_current = host.with_state(|state| {
-            let is_current = state.is_pass_at(position);
-            if is_current {
-                state.record_check(host.now(), key, bytes, &checked);
+        let keys = Vec::from_iter(self.keys.iter().copied().take(batch_length(host)));
+        for CheckedChunk { key, bytes, result } in self.check(host, &keys).await {
+            // An operator may have stopped or restarted the pass during the reads.
+            let is_current = host.with_state(|state| {
+                let is_current = state.is_pass_at(self.after);
+                if is_current {
+                    state.record_check(host.now(), key, bytes, &result);
+                }
+                is_current
+            });
+            if !is_current {
+                return self.keys.clear();
             }
-            is_current
-        });
-        if is_current {
-            self.after = Some(key);
-        } else {
-            self.keys.clear();
+            self.after = self.keys.pop_front();
         }
     }
 
-    /// Checks the oldest chunk that was not scrubbed since it was written.
+    /// Checks the oldest chunks that were not scrubbed since they were written.
     async fn scrub_new_chunk<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
         let Some(due) = host.with_state(|state| state.new_chunks.due()) else { return };
         if self.new_keys.is_empty() {
             self.new_keys = host.reader().written_in(&due, NEW_KEY_BATCH);
         }
-        let Some((sequence, key)) = self.new_keys.pop_first() else {
+        if self.new_keys.is_empty() {
             return host.with_state(|state| state.new_chunks.record_hashed_until(*due.end()));
-        };
+        }
 
-        let (bytes, checked) = self.check(host, key).await;
-        host.with_state(|state| {
-            state.new_chunks.record_hashed_until(sequence);
-            if let Some(bytes) = bytes {
-                state.count_check(host.now(), bytes, &checked);
-            }
-        });
+        let (sequences, keys): (Vec<u64>, Vec<ChunkKey>) =
+            self.new_keys.iter().take(batch_length(host)).unzip();
+        for (sequence, checked) in sequences.into_iter().zip(self.check(host, &keys).await) {
+            self.new_keys.remove(&sequence);
+            host.with_state(|state| {
+                state.new_chunks.record_hashed_until(sequence);
+                if let Some(bytes) = checked.bytes {
+                    state.count_check(host.now(), bytes, &checked.result);
+                }
+            });
+        }
     }
 
-    /// Reads and hashes a chunk. Returns its length, unless it was deleted, and the result.
+    /// Reads chunks in turn, and hashes them together. The results end early at a failed read, or when the host stops.
     async fn check<W: MaintenanceHost<Disk = D>>(
         &mut self,
         host: &W,
-        key: ChunkKey,
-    ) -> (Option<u32>, Result<u32, ChunkReadError>) {
-        let bytes = host.reader().chunk_bytes(&key);
-        let checked = host.read_chunks(|reader| reader.check(&key)).await;
-        let bytes = bytes.filter(|_| !matches!(checked, Err(ChunkReadError::NotFound)));
-
-        if let (Err(error), Some(_)) = (&checked, bytes)
-            && self.reported.len() < DAMAGED_MAX
-            && self.reported.insert(key)
-        {
-            host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
+        keys: &[ChunkKey],
+    ) -> Vec<CheckedChunk> {
+        let mut lengths = Vec::new();
+        let mut unhashed = Vec::new();
+        let mut failure = None;
+        for key in keys {
+            lengths.push(host.reader().chunk_bytes(key));
+            match host.read_chunks(|reader| reader.read_from_device(key)).await {
+                Ok(read) => unhashed.push(read),
+                Err(error) => failure = Some(error),
+            }
+            if failure.is_some() || host.is_stopping() {
+                break;
+            }
         }
-        (bytes, checked)
+
+        let hashes = hash_each(&Vec::from_iter(unhashed.iter().map(|read| &read.bytes[..])));
+        let results =
+            unhashed.iter().zip(hashes).map(|(read, hash)| host.reader().end_check(read, hash));
+
+        let mut checked = Vec::new();
+        for ((&key, bytes), result) in keys.iter().zip(lengths).zip(results.chain(failure.map(Err)))
+        {
+            let bytes = bytes.filter(|_| !matches!(result, Err(ChunkReadError::NotFound)));
+            if let (Err(error), Some(_)) = (&result, bytes)
+                && self.reported.len() < DAMAGED_MAX
+                && self.reported.insert(key)
+            {
+                host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
+            }
+            checked.push(CheckedChunk { key, bytes, result });
+        }
+        checked
     }
 
     /// Continues the current superblock, or selects the next one.
@@ -282,6 +323,14 @@ impl<D: Disk + 'static> Runner<D> {
             self.compaction = Some(compaction);
         }
     }
+}
+
+/// How many chunks the scrub checks at once: one for each lane, unless that would be a burst far above its rate.
+fn batch_length(host: &impl MaintenanceHost) -> usize {
+    let burst_bytes =
+        host.with_state(|state| state.scrub.bytes_per_s(0)).saturating_mul(BATCH_SECONDS_MAX);
+    let chunks = usize::try_from(burst_bytes).unwrap_or(usize::MAX) / CHUNK_BYTES_MAX;
+    chunks.clamp(1, host.hash_lanes())
 }
 
 /// Ends the pass, if it is still at `position`.

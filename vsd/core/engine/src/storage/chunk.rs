@@ -22,7 +22,7 @@ pub struct ChunkKey {
 pub struct ChunkTally {
     pub chunks: u64,
     /// The wrapping sum of the first eight bytes of their hashes.
-    hash_sum: u64,
+    pub hash_sum: u64,
 }
 
 impl ChunkTally {
@@ -34,6 +34,14 @@ impl ChunkTally {
     pub fn join(&mut self, other: Self) {
         self.chunks += other.chunks;
         self.hash_sum = self.hash_sum.wrapping_add(other.hash_sum);
+    }
+
+    /// Whether a node with this tally holds just the `expected` chunks, each once or, in a mirror, each twice.
+    #[must_use]
+    pub fn holds_exactly(self, expected: Self) -> bool {
+        let mut twice = expected;
+        twice.join(expected);
+        self == expected || self == twice
     }
 
     pub(crate) fn remove(&mut self, hash: &ChunkHash) {

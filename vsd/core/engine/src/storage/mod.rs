@@ -31,7 +31,6 @@ pub mod heat;
 pub(crate) mod index;
 pub(crate) mod inspect;
 pub(crate) mod op;
-pub mod pool;
 pub(crate) mod reader;
 pub(crate) mod recovery;
 pub(crate) mod scan;

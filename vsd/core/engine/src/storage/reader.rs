@@ -14,6 +14,7 @@ use bytes::Bytes;
 use vs_core::{
     hash::Hash,
     id::AssetId,
+    pool::BufferPool,
     sync::{lock, read_lock, write_lock},
 };
 
@@ -25,7 +26,6 @@ use super::{
     format::{RECORD_HEADER_BYTES, RecordHeader, Salt, file_name, record_bytes},
     index::{Index, IndexEntry, PackedLocation},
     op::ReadOnlyReason,
-    pool::BufferPool,
 };
 
 /// The most damaged chunks that are remembered. The next scrub finds further ones again.
@@ -322,6 +322,14 @@ pub struct Location {
     pub sequence: u64,
 }
 
+/// A chunk that matches its CRC-32C, and whose SHA-256 is still to be checked.
+#[derive(Debug)]
+pub(crate) struct UnhashedChunk {
+    key: ChunkKey,
+    place: PackedLocation,
+    pub(crate) bytes: Bytes,
+}
+
 /// Statistics of a chunk directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stats {
@@ -382,6 +390,12 @@ impl<D: Disk> EngineReader<D> {
     /// # Errors
     /// When the chunk is not stored here. When it is damaged, which is counted.
     pub fn check(&self, key: &ChunkKey) -> Result<u32, ChunkReadError> {
+        let read = self.read_from_device(key)?;
+        self.end_check(&read, Hash::of(&read.bytes))
+    }
+
+    /// The first half of [`Self::check`], for a caller that hashes several chunks at once.
+    pub(crate) fn read_from_device(&self, key: &ChunkKey) -> Result<UnhashedChunk, ChunkReadError> {
         let (place, superblock) = self.0.state().place(key).ok_or(ChunkReadError::NotFound)?;
         if self.is_unlinked(key) {
             self.0.record_damaged_read(*key);
@@ -397,11 +411,20 @@ impl<D: Disk> EngineReader<D> {
             place.offset(),
             record_bytes(place.payload_bytes()),
         );
-        let bytes = self.get(key)?;
-        if Hash::of(&bytes) != key.hash {
+        Ok(UnhashedChunk { key: *key, place, bytes: self.get(key)? })
+    }
+
+    /// The second half of [`Self::check`], given the hash of the bytes that were read.
+    pub(crate) fn end_check(
+        &self,
+        read: &UnhashedChunk,
+        hash: Hash,
+    ) -> Result<u32, ChunkReadError> {
+        let UnhashedChunk { key, place, .. } = read;
+        if hash != key.hash {
             self.0.record_damaged_read(*key);
             return Err(ChunkReadError::Corrupt {
-                superblock: superblock.number,
+                superblock: place.number(),
                 offset: place.offset(),
             });
         }
@@ -485,6 +508,16 @@ impl<D: Disk> EngineReader<D> {
     #[must_use]
     pub fn asset_tally(&self, asset: AssetId) -> ChunkTally {
         self.0.state().index.assets().get(&asset).copied().unwrap_or_default()
+    }
+
+    /// Whether a chunk of the asset is known to be damaged, or may be [suspect](Self::is_suspect).
+    #[must_use]
+    pub fn has_doubtful_chunk(&self, asset: AssetId) -> bool {
+        let has_unlinked_file = self.0.state().files.iter().any(|held| held.stats.is_unlinked);
+        let has_damage = self.0.damaged().iter().any(|key| key.asset == asset);
+        has_unlinked_file
+            || has_damage
+            || self.0.suspect_chunks().iter().any(|key| key.asset == asset)
     }
 
     /// The chunks of these assets, in no order and perhaps more than once. This goes through the

@@ -1,19 +1,28 @@
 //! The rules of folders that keep one caller out, in a form that a list can ask for every video.
 
+use std::iter;
+
 use vs_library::folder::FolderPath;
 
 use crate::meta::table::FolderRule;
 
-/// The folder rules that deny one caller access. Sorted by folder, so that a lookup stays cheap
-/// with a thousand rules.
+/// The folder rules that deny one caller access, as a tree of folders. A lookup ends at the first folder below which
+/// there is no rule, and so stays cheap with a thousand rules.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Barriers(Vec<FolderRule>);
+pub(super) struct Barriers {
+    rules: Vec<FolderRule>,
+    /// Sorted by [`name_order`].
+    subfolders: Vec<(String, Self)>,
+}
 
 impl Barriers {
     pub(super) fn new<'a>(rules: impl Iterator<Item = &'a FolderRule>) -> Self {
-        let mut rules: Vec<_> = rules.cloned().collect();
-        rules.sort_by(|a, b| a.folder.cmp(&b.folder));
-        Self(rules)
+        let mut top = Self::default();
+        for rule in rules {
+            let folder = rule.folder.names().fold(&mut top, Self::subfolder_mut);
+            folder.rules.push(rule.clone());
+        }
+        top
     }
 
     /// Returns the rules of `folder` and its ancestors, whoever has set them.
@@ -21,16 +30,33 @@ impl Barriers {
         &'a self,
         folder: &'a FolderPath,
     ) -> impl Iterator<Item = &'a FolderRule> {
-        let path = if self.0.is_empty() { "" } else { folder.as_str() };
-        let is_end_of_name =
-            move |at: &usize| *at == 0 || path.as_bytes().get(*at).is_none_or(|byte| *byte == b'/');
-        (0..=path.len()).filter(is_end_of_name).flat_map(move |end| self.of(&path[..end]))
+        let mut names = folder.as_str().as_bytes().split(|byte| *byte == b'/');
+        let downwards = iter::successors(Some(self), move |above| {
+            if above.subfolders.is_empty() {
+                return None;
+            }
+            Some(&above.subfolders[above.position_of(names.next()?).ok()?].1)
+        });
+        downwards.flat_map(|folder| &folder.rules)
     }
 
-    fn of<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a FolderRule> {
-        let first = self.0.partition_point(|rule| rule.folder.as_str() < path);
-        self.0[first..].iter().take_while(move |rule| rule.folder.as_str() == path)
+    fn subfolder_mut(&mut self, name: &str) -> &mut Self {
+        let at = self.position_of(name.as_bytes()).unwrap_or_else(|at| {
+            self.subfolders.insert(at, (name.to_owned(), Self::default()));
+            at
+        });
+        &mut self.subfolders[at].1
     }
+
+    fn position_of(&self, name: &[u8]) -> Result<usize, usize> {
+        self.subfolders
+            .binary_search_by_key(&name_order(name), |(known, _)| name_order(known.as_bytes()))
+    }
+}
+
+/// Orders names by their length first, which settles most comparisons.
+fn name_order(name: &[u8]) -> (usize, &[u8]) {
+    (name.len(), name)
 }
 
 #[cfg(test)]

@@ -42,8 +42,10 @@ fn a_pass_that_began_before_an_action_leaves_it_in_the_status() {
         let (context, state) = repairer.load_context().await?.expect("this node leads");
         let mut term = TermState::new(&context);
         let failed = term.take_recent_failures(Duration::ZERO);
-        let survey =
-            term.surveys.survey(&repairer.host, &context, &state, failed, term.task_limit).await?;
+        let survey = term
+            .surveys
+            .survey(&repairer.host, &context, &state, failed, term.task_limit, None)
+            .await?;
 
         repairer.apply_action(PAUSE_MOVES).await.expect("moves are paused");
         repairer.publish_progress(&mut term, &context, &survey).await
@@ -53,4 +55,32 @@ fn a_pass_that_began_before_an_action_leaves_it_in_the_status() {
     let status = repairer.status();
     assert_eq!(status.moves.state, WorkState::Paused);
     assert!(status.last_pass_at_ms.is_some(), "what the survey found is still published");
+}
+
+#[test]
+fn repairs_begin_during_a_long_survey_unless_they_are_paused() {
+    for (is_paused, expected) in [(false, 2), (true, 0)] {
+        let cluster = TestCluster::of(3);
+        for n in 1..=64 {
+            cluster.add_video(n);
+        }
+        cluster.lose_video(1, NodeId(3));
+
+        let repairer = Repairer::new(cluster);
+        let (_, early_results) = block_on(async {
+            if is_paused {
+                repairer
+                    .apply_action(OperatorAction::Pause(ActionTarget::Repair))
+                    .await
+                    .expect("it pauses");
+            }
+            let (context, state) =
+                repairer.load_context().await.expect("readable").expect("it leads");
+            repairer
+                .survey_while_copying(&mut TermState::new(&context), &context, &state)
+                .await
+                .expect("readable")
+        });
+        assert_eq!(early_results.values().flat_map(|result| &result.written).count(), expected);
+    }
 }

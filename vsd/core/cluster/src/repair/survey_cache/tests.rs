@@ -15,7 +15,7 @@ fn survey(cluster: &TestCluster, cache: &mut SurveyCache) -> (Survey, BTreeSet<A
 
     // A survey takes no time here, so the next full one would be due at once.
     cache.full_survey_at = Duration::MAX;
-    let survey = block_on(cache.survey(cluster, &context, &state, HashSet::new(), TWO_TASKS));
+    let survey = block_on(cache.survey(cluster, &context, &state, HashSet::new(), TWO_TASKS, None));
     (survey.expect("readable"), cluster.take_queried())
 }
 

@@ -122,6 +122,10 @@ impl MaintenanceHost for TestDirectory {
         self.now_ms.load(Relaxed)
     }
 
+    fn hash_lanes(&self) -> usize {
+        8
+    }
+
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
         with(&mut self.state.lock().expect("no panic before"))
     }
@@ -233,4 +237,20 @@ fn a_directory_is_left_alone_until_the_hours_of_the_scrub() {
 
     host.run_for(Duration::from_mins(2));
     assert_eq!(host.with_state(|state| state.counts().scrub_passes), 1);
+}
+
+#[test]
+fn a_pass_in_batches_blames_only_the_chunk_with_the_wrong_name() {
+    let host = TestDirectory::with_garbage(CHUNKS, (MaintenanceAction::Stop, None));
+    let bytes = Bytes::from_static(b"misnamed");
+    let misnamed = VerifiedChunk::verify_crc(bytes.clone(), Hash::of(b"other"), Crc::of(&bytes));
+    let put = Put::new(AssetId(2), misnamed.expect("its checksum is right"));
+    block_on(host.write(put.clone().into())).expect("it is stored");
+
+    host.run_for(NEW_CHUNK_DELAY);
+    assert_eq!(host.reader.damaged(None, 9), [put.key()]);
+    assert_eq!(
+        host.with_state(|state| state.scrub.last().map(|pass| pass.chunks)),
+        Some(CHUNKS as u64)
+    );
 }

@@ -20,11 +20,32 @@ impl ApplyContext<'_, '_> {
         &mut self,
         watched_ms: &BTreeMap<VideoId, u64>,
     ) -> Result<(), ApplyError> {
-        check_count(Subject::Videos, watched_ms.len(), PAGE_ITEMS_MAX as usize)?;
+        self.count_each_today(watched_ms, |watched_ms| DailyViews {
+            watched_ms,
+            ..DailyViews::default()
+        })
+    }
 
-        for (&video, &watched_ms) in watched_ms {
+    pub(super) fn served_bytes_add(
+        &mut self,
+        bytes: &BTreeMap<VideoId, u64>,
+    ) -> Result<(), ApplyError> {
+        self.count_each_today(bytes, |served_bytes| DailyViews {
+            served_bytes,
+            ..DailyViews::default()
+        })
+    }
+
+    /// Leaves out the videos that are gone.
+    fn count_each_today(
+        &mut self,
+        amounts: &BTreeMap<VideoId, u64>,
+        to_counts: fn(u64) -> DailyViews,
+    ) -> Result<(), ApplyError> {
+        check_count(Subject::Videos, amounts.len(), PAGE_ITEMS_MAX as usize)?;
+        for (&video, &amount) in amounts {
             if self.txn.get(&key::<Videos>(&video))?.is_some() {
-                self.count_today(video, DailyViews { views: 0, watched_ms })?;
+                self.count_today(video, to_counts(amount))?;
             }
         }
         Ok(())
@@ -60,6 +81,7 @@ impl ApplyContext<'_, '_> {
             let raised = DailyViews {
                 views: counted.views.max(saved.views),
                 watched_ms: counted.watched_ms.max(saved.watched_ms),
+                served_bytes: counted.served_bytes.max(saved.served_bytes),
             };
             self.txn.put::<ViewDays>(&(video, day), &raised);
         }

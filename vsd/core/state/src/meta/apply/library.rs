@@ -61,6 +61,7 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::ContentReplace(new) => return self.replace_content(new),
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::WatchTimeAdd { watched_ms } => self.watch_time_add(watched_ms)?,
+            LibraryCommand::ServedBytesAdd { bytes } => self.served_bytes_add(bytes)?,
             LibraryCommand::SkipsSet { viewer, skips } => self.skips_set(*viewer, skips)?,
             LibraryCommand::PurgedSourcesAdd { sources } => self.purged_sources_add(sources)?,
             LibraryCommand::VideosChange { changes } => return self.videos_change(changes),

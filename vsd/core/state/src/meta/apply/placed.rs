@@ -163,11 +163,6 @@ impl ApplyContext<'_, '_> {
 
 /// The nodes that have slots.
 fn nodes_with_slots(layout: &Layout) -> BTreeSet<NodeId> {
-    layout
-        .slots()
-        .iter()
-        .flatten()
-        .filter_map(|&at| layout.nodes.get(usize::from(at)))
-        .map(|node| node.id)
-        .collect()
+    let has_slot = |at: &u16| layout.slots().iter().any(|slot| slot.contains(at));
+    (0..).zip(&layout.nodes).filter(|(at, _)| has_slot(at)).map(|(_, node)| node.id).collect()
 }

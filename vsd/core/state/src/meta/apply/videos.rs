@@ -243,7 +243,7 @@ impl ApplyContext<'_, '_> {
                 self.txn.put::<Videos>(id, &video);
 
                 if upgrade.supports(Feature::DailyViews) {
-                    self.count_today(*id, DailyViews { views: *count, watched_ms: 0 })?;
+                    self.count_today(*id, DailyViews { views: *count, ..DailyViews::default() })?;
                 }
             }
         }

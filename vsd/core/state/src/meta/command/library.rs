@@ -121,6 +121,10 @@ pub enum LibraryCommand {
         upload: UploadId,
         rules: ListingRules,
     },
+    /// Adds to the bytes that were served of these videos today.
+    ServedBytesAdd {
+        bytes: BTreeMap<VideoId, u64>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -222,6 +226,7 @@ impl LibraryCommand {
             Self::VideosChange { .. } | Self::FilmAgesSet { .. } | Self::ListingRulesSet { .. } => {
                 24
             }
+            Self::ServedBytesAdd { .. } => 24,
             Self::VideoEdit { facts, .. } if facts.needs_dates() => 24,
             Self::ContentReplace(new) if new.facts.needs_dates() => 24,
             Self::SkipsSet { .. } | Self::PurgedSourcesAdd { .. } => 21,

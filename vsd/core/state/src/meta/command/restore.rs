@@ -42,6 +42,7 @@ impl RestoreCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::Video(video) if video.days.iter().any(|(_, day)| day.served_bytes > 0) => 24,
             Self::Video(RestoredVideo { media: Some(media), .. })
                 if media.recorded_offset_minutes.is_some() =>
             {

@@ -46,6 +46,9 @@ pub struct DailyViews {
     pub views: u64,
     /// For how long it was played, by all viewers together.
     pub watched_ms: u64,
+    /// What gateways have sent of it. It needs command version 24.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub served_bytes: u64,
 }
 
 impl DailyViews {
@@ -54,8 +57,13 @@ impl DailyViews {
         Self {
             views: self.views.saturating_add(other.views),
             watched_ms: self.watched_ms.saturating_add(other.watched_ms),
+            served_bytes: self.served_bytes.saturating_add(other.served_bytes),
         }
     }
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 pub(crate) struct ViewDays;
@@ -101,7 +109,7 @@ mod tests {
     use crate::{meta::table_def::test::round_trip, testing::video_id};
 
     fn row((video, day, views): (u8, u32, u64)) -> ((VideoId, Day), DailyViews) {
-        ((video_id(video), Day(day)), DailyViews { views, watched_ms: views / 2 })
+        ((video_id(video), Day(day)), DailyViews { views, watched_ms: views / 2, served_bytes: 0 })
     }
 
     proptest! {

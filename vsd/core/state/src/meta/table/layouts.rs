@@ -1,19 +1,25 @@
 //! Layouts of all epochs that are still needed, and how many assets each epoch places.
 
+use std::{collections::VecDeque, sync::Mutex};
+
 use vs_core::{
+    codec,
     id::{Epoch, NodeId},
     layout::{DesiredState, Layout},
+    sync::lock,
 };
 
 use super::counters::{self, Counter};
 use crate::meta::{
     kv::{KvStore, TableError, Txn},
-    table_def::{TableDef, key, load, page, range},
+    table_def::{TableDef, key, page, range},
     view::{Read, View},
 };
 
 /// Most epochs removed in one step.
 const PRUNED_MAX: usize = 64;
+/// How many layouts [`load_layout`] remembers.
+const DECODED_MAX: usize = 4;
 
 pub(crate) struct Layouts;
 
@@ -114,6 +120,26 @@ pub(crate) fn current_epoch(tables: &dyn KvStore) -> Result<Option<Epoch>, Table
     Ok((newest > Epoch(0)).then_some(newest))
 }
 
+/// Loads a layout, and decodes it only if these very bytes were not decoded lately.
+///
+/// Decoding takes a millisecond, and the command that places one asset needs two layouts. The state machine cannot cache
+/// them by epoch, since it also reads transactions that are never committed.
+fn load_layout(tables: &dyn KvStore, epoch: Epoch) -> Result<Option<Layout>, TableError> {
+    static DECODED: Mutex<VecDeque<(Vec<u8>, Layout)>> = Mutex::new(VecDeque::new());
+
+    let Some(bytes) = tables.get(&key::<Layouts>(&epoch))? else { return Ok(None) };
+    if let Some((_, layout)) = lock(&DECODED).iter().find(|(known, _)| *known == bytes) {
+        return Ok(Some(layout.clone()));
+    }
+
+    let layout: Layout = codec::decode(&bytes)
+        .map_err(|why| TableError::Damaged { key: format!("layout {}", epoch.0), why })?;
+    let mut decoded = lock(&DECODED);
+    decoded.push_front((bytes, layout.clone()));
+    decoded.truncate(DECODED_MAX);
+    Ok(Some(layout))
+}
+
 impl View<'_> {
     /// The current epoch; none before the bootstrap.
     pub fn current_epoch(&self) -> Read<Option<Epoch>> {
@@ -121,7 +147,7 @@ impl View<'_> {
     }
 
     pub fn layout(&self, epoch: Epoch) -> Read<Option<Layout>> {
-        load::<Layouts>(self.tables, &epoch)
+        load_layout(self.tables, epoch)
     }
 
     /// The epochs that assets are placed by or pending versions are written by, oldest first, and

@@ -15,7 +15,7 @@ use crate::{
 };
 
 fn counted(views: u64, watched_ms: u64) -> DailyViews {
-    DailyViews { views, watched_ms }
+    DailyViews { views, watched_ms, served_bytes: 0 }
 }
 
 fn view() -> Command {
@@ -38,6 +38,15 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         watch(1_500),
         restore(vec![(Day(20_000), counted(2, 3))]),
         Command::SettingSet { name: SettingName::PolicyViewDays, value: 7 },
+    ];
+    commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
+}
+
+/// What `golden/commands-v24-served-bytes.bin` holds.
+pub(super) fn served_bytes_entries() -> Vec<CommandEntry> {
+    let commands = [
+        LibraryCommand::ServedBytesAdd { bytes: [(video_id(1), 1 << 33)].into() }.into(),
+        restore(vec![(Day(20_000), DailyViews { served_bytes: 4, ..counted(2, 3) })]),
     ];
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }

@@ -397,6 +397,10 @@ fn commands_of_all_releases_still_decode() {
         &living_room::entries(),
         include_bytes!("../golden/commands-v24-living-room.bin"),
     );
+    assert_written_as(
+        &daily_views::served_bytes_entries(),
+        include_bytes!("../golden/commands-v24-served-bytes.bin"),
+    );
 }
 
 #[test]
