@@ -30,7 +30,7 @@
 #   make sim [MINUTES=10]       the cores of a whole cluster under simulated faults, seed after seed
 #   make mutants                whether the simulator catches each mistake that is made on purpose, and after how many seeds
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
-#   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
+#   make fuzz [MINUTES=5]       cargo-fuzz for so long on each of our parsers, or on those of PARSERS
 #   make nightly [MINUTES=60]   simulator, model, histories, lives and fuzzers for so long each, and one summary of it
 #   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams, encoding and a large library are, beside peers measured in the same run
 #   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
@@ -239,18 +239,21 @@ nightly: need
 	@.dev/nightly.sh --minutes $(or $(MINUTES),60)
 
 fuzz: need
-	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
+	@.dev/fuzz.sh $(or $(MINUTES),5) $(PARSERS)
 
 # Benchmarks run the programs that people use. Both commands name the same packages, or cargo would compile the
 # libraries twice, with different features.
 BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding growth)
+# `headline` runs parts of these.
+BUILT_BENCHES = $(BENCHES) $(if $(filter headline,$(BENCHES)),store cluster redundancy gateway growth)
+bench: export VS_BENCH_AGAINST = $(abspath $(AGAINST))
 # The hashes of this build use no SHA instructions, so it has a folder of its own.
 ifdef NO_SHA
 bench: export RUSTFLAGS += --cfg sha2_backend="soft"
 bench: export CARGO_TARGET_DIR := $(abspath $(or $(CARGO_TARGET_DIR),target))/no-sha
 endif
 bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
-	@$(RELEASE_CARGO) build --release $(PROGRAMS) --package vs-bench --bins $(addprefix --bench ,$(BENCHES))
+	@$(RELEASE_CARGO) build --release $(PROGRAMS) --package vs-bench --bins $(addprefix --bench ,$(BUILT_BENCHES))
 	@for bench in $(BENCHES); do \
 	  $(RELEASE_CARGO) bench $(PROGRAMS) --package vs-bench --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \

@@ -20,7 +20,7 @@ const HANDSHAKE: [u8; 3_073] = [3; 3_073];
 const READ_BYTES: usize = 97;
 
 /// Whether something could be recorded.
-pub(super) fn accepts(bytes: &[u8]) -> bool {
+pub(crate) fn accepts(bytes: &[u8]) -> bool {
     receive(bytes).and_then(package).is_ok_and(|parts| parts > 0)
 }
 

@@ -1,5 +1,4 @@
-//! Fuzzes the decoders of superblocks, manifests, recipes, subtitles and RTMP with mutations of valid
-//! input.
+//! Fuzzes the parsers of `vs-fuzz` with seeded mutations of valid input.
 //!
 //! Each decoder has a corpus in `tests/fuzz/corpus/`, to which golden files belong too. Every run
 //! decodes all of it, then mutations, half of them with valid checksums: a few thousand, or as many
@@ -16,7 +15,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-use vs_client::s3::credentials::Credentials;
 use vs_core::{
     codec,
     crc::Crc,
@@ -29,13 +27,13 @@ use vs_core::{
         StripeParity, TieredPart, Track, TrackKind,
     },
     media::details::TrackDetails,
-    subtitles,
-    tier::ObjectKey,
+};
+use vs_fuzz::{
+    Parser,
+    manifests::{RECIPE_CHUNK_BYTES, RECIPE_SOURCE_BYTES},
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
 use vsd_core_engine::testing::fuzz::Decoder;
-
-use super::publisher;
 
 /// Accepted mutations that are mutated again.
 const POOL_MAX: usize = 256;
@@ -43,15 +41,6 @@ const POOL_MAX: usize = 256;
 const ALLOCATED_BYTES: u64 = 8 << 20;
 /// The additional bytes that a decoder may allocate for each byte of input.
 const ALLOCATED_PER_BYTE: u64 = 64;
-
-/// The chunk and the sources that recipes are decoded for: those of the golden file.
-const RECIPE_CHUNK_BYTES: usize = 242;
-const RECIPE_SOURCE_BYTES: [u64; 2] = [1_000, 6_000_000_000];
-
-/// Replaces the checksums by valid ones.
-type FixChecksums = Box<dyn Fn(&mut [u8])>;
-/// Whether the decoder accepts the bytes; panics when it breaks a rule.
-type Accepts = Box<dyn Fn(&[u8]) -> bool>;
 
 /// A decoder with its input.
 struct Target {
@@ -61,8 +50,7 @@ struct Target {
     samples: Vec<Vec<u8>>,
     /// Whether a file of the repository is a golden file of this decoder.
     golden: fn(&str) -> bool,
-    fix_checksums: FixChecksums,
-    accepts: Accepts,
+    parser: Parser,
 }
 
 #[test]
@@ -89,19 +77,19 @@ fn superblocks() {
 fn manifest_parts() {
     let parts = [part(1, 1), part(7, 3), part(40, 12), derived_part(), tiered_part()];
     let samples = parts.map(|part| part.encode().0).into();
-    manifest("manifest-part", samples, |name| name.contains("/golden/part-"), accepts_part).run();
+    target("manifest-part", samples, |name| name.contains("/golden/part-")).run();
 }
 
 #[test]
 fn manifest_heads() {
     let samples = [head(1), head(5)].map(|head| codec::encode(&head)).into();
-    manifest("manifest-head", samples, |name| name.contains("/golden/head-"), accepts_head).run();
+    target("manifest-head", samples, |name| name.contains("/golden/head-")).run();
 }
 
 #[test]
 fn recipes() {
     let samples = [0, 1, 9].map(recipe_with_copies).into();
-    manifest("recipe", samples, |name| name.contains("/golden/recipe-"), accepts_recipe).run();
+    target("recipe", samples, |name| name.contains("/golden/recipe-")).run();
 }
 
 #[test]
@@ -113,49 +101,42 @@ fn subtitle_files() {
          [Events]\nFormat: Start, End, Style, Text\n\
          Dialogue: 0:00:01.00,0:00:02.00,A,{\\pos(1,2)\\b1}é\\N{\\rA\\p1}m 0 0{\\p0}ü, {x}\n",
     ];
-    manifest("subtitles", samples.map(Vec::from).into(), |_| false, accepts_subtitles).run();
+    target("subtitles", samples.map(Vec::from).into(), |_| false).run();
 }
 
-/// Only a key that we would write may be taken for one of ours, since such objects are deleted.
 #[test]
 fn object_keys() {
-    let accepts = |bytes: &[u8]| {
-        let key = ObjectKey::parse(&String::from_utf8_lossy(bytes));
-        key.inspect(|key| assert_eq!(key.to_string().as_bytes(), bytes)).is_some()
-    };
     let sample = b"objects/1234567/0123456789abcdef-23456-789012";
-    manifest("object-key", vec![sample.into()], |_| false, accepts).run();
+    target("object-key", vec![sample.into()], |_| false).run();
 }
 
 #[test]
 fn credentials() {
-    let accepts = |bytes: &[u8]| {
-        let parsed = Credentials::parse(&String::from_utf8_lossy(bytes), None);
-        assert!(!format!("{parsed:?}").contains("hush"), "the secret is quoted");
-        parsed.is_ok()
-    };
     let sample = "; é\r\n[profile a]\r\naws_access_key_id=A\naws_secret_access_key = 'hush' # b\n";
-    manifest("credentials", vec![sample.into()], |_| false, accepts).run();
+    target("credentials", vec![sample.into()], |_| false).run();
 }
 
 /// Fuzzes RTMP connections. The corpus is what ffmpeg sent after its handshake, in each of the three codecs.
 #[test]
 fn rtmp_connections() {
-    manifest("rtmp", Vec::new(), |_| false, publisher::accepts).run();
+    target("rtmp", Vec::new(), |_| false).run();
 }
 
-/// No text of a cue may end the cue, begin another, or be a tag that we did not write.
-fn accepts_subtitles(bytes: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(bytes);
-    let Some(webvtt) = subtitles::to_webvtt(&text) else { return false };
+#[test]
+fn journal_files() {
+    Target { runs: 1_000, ..target("journal", Vec::new(), |_| false) }.run();
+}
 
-    for cue in webvtt.split("\n\n").skip(1) {
-        let (times, payload) = cue.split_once('\n').unwrap_or((cue, ""));
-        let tags = ["<i>", "</i>", "<b>", "</b>", "<u>", "</u>"];
-        let plain = tags.iter().fold(payload.to_owned(), |text, tag| text.replace(tag, ""));
-        assert!(times.contains(" --> ") && !plain.contains(['<', '>']), "{cue:?}");
+#[test]
+fn disc_images() {
+    Target { runs: 1_000, ..target("disc-image", Vec::new(), |_| false) }.run();
+}
+
+#[test]
+fn dates_of_recording() {
+    for name in ["dates", "dated-frames"] {
+        Target { runs: 5_000, ..target(name, Vec::new(), |_| false) }.run();
     }
-    true
 }
 
 fn superblock(decoder: Decoder, runs: u32) -> Target {
@@ -165,59 +146,18 @@ fn superblock(decoder: Decoder, runs: u32) -> Target {
         runs,
         samples: decoder.samples(),
         golden: if decoder == Decoder::Superblock { is_image } else { |_| false },
-        fix_checksums: Box::new(move |bytes| decoder.fix_checksums(bytes)),
-        accepts: Box::new(move |bytes| decoder.accepts(bytes)),
+        parser: Parser::Superblock(decoder),
     }
 }
 
-fn manifest(
-    name: &'static str,
-    samples: Vec<Vec<u8>>,
-    golden: fn(&str) -> bool,
-    accepts: fn(&[u8]) -> bool,
-) -> Target {
+fn target(name: &'static str, samples: Vec<Vec<u8>>, golden: fn(&str) -> bool) -> Target {
     Target {
         name,
         runs: 20_000,
         samples,
         golden,
-        fix_checksums: Box::new(|_| {}),
-        accepts: Box::new(accepts),
+        parser: Parser::named(name).expect("there is such a parser"),
     }
-}
-
-fn accepts_part(bytes: &[u8]) -> bool {
-    let Ok(part) = Part::decode(bytes) else { return false };
-    let (again, name) = part.encode();
-    assert_eq!(name, Hash::of(&again));
-    // other forms of integers and another order of names are accepted too, so the length may differ
-    if again.len() <= vs_core::limit::PART_BYTES_MAX {
-        let decoded = Part::decode(&again).expect("encoded values can be decoded");
-        assert!((decoded.encode().0, &decoded) == (again, &part), "decoded differently: {part:?}");
-    }
-    true
-}
-
-fn accepts_head(bytes: &[u8]) -> bool {
-    let Ok(head) = codec::decode::<ManifestHead>(bytes) else { return false };
-    let again = codec::encode(&head);
-    let decoded: ManifestHead = codec::decode(&again).expect("encoded values can be decoded");
-    assert!((codec::encode(&decoded), &decoded) == (again, &head), "decoded differently: {head:?}");
-    true
-}
-
-fn accepts_recipe(bytes: &[u8]) -> bool {
-    let decode = |bytes: &[u8]| recipe::decode(bytes, RECIPE_CHUNK_BYTES, &RECIPE_SOURCE_BYTES);
-    let Ok(decoded) = decode(bytes) else { return false };
-
-    assert_eq!(decoded.frame.len(), RECIPE_CHUNK_BYTES);
-    for copy in &decoded.copies {
-        assert!(copy.in_source().end <= RECIPE_SOURCE_BYTES[copy.source], "{copy:?}");
-    }
-
-    let again = recipe::encode(&decoded.frame, &decoded.copies, RECIPE_SOURCE_BYTES.len());
-    assert_eq!(decode(&again), Ok(decoded));
-    true
 }
 
 impl Target {
@@ -236,7 +176,7 @@ impl Target {
             let mut input = pool[rng.index(pool.len())].clone();
             mutate(&mut input, &pool, &mut rng);
             if rng.below(2) == 0 {
-                (self.fix_checksums)(&mut input);
+                self.parser.fix_checksums(&mut input);
             }
 
             // Accepted inputs become the starting points of further mutations.
@@ -289,6 +229,7 @@ impl Target {
         let read = |path: PathBuf| {
             let bytes = fs::read(&path).expect("the file is readable");
             let accepted = self.check(&bytes);
+            self.parser.try_both_ways(&bytes);
             let is_found =
                 path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("found-"));
             assert!(accepted || is_found, "{} is not accepted any more", path.display());
@@ -300,7 +241,7 @@ impl Target {
     /// Whether an input is accepted. One that fails is added to the corpus.
     fn check(&self, input: &[u8]) -> bool {
         let mut accepted = None;
-        let run = || (self.accepts)(input);
+        let run = || self.parser.accepts(input);
         let used =
             allocation_counter::measure(|| accepted = catch_unwind(AssertUnwindSafe(run)).ok());
         let allowed = ALLOCATED_BYTES + ALLOCATED_PER_BYTE * input.len() as u64;

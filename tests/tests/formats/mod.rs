@@ -1,4 +1,3 @@
 //! Decoders of stored bytes. These tests start no node.
 
 mod fuzz;
-mod publisher;

@@ -11,7 +11,6 @@ use crate::{
     vsd::Vsd,
 };
 
-const CLIENTS: [usize; 3] = [1, 16, 64];
 const READERS: usize = 64;
 const READS_TIMES: f64 = 2.0;
 
@@ -24,7 +23,7 @@ pub(crate) fn measure(
     vsd: &Vsd,
     etcd: Option<&Etcd>,
 ) -> BenchResult<()> {
-    for clients in CLIENTS {
+    for &clients in lab.effort.writers {
         commits(lab, vsd, etcd, clients)?;
     }
     reads(lab, vsd, etcd)

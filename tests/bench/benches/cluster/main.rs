@@ -74,11 +74,21 @@ struct Effort {
     stops: usize,
     /// Videos in the large library.
     videos: u64,
+    /// The numbers of clients that write at a time.
+    writers: &'static [usize],
 }
 
-const FULL: Effort =
-    Effort { rounds: 7, seconds: 3.0, kills: (50, 10), stops: 10, videos: 100_000 };
-const QUICK: Effort = Effort { rounds: 1, seconds: 0.3, kills: (2, 1), stops: 1, videos: 4_000 };
+const FULL: Effort = Effort {
+    rounds: 7,
+    seconds: 3.0,
+    kills: (50, 10),
+    stops: 10,
+    videos: 100_000,
+    writers: &[1, 16, 64],
+};
+const QUICK: Effort =
+    Effort { rounds: 1, seconds: 0.3, kills: (2, 1), stops: 1, videos: 4_000, ..FULL };
+const HEADLINE: Effort = Effort { rounds: 5, seconds: 2.0, writers: &[64], ..FULL };
 
 /// State shared by all parts of the benchmark.
 struct BenchContext<'a> {
@@ -100,7 +110,13 @@ fn main() -> ExitCode {
 fn measure(options: &Options) -> BenchResult<()> {
     let root = common::scratch()?;
     let runtime = Runtime::new()?;
-    let effort = if options.is_quick { QUICK } else { FULL };
+    let effort = if options.is_quick {
+        QUICK
+    } else if options.is_headline {
+        HEADLINE
+    } else {
+        FULL
+    };
     let mut lab = BenchContext {
         table: Table::new(options.is_quick),
         runtime: &runtime,

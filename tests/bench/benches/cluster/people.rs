@@ -49,7 +49,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let times =
             (0..lab.effort.rounds * REQUESTS_PER_ROUND).map(|_| get_ms(web_port, path, token));
         let ours = &times.collect::<BenchResult<Samples>>()?;
-        let target = (name == "person1").then_some(Target::OursAtMost(FIRST_PAGE_MS_MAX));
+        let target = Some(Target::OursAtMost(FIRST_PAGE_MS_MAX));
         lab.table.row(&Row { what, unit: "ms", ours, peer: None, target });
     }
     Ok(())

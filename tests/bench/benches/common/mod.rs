@@ -15,6 +15,9 @@ use std::{env, path::PathBuf, process::ExitCode};
 
 pub(crate) type BenchResult<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
+/// Names a folder with the programs of another build, which are then measured instead.
+pub(crate) const PROGRAMS_VARIABLE: &str = "VS_BENCH_PROGRAMS";
+
 /// Command-line options.
 #[derive(Debug, Default)]
 pub(crate) struct Options {
@@ -22,12 +25,14 @@ pub(crate) struct Options {
     pub(crate) json: Option<PathBuf>,
     /// Smoke test: the results are not meaningful.
     pub(crate) is_quick: bool,
+    /// Measures only what `BENCH=headline` shows.
+    pub(crate) is_headline: bool,
     /// The selected parts; empty means all.
     only: Vec<String>,
 }
 
 impl Options {
-    /// Parses `[--quick] [--json FILE] [PART…]`.
+    /// Parses `[--quick] [--headline] [--json FILE] [PART…]`.
     pub(crate) fn parse(args: &[String], parts: &[&str]) -> BenchResult<Self> {
         let is_set = |value: std::ffi::OsString| !value.is_empty() && value != "0";
         let mut options =
@@ -36,11 +41,12 @@ impl Options {
         while let Some(arg) = args.next() {
             match arg.as_str() {
                 "--quick" => options.is_quick = true,
+                "--headline" => options.is_headline = true,
                 "--json" => options.json = Some(args.next().ok_or("--json needs a file")?.into()),
                 part if parts.contains(&part) => options.only.push(part.to_owned()),
                 other => {
                     let usage = format!(
-                        "usage: [--quick] [--json FILE] [PART…], where PART is one of {}",
+                        "usage: [--quick] [--headline] [--json FILE] [PART…], where PART is one of {}",
                         parts.join(", ")
                     );
                     return Err(format!("`{other}`? {usage}").into());
@@ -80,7 +86,8 @@ pub(crate) fn program(name: &str) -> BenchResult<PathBuf> {
     let benchmark = env::current_exe()?;
     let folder = benchmark.ancestors().nth(2).ok_or("the benchmark is not in a folder of cargo")?;
 
-    let program = folder.join(name);
+    let program =
+        env::var_os(PROGRAMS_VARIABLE).map_or_else(|| folder.to_owned(), PathBuf::from).join(name);
     if !program.is_file() {
         let path = program.display();
         return Err(format!("{path} is missing; build it first, as `make bench` does").into());

@@ -67,7 +67,9 @@ fn measure(options: &Options) -> BenchResult<()> {
         let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&video, "auto")?;
         let pieces = list_pieces(vsd.addr, &format!("/videos/{id}"))?;
         beside_nginx(&mut table, part, &dir, &vsd, &pieces, rounds)?;
-        players(&mut table, &vsd, &pieces, watched_s)?;
+        if !options.is_headline {
+            players(&mut table, &vsd, &pieces, watched_s)?;
+        }
     }
     if options.wants("traces") {
         traces::measure(&mut table, root.path(), rounds)?;

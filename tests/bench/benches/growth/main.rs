@@ -48,7 +48,8 @@ fn measure(options: &Options) -> BenchResult<()> {
 
         let chunks = if options.is_quick { chunks / QUICK_DIVISOR } else { chunks };
         print_line(&format!("{chunks} chunks"));
-        let figures = steps::measure(&runtime, common::scratch()?.path(), chunks)?;
+        let figures =
+            steps::measure(&runtime, common::scratch()?.path(), chunks, options.is_headline)?;
         for (nth, figure) in figures.iter().enumerate() {
             report(&mut table, figure, smaller.get(nth));
         }

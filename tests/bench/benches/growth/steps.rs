@@ -48,7 +48,12 @@ struct Library<'a> {
     figures: Vec<Figure>,
 }
 
-pub(crate) fn measure(runtime: &Runtime, root: &Path, chunks: u64) -> BenchResult<Vec<Figure>> {
+pub(crate) fn measure(
+    runtime: &Runtime,
+    root: &Path,
+    chunks: u64,
+    only_repair: bool,
+) -> BenchResult<Vec<Figure>> {
     let mut nodes = Nodes::start(root)?;
     let (filled, took) = timed(|| fill(runtime, &mut nodes, chunks / VIDEO_CHUNKS));
     filled?;
@@ -57,6 +62,11 @@ pub(crate) fn measure(runtime: &Runtime, root: &Path, chunks: u64) -> BenchResul
     let mut library = Library { runtime, root, nodes, chunks, figures: Vec::new() };
     library.await_healthy()?;
     library.nodes.take_peak_mb()?;
+    if only_repair {
+        library.step("survey of all chunks", Library::survey)?;
+        library.lose_node()?;
+        return Ok(library.figures);
+    }
 
     library.step("snapshot", |it| it.seconds_of(&["cluster", "snapshot", "n1"]))?;
     library.step("survey of all chunks", Library::survey)?;

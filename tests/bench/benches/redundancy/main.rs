@@ -14,6 +14,7 @@ mod isal;
 mod media;
 mod moves;
 mod nodes;
+mod players;
 mod reader;
 mod reclaimed;
 mod repair;
@@ -88,11 +89,12 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 9] = [
+const PARTS: [(&str, Part); 10] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
     ("upload", upload::measure),
+    ("players", players::measure),
     ("media", media::measure),
     ("repair", repair::measure),
     ("moves", moves::measure),

@@ -193,6 +193,17 @@ impl BenchCluster {
         self.running().map(|(server, _)| written_bytes(server.pid())).sum()
     }
 
+    /// Waits until every video has its thumbnail, so that making them slows no later round.
+    pub(crate) fn await_thumbnails(&self) -> BenchResult<()> {
+        let videos =
+            self.tools.vsctl(&["ls", "--limit", "1000"])?["items"].as_array().map_or(0, Vec::len);
+        wait_until("the thumbnails", || {
+            let made =
+                self.running().map(|(server, _)| metric(server.addr, "vsd_thumbnails_made_total"));
+            Ok(made.sum::<BenchResult<f64>>()? >= videos as f64)
+        })
+    }
+
     /// Waits until the video is fully placed. Returns it and the disk usage.
     pub(crate) fn wait_until_stored(&self, id: &str) -> BenchResult<(Video, StoredBytes)> {
         let mut whole = None;

@@ -26,6 +26,8 @@ pub(crate) const LARGE_MBIT_S: u32 = 20;
 /// The test video's bitrate. With its duration, this gives a file of about 218 MB.
 const VIDEO_MBIT_S: u32 = 6;
 const VIDEO_S: u32 = 290;
+const CLIPS: usize = 20;
+const CLIP_S: u32 = 4;
 
 /// The two stores, and the file that both get.
 struct Comparison {
@@ -57,6 +59,20 @@ fn make_matroska(folder: &Path, seconds: u32) -> BenchResult<PathBuf> {
     command.args(["-nostdin", "-v", "error", "-i"]).arg(&mp4).args(["-c", "copy"]).arg(&matroska);
     output_of("ffmpeg", command.output()?)?;
     Ok(matroska)
+}
+
+/// Fills the folder with copies of a clip that no library has yet. Returns their size.
+fn fill_with_clips(folder: &Path, clip: &Path) -> BenchResult<u64> {
+    fs::create_dir_all(folder)?;
+    let mut bytes = 0;
+    for nth in 0..CLIPS {
+        let copy = folder.join(format!("{nth:02}.mp4"));
+        tools::make_different(clip)?;
+        bytes += fs::copy(clip, &copy)?;
+        tools::make_different(&copy)?;
+        fs::File::open(copy)?.sync_all()?;
+    }
+    Ok(bytes)
 }
 
 impl Comparison {
@@ -97,7 +113,7 @@ impl Comparison {
             unit: "MB/s",
             ours: &ours,
             peer: Some(("SeaweedFS, fsync", &peer)),
-            target: Some(Target::AtLeast(by_processor(1.2, 0.7))),
+            target: Some(Target::AtLeast(by_processor(1.2, 0.8))),
         });
         lab.table.row(&Row {
             what: "  … on disks per video byte",
@@ -139,7 +155,7 @@ impl Comparison {
 
         let plain = ("SeaweedFS, curl", &speeds[2]);
         for (what, ours, peer, target) in [
-            ("vsctl download", &speeds[0], plain, by_processor(0.8, 0.45)),
+            ("vsctl download", &speeds[0], plain, by_processor(0.8, 0.55)),
             ("  … if the peer syncs too", &speeds[0], ("SeaweedFS, fsync", &speeds[3]), 0.7),
             ("/videos/ID/stream", &speeds[1], plain, by_processor(1.0, 0.8)),
         ] {
@@ -149,17 +165,39 @@ impl Comparison {
         Ok(())
     }
 
+    /// The large file and a folder of clips take turns.
     fn measure_one_node(&self, lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let node = BenchCluster::start(lab, "upload-one", 1)?;
-        let upload = |_| Ok(self.speed(|| node.tools.upload(&self.video, "replicate:1"))?.1);
-        let speeds = (0..lab.effort.uploads).map(upload).collect::<BenchResult<Samples>>()?;
+        let clip = tools::make_video(lab.root, LARGE_MBIT_S, CLIP_S)?;
+        let folder = lab.root.join("clips");
+
+        let upload_clips = |_| {
+            let bytes = fill_with_clips(&folder, &clip)?;
+            let args = ["upload", "-r", &folder.to_string_lossy(), "--renditions", "none"];
+            let (uploaded, took) = timed(|| node.tools.vsctl(&args));
+            uploaded?;
+            node.await_thumbnails()?;
+            Ok(bytes as f64 / 1e6 / took.as_secs_f64())
+        };
+        let upload_large = |_| {
+            let (_, mb_per_s) = self.speed(|| node.tools.upload(&self.video, "replicate:1"))?;
+            node.await_thumbnails().map(|()| mb_per_s)
+        };
+        let (clips, large) = run_alternating(lab.effort.uploads, upload_clips, upload_large)?;
 
         lab.table.row(&Row {
             what: "upload until ready, one node",
             unit: "MB/s",
-            ours: &speeds,
+            ours: &large,
             peer: None,
             target: None,
+        });
+        lab.table.row(&Row {
+            what: &format!("a folder of {CLIPS} clips of 10 MB, one node"),
+            unit: "MB/s",
+            ours: &clips,
+            peer: Some(("one large file", &large)),
+            target: Some(Target::AtLeast(0.8)),
         });
         Ok(())
     }

@@ -22,9 +22,8 @@ use crate::{
     },
 };
 
-const IN_FLIGHT: [usize; 3] = [1, 16, 64];
 /// The concurrency to which the target applies.
-const IN_FLIGHT_MAIN: usize = 16;
+pub(crate) const IN_FLIGHT_MAIN: usize = 16;
 /// An asset id that no upload uses.
 const ASSET: u64 = 1 << 40;
 
@@ -55,7 +54,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         }
     };
 
-    for in_flight in IN_FLIGHT {
+    for &in_flight in effort.in_flight {
         compare(
             table,
             effort,

@@ -32,15 +32,18 @@ struct Effort {
     seconds: f64,
     /// Chunks of the sparse stores that are opened: the first is timed.
     sparse: &'static [u64],
+    /// The numbers of requests at a time.
+    in_flight: &'static [usize],
 }
 
 const FULL: Effort = Effort {
     rounds: 7,
     chunks: 96,
     seconds: 1.5,
+    in_flight: &[1, 16, 64],
     sparse: &[1_000_000, 900_000, 1_200_000, 1_400_000, 1_600_000, 1_800_000],
 };
-const QUICK: Effort = Effort { rounds: 2, chunks: 16, seconds: 0.2, sparse: &[20_000] };
+const QUICK: Effort = Effort { rounds: 2, chunks: 16, seconds: 0.2, sparse: &[20_000], ..FULL };
 
 type Part = fn(&mut Table, &Path, Effort) -> BenchResult<()>;
 
@@ -65,7 +68,10 @@ fn main() -> ExitCode {
 }
 
 fn measure(options: &Options) -> BenchResult<()> {
-    let effort = if options.is_quick { QUICK } else { FULL };
+    let mut effort = if options.is_quick { QUICK } else { FULL };
+    if options.is_headline {
+        effort.in_flight = &[http::IN_FLIGHT_MAIN];
+    }
     let root = common::scratch()?;
     let mut table = Table::new(options.is_quick);
     for (_, measure) in PARTS.iter().filter(|(name, _)| options.wants(name)) {
