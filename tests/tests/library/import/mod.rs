@@ -26,7 +26,7 @@ use vs_tests::{
 
 use crate::browsing::household::{column, titles, write};
 
-/// A web site whose videos have other bytes at each request, as those of real sites often do, except below `/static/`.
+/// A web site whose videos have other bytes at each request, as those of real sites often do.
 #[derive(Clone)]
 struct Site {
     url: String,
@@ -62,7 +62,7 @@ impl Site {
             return stream.write_all(b"HTTP/1.0 404 Not Found\r\n\r\n");
         };
         let kind = if path.ends_with(".mp4") { "video/mp4" } else { "text/html" };
-        if path.ends_with(".mp4") && !path.starts_with("/static/") {
+        if path.ends_with(".mp4") {
             body.extend(
                 [&b"\0\0\0\x10free"[..], &lock(&self.requests).len().to_be_bytes()].concat(),
             );
@@ -348,21 +348,16 @@ fn videos_that_differ_only_in_their_query_are_all_fetched_and_once_only() {
 fn a_page_with_one_file_at_a_time_gives_each_of_its_videos() {
     let node = Node::start(&[]);
     let site = Site::start();
+    site.put("/video.mp4", fs::read(Clip::Tiny.path()).expect("the clip is readable"));
 
-    for (day, number, is_fetched) in
-        [(1, 1, true), (2, 1, true), (3, 1, false), (4, 2, true), (5, 2, false), (6, 3, true)]
-    {
-        let clip = numbered(Clip::Tiny, number, &node.work_dir());
-        site.put("/static/video.mp4", fs::read(clip).expect("the clip is readable"));
-        site.put("/today", format!(r#"<title>Today</title><video src="/static/video.mp4?n={number}&amp;auth=day{day}"></video>"#));
-
-        lock(&site.requests).clear();
-        import(node.tools(), &[&format!("{}/today", site.url)]).ok();
-        assert_eq!(
-            lock(&site.requests).iter().any(|path| path.ends_with(".mp4")),
-            is_fetched,
-            "day {day}"
-        );
-        assert_eq!(node.tools().ls(&[]).len().to_string(), number.to_string(), "day {day}");
+    for (day, number, said) in [
+        (1, 1, "1 imported"),
+        (2, 1, "`auth` of video.mp4 has changed"),
+        (3, 2, "1 imported"),
+        (4, 2, "0 imported"),
+    ] {
+        site.put("/today", format!(r#"<title>Today</title><video src="/video.mp4?n={number}&amp;auth=day{day}"></video>"#));
+        import(node.tools(), &[&format!("{}/today", site.url)]).ok().says(&[said]);
+        assert_eq!(node.tools().ls(&[]).len(), number, "day {day}");
     }
 }

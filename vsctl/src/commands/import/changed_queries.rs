@@ -1,67 +1,84 @@
 //! Notices that a page shows another video under the same file name, as with `video.mp4?n=7` and later `video.mp4?n=8`.
 //!
-//! One listing cannot tell such a parameter from a signature. So a parameter that has changed since the last import is put on
-//! trial: it becomes a part of the id, and the file is fetched. If the library has those bytes, it is a signature from then on.
+//! One listing cannot tell such a parameter from a signature, and neither can a download, since many sites send other bytes
+//! each time. So a changed parameter becomes a part of the id if it looks like a counter. The user is told of any other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use vs_core::hash::Hash;
 
-use super::ids;
+use super::ids::{self, Query};
 
-/// A parameter that changes for more files at once is a signature, and a trial would fetch them all again.
-const CHANGED_FILES_MAX: usize = 3;
+/// A date has eight digits, and a time of expiry has ten.
+const COUNTER_DIGITS_MAX: usize = 8;
+/// A new part of the id has every file with that parameter fetched once more, which is too much for more files.
+const REFETCHED_FILES_MAX: usize = 3;
 
-/// What earlier imports have seen of the queries of one list.
+/// What the last import has seen of the queries of one list.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct QueryHistory {
     /// The value of each parameter of each file. Files and values are hashed, since they may hold secrets.
     values: BTreeMap<String, BTreeMap<String, String>>,
-    on_trial: BTreeSet<String>,
-    signatures: BTreeSet<String>,
+}
+
+/// The parameters that have changed.
+#[derive(Debug, Default)]
+pub(super) struct QueryChanges {
+    pub(super) counters: BTreeSet<String>,
+    /// Each with the name of a file that has it.
+    pub(super) unexplained: BTreeMap<String, String>,
 }
 
 impl QueryHistory {
-    /// Notes the addresses of a listing, and adds the parameters that go on trial to `kept`. Returns whether there are any.
-    pub(super) fn observe(&mut self, urls: &[&str], kept: &mut BTreeSet<String>) -> bool {
-        let mut changed = Vec::new();
-        for (file, query) in urls.iter().filter_map(|url| ids::ignored_parameters(url, kept)) {
-            let values = BTreeMap::from_iter(
-                query.iter().map(|(name, value)| (name.clone(), fingerprint(value))),
-            );
-            let Some(earlier) = self.values.insert(fingerprint(file), values.clone()) else {
-                continue;
-            };
+    /// Notes the addresses of a listing, and adds its new counters to `kept`, the parameters that its ids have.
+    pub(super) fn observe(&mut self, urls: &[&str], kept: &mut BTreeSet<String>) -> QueryChanges {
+        let files = Vec::from_iter(urls.iter().copied().filter_map(ids::unknown_parameters));
+        let is_rare = |name: &String| {
+            files
+                .iter()
+                .filter(|(_, query)| query.contains_key(name))
+                .nth(REFETCHED_FILES_MAX)
+                .is_none()
+        };
 
-            // A signature is mostly longer than an id.
-            let candidates = query.into_iter().filter(|(name, _)| {
-                earlier.get(name) != values.get(name) && !self.signatures.contains(name)
-            });
-            changed.extend(candidates.min_by_key(|(_, value)| value.len()).map(|(name, _)| name));
+        let mut changes = QueryChanges::default();
+        for (path, query) in &files {
+            let Some(earlier) = self.values.get(&key_of(path, query, kept)) else { continue };
+            let changed =
+                query.keys().filter(|name| earlier.get(*name) != Some(&fingerprint(query[*name])));
+            let (counters, others): (Vec<_>, Vec<_>) =
+                changed.cloned().partition(|name| is_counter(query[name]) && is_rare(name));
+
+            if counters.is_empty() {
+                let file_name = path.rsplit('/').next().unwrap_or_default();
+                changes
+                    .unexplained
+                    .extend(others.into_iter().map(|name| (name, file_name.to_owned())));
+            }
+            changes.counters.extend(counters);
         }
 
-        if changed.is_empty() || changed.len() > CHANGED_FILES_MAX {
-            return false;
+        kept.extend(changes.counters.iter().cloned());
+        for (path, query) in &files {
+            let values = query.iter().map(|(name, value)| (name.clone(), fingerprint(value)));
+            self.values.insert(key_of(path, query, kept), values.collect());
         }
-        kept.extend(changed.clone());
-        self.on_trial.extend(changed);
-        true
+        changes
     }
+}
 
-    pub(super) fn has_trial(&self) -> bool {
-        !self.on_trial.is_empty()
-    }
+/// Two addresses have the same key if they get the same id.
+fn key_of(path: &str, query: &Query<'_>, kept: &BTreeSet<String>) -> String {
+    let in_id = query.iter().filter(|(name, _)| kept.contains(*name));
+    fingerprint(&in_id.fold(path.to_owned(), |id, (name, value)| format!("{id}&{name}={value}")))
+}
 
-    /// Ends a trial whose files have all been fetched.
-    pub(super) fn end_trial(&mut self, has_found_video: bool, kept: &mut BTreeSet<String>) {
-        let tried = std::mem::take(&mut self.on_trial);
-        if !has_found_video {
-            kept.retain(|name| !tried.contains(name));
-            self.signatures.extend(tried);
-        }
-    }
+/// Whether a value is a short number or a date.
+fn is_counter(value: &str) -> bool {
+    let digits = value.replace('-', "");
+    digits.len() <= COUNTER_DIGITS_MAX && digits.parse::<u32>().is_ok()
 }
 
 fn fingerprint(text: &str) -> String {
@@ -73,26 +90,40 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_change_that_may_be_another_video_goes_on_trial() {
-        for (yesterday, today, tried) in [
-            ("a.mp4?n=7", "a.mp4?n=8", "n"),
-            ("a.mp4", "a.mp4?n=8", "n"),
-            ("a.mp4?n=7&auth=93af", "a.mp4?n=8&auth=07bc", "n"),
-            ("a.mp4?n=7&sig=1", "a.mp4?n=7&sig=2", ""),
-            ("a.mp4?id=7&auth=1", "a.mp4?id=7&auth=2", ""),
-            ("a.mp4?auth=1#guid", "a.mp4?auth=2#guid", ""),
-            (
-                "a.mp4?x=1 b.mp4?x=1 c.mp4?x=1 d.mp4?x=1",
-                "a.mp4?x=2 b.mp4?x=2 c.mp4?x=2 d.mp4?x=2",
-                "",
-            ),
+    fn a_change_that_may_be_another_video_is_never_ignored() {
+        for (yesterday, today, counters, unexplained) in [
+            ("a.mp4?n=7", "a.mp4?n=8", "n", ""),
+            ("a.mp4", "a.mp4?day=2027-01-02", "day", ""),
+            ("a.mp4?n=7&auth=93af", "a.mp4?n=8&auth=07bc", "n", ""),
+            ("a.mp4?n=7&e=1800000000", "a.mp4?n=7&e=1800086400", "", "e"),
+            ("a.mp4?clip=monday", "a.mp4?clip=tuesday", "", "clip"),
+            ("a.mp4?d=1&n=7", "a.mp4?d=2&n=8", "dn", ""),
+            ("a.mp4?n=1 b.mp4 c.mp4 d.mp4", "a.mp4?n=2 b.mp4 c.mp4 d.mp4", "n", ""),
+            ("a.mp4?n=1", "a.mp4?n=2 b.mp4?n=2 c.mp4?n=2 d.mp4?n=2", "", "n"),
+            ("a.mp4?n=7&sig=1", "a.mp4?n=7&sig=2", "", ""),
+            ("a.mp4?id=7&auth=1", "a.mp4?id=7&auth=2", "", ""),
+            ("a.mp4?auth=1#guid", "a.mp4?auth=2#guid", "", ""),
         ] {
             let mut history = QueryHistory::default();
-            let mut kept = BTreeSet::new();
-            for urls in [yesterday, today] {
-                history.observe(&Vec::from_iter(urls.split(' ')), &mut kept);
-            }
-            assert_eq!(Vec::from_iter(kept).join(" "), tried, "{today}");
+            let [_, changes] = [yesterday, today].map(|urls| {
+                history.observe(&Vec::from_iter(urls.split(' ')), &mut BTreeSet::new())
+            });
+            assert_eq!(
+                [String::from_iter(changes.counters), changes.unexplained.into_keys().collect()],
+                [counters, unexplained],
+                "{today}"
+            );
         }
+    }
+
+    #[test]
+    fn a_second_counter_is_noticed_after_the_first() {
+        let mut history = QueryHistory::default();
+        let mut kept = BTreeSet::new();
+        for url in ["a.mp4?day=1&n=1", "a.mp4?day=2&n=1", "a.mp4?day=2&n=2"] {
+            history.observe(&[url], &mut kept);
+        }
+
+        assert_eq!(Vec::from_iter(kept), ["day", "n"]);
     }
 }

@@ -172,8 +172,7 @@ impl Importer<'_> {
         let request = v1::GetVideoRequest { video: session.video.clone(), ..Default::default() };
         let video = self.app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
         let is_listed = video.status() != v1::VideoStatus::Trashed;
-        let former_id =
-            former.filter(|_| !self.known.notes.has_trial()).map(|former| former.stored_id());
+        let former_id = former.map(|former| former.stored_id());
         let takes_tags = is_listed
             && video
                 .tags

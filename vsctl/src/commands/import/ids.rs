@@ -87,18 +87,14 @@ pub(super) fn parameters_of_named_file(url: &str) -> impl Iterator<Item = String
         .filter(|name| !SIGNATURE_PARAMETERS.contains(&name.as_str()))
 }
 
-/// Splits the address of a media file whose id is only its path into that path and the parameters of unknown meaning.
-pub(super) fn ignored_parameters<'a>(
-    url: &'a str,
-    kept: &BTreeSet<String>,
-) -> Option<(&'a str, Query<'a>)> {
+/// Splits the address of a media file without an explicit id into its path and the parameters of unknown meaning.
+pub(super) fn unknown_parameters(url: &str) -> Option<(&str, Query<'_>)> {
     let (path, query) = url.split_once('?').unwrap_or((url, ""));
     let mut query = parse_query(query);
     query.retain(|name, value| !value.is_empty() && !SIGNATURE_PARAMETERS.contains(&name.as_str()));
 
     let has_guid = url.contains('#');
-    let has_id =
-        query.keys().any(|name| kept.contains(name) || ID_PARAMETERS.contains(&name.as_str()));
+    let has_id = query.keys().any(|name| ID_PARAMETERS.contains(&name.as_str()));
     (is_media(path) && !has_guid && !has_id).then_some((path, query))
 }
 

@@ -132,7 +132,6 @@ impl Importer<'_> {
         }
         self.add_outcome(subscription, outcome)?;
 
-        self.end_trial(subscription, &settled);
         self.note_members(subscription, &settled, is_complete)?;
         self.complete_playlist(subscription, of_site, &settled).await?;
         if self.census.is_some() && !self.throttled_hosts.contains(&subscription.host()) {
@@ -182,20 +181,6 @@ impl Importer<'_> {
             self.throttled_hosts.insert(host);
         }
         self.report.add_ending(&subscription.shown_url(), outcome)
-    }
-
-    /// Decides whether the [parameters on trial](super::changed_queries) are signatures, unless a download is still missing.
-    fn end_trial(&mut self, subscription: &Subscription, settled: &[(Entry, Fate)]) {
-        let is_fetched =
-            settled.iter().all(|(_, fate)| matches!(fate, Fate::Stored(_) | Fate::Unwanted));
-        if settled.is_empty() || !is_fetched {
-            return;
-        }
-
-        let list = self.known.notes.of_list(&subscription.url);
-        let mut videos = settled.iter().filter_map(|(_, fate)| fate.video());
-        let has_found_video = videos.any(|video| !list.videos.contains(video));
-        list.queries.end_trial(has_found_video, &mut list.kept_parameters);
     }
 
     /// Remembers which videos a list has, so that a later refresh can miss them.
@@ -319,8 +304,18 @@ impl Importer<'_> {
 
         let list = self.known.notes.of_list(&subscription.url);
         let had_shared_ids = ids::tell_apart(urls.iter().copied(), &mut list.kept_parameters);
-        let has_new_trial = list.queries.observe(&urls, &mut list.kept_parameters);
-        if had_shared_ids || has_new_trial {
+        let changes = list.queries.observe(&urls, &mut list.kept_parameters);
+        let has_new_ids = had_shared_ids || !changes.counters.is_empty();
+
+        let url = subscription.shown_url();
+        for (name, file) in changes.unexplained {
+            self.report.warn_once(&sanitize(&format!(
+                "{url}: the parameter `{name}` of {file} has changed, and is taken for a signature; \
+                 if it names another video, import the URL of that file"
+            )));
+        }
+
+        if has_new_ids {
             return self.list(subscription).await;
         }
         Ok((entries, outcome))

@@ -39,9 +39,4 @@ impl Notes {
     pub(super) fn of_list(&mut self, url: &str) -> &mut ListNotes {
         self.lists.entry(Hash::of(url.as_bytes()).to_string()).or_default()
     }
-
-    /// Whether an id may have a parameter that turns out to be a signature.
-    pub(super) fn has_trial(&self) -> bool {
-        self.lists.values().any(|list| list.queries.has_trial())
-    }
 }
