@@ -38,6 +38,7 @@ use vsd_core_state::meta::{
 
 use super::{
     database::{self, OpenError, sync_dir},
+    read_cache::{LatestCache, ReadCache},
     snapshots::SnapshotError,
     types::{LogEntry, LogId, Membership, SnapshotMeta},
 };
@@ -52,9 +53,6 @@ pub(crate) const CHECKPOINT: &str = "checkpoint";
 
 /// Entries applied in one batch: bounds the memory that a restart takes.
 pub(crate) const BATCH_ENTRIES: usize = 256;
-
-/// Longer values are read again within a batch.
-const REMEMBERED_BYTES_MAX: usize = 1 << 10;
 
 /// After this many changed keys the catalog is built anew.
 const CHANGED_KEYS_MAX: usize = 200_000;
@@ -75,6 +73,7 @@ pub struct Generation {
     /// Keys that were written since the catalog was updated; none while it has to be built anew.
     changed: Mutex<Option<BTreeSet<Vec<u8>>>>,
     asset_changes: Mutex<AssetChanges>,
+    read_cache: Mutex<LatestCache>,
 }
 
 opaque_debug!(Generation);
@@ -179,6 +178,7 @@ impl Generation {
             db,
             folder: GenerationDir { path, retired: false.into() },
             changed: Mutex::default(),
+            read_cache: Mutex::default(),
             asset_changes: AssetChanges::new(applied.map_or(0, |id| id.index)).into(),
         })
     }
@@ -191,7 +191,7 @@ impl Generation {
 
     /// Applies entries in order as one batch; returns the response to each.
     pub(crate) fn apply(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
-        let tables = ReadOnce { tables: DbTables(&self.db), known: Mutex::default() };
+        let tables = CachedTables { tables: DbTables(&self.db), cache: Arc::default() };
         let mut txn = Txn::new(&tables);
         let mut answers = Vec::with_capacity(entries.len());
         let mut membership = None;
@@ -442,25 +442,15 @@ impl KvStore for DbTables<'_> {
     }
 }
 
-/// Remembers what it has read: every command of a batch asks for the cluster, the clock and the
-/// version.
-struct ReadOnce<'a> {
-    tables: DbTables<'a>,
-    known: Mutex<BTreeMap<Vec<u8>, Option<Vec<u8>>>>,
+/// Tables that do not change while they are read.
+struct CachedTables<T> {
+    tables: T,
+    cache: Arc<ReadCache>,
 }
 
-impl KvStore for ReadOnce<'_> {
+impl<T: KvStore> KvStore for CachedTables<T> {
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
-        let mut known = lock(&self.known);
-        if let Some(value) = known.get(key) {
-            return Ok(value.clone());
-        }
-
-        let value = self.tables.get(key)?;
-        if value.as_ref().is_none_or(|value| value.len() <= REMEMBERED_BYTES_MAX) {
-            known.insert(key.to_vec(), value.clone());
-        }
-        Ok(value)
+        self.cache.get_or_read(key, || self.tables.get(key))
     }
 
     fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
@@ -503,11 +493,13 @@ fn unread(error: rocksdb::Error) -> TableError {
     TableError::Read(error.to_string())
 }
 
+type CachedSnapshot<'a> = CachedTables<SnapshotTables<'a>>;
+
 self_cell::self_cell!(
     struct PinnedState {
         owner: Arc<Generation>,
         #[covariant]
-        dependent: SnapshotTables,
+        dependent: CachedSnapshot,
     }
 );
 
@@ -516,7 +508,11 @@ pub struct StateRead(PinnedState);
 
 impl StateRead {
     pub fn new(generation: Arc<Generation>) -> Self {
-        Self(PinnedState::new(generation, |generation| SnapshotTables(generation.db.snapshot())))
+        Self(PinnedState::new(generation, |generation| {
+            let snapshot = generation.db.snapshot();
+            let cache = lock(&generation.read_cache).of_snapshot(snapshot.sequence_number());
+            CachedTables { tables: SnapshotTables(snapshot), cache }
+        }))
     }
 
     pub fn view(&self) -> View<'_> {

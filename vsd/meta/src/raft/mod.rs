@@ -15,6 +15,7 @@ pub mod offline;
 pub mod peers;
 pub(crate) mod propose;
 pub mod quorum;
+mod read_cache;
 pub(crate) mod read_index;
 pub mod rebuild;
 pub mod rollback;

@@ -1,9 +1,6 @@
 //! Clips in groups: by the year or the month of their recording, and by the batch that they were uploaded in.
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, HashMap},
-};
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use vs_core::id::{AccountId, VideoId};
 use vs_library::{dates::period::Period, naming::VideoKind};
@@ -57,11 +54,16 @@ impl<'a> Listings<'a> {
         titles: impl Iterator<Item = &'a VideoSummary>,
     ) {
         let mut batches = Batches::default();
-        let titles = Vec::from_iter(
-            titles.map(|video| (video, self.is_batched(video).then(|| batches.add(video)))),
-        );
+        let mut candidates = Vec::new();
+        for video in titles {
+            let batch = self.is_batched(video).then(|| batches.add(video));
+            // The further clips of a batch are only counted.
+            if batch.is_none_or(|at| batches.groups[at].videos < BATCH_CLIPS_MIN) {
+                candidates.push((video, batch));
+            }
+        }
 
-        let shown = titles.into_iter().filter_map(|(video, batch)| {
+        let shown = candidates.into_iter().filter_map(|(video, batch)| {
             let group =
                 batch.map(|at| batches.groups[at]).filter(|group| group.videos >= BATCH_CLIPS_MIN);
             group.is_none_or(|group| group.latest == video.id).then_some((video, group))
@@ -87,7 +89,7 @@ impl<'a> Listings<'a> {
 struct Batches {
     groups: Vec<ClipGroup>,
     /// For each owner, the position of their earliest batch so far, and when that began.
-    earliest: HashMap<Option<AccountId>, (usize, u64)>,
+    earliest: BTreeMap<Option<AccountId>, (usize, u64)>,
 }
 
 impl Batches {

@@ -41,6 +41,11 @@ impl Catalog {
         others.filter_map(|id| self.video(id)).filter(|other| self.are_copies(video, other))
     }
 
+    /// Rules out copies for most videos, at less cost than [`Self::copies`].
+    pub(super) fn has_namesakes(&self, video: &VideoSummary) -> bool {
+        video.work.is_some_and(|work| self.copy_index.is_shared(work))
+    }
+
     fn are_copies(&self, a: &VideoSummary, b: &VideoSummary) -> bool {
         let Some((one, other)) = self.asset(a.asset).zip(self.asset(b.asset)) else { return false };
         let tolerance_ms = one.duration_ms.max(other.duration_ms) * LENGTH_TOLERANCE_PERCENT / 100;
@@ -83,7 +88,7 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn is_best_copy(self, video: &'a VideoSummary) -> bool {
-        self.better_copies(video).next().is_none()
+        !self.catalog.has_namesakes(video) || self.better_copies(video).next().is_none()
     }
 
     /// The copy to play for any video, even for one in the trash. `None` if the caller sees none.

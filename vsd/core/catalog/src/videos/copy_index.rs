@@ -29,9 +29,13 @@ impl CopyIndex {
         }
     }
 
+    pub(super) fn is_shared(&self, work: WorkKey) -> bool {
+        self.shared.contains(&work)
+    }
+
     /// The videos with this key, if there are several.
     pub(super) fn sharing(&self, work: WorkKey) -> impl Iterator<Item = VideoId> {
-        self.shared.contains(&work).then(|| self.all_with(work)).into_iter().flatten()
+        self.is_shared(work).then(|| self.all_with(work)).into_iter().flatten()
     }
 
     pub(super) fn all_with(&self, work: WorkKey) -> impl Iterator<Item = VideoId> {

@@ -195,7 +195,7 @@ impl<'a> Listings<'a> {
                 return;
             };
             if self.is_best_in_folder(video) {
-                let name = way.split_once('/').map_or(way, |(name, _)| name);
+                let name = way.bytes().position(|byte| byte == b'/').map_or(way, |end| &way[..end]);
                 self.count_in(subfolders.entry(name).or_insert(Subfolder::EMPTY), video, order);
             }
         };
@@ -246,6 +246,7 @@ impl<'a> Listings<'a> {
 
     /// A copy in another folder does not take the place of a video in its own.
     fn is_best_in_folder(self, video: &'a VideoSummary) -> bool {
-        self.better_copies(video).all(|better| better.folder != video.folder)
+        !self.catalog.has_namesakes(video)
+            || self.better_copies(video).all(|better| better.folder != video.folder)
     }
 }

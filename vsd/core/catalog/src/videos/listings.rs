@@ -9,10 +9,7 @@ use vs_library::{
     dates::date::{LocalDate, Zone},
     watching::is_begun,
 };
-use vsd_core_state::{
-    access::visibility::Visibility,
-    meta::table::{IngestStatus, Progress},
-};
+use vsd_core_state::{access::visibility::Visibility, meta::table::Progress};
 
 use super::{
     store::Catalog,
@@ -61,7 +58,7 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn is_ready(&self, video: &VideoSummary) -> bool {
-        self.catalog.asset(video.asset).is_some_and(|asset| asset.status == IngestStatus::Ready)
+        self.catalog.is_ready(video)
     }
 
     pub(super) fn is_begun(&self, video: &VideoSummary) -> bool {

@@ -53,6 +53,8 @@ pub struct Catalog {
     pub(super) copy_index: CopyIndex,
     pub(super) titles: TitleIndex,
     assets: BTreeMap<AssetId, AssetRow>,
+    /// The rows of `assets` that do not play. They are few, so a list can look each of its videos up here.
+    unready_assets: BTreeSet<AssetId>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
 }
@@ -301,6 +303,11 @@ impl Catalog {
         self.assets.get(&id)?.summary.as_ref()
     }
 
+    /// Whether the asset of a video of this catalog is live and ready.
+    pub(super) fn is_ready(&self, video: &VideoSummary) -> bool {
+        !self.unready_assets.contains(&video.asset)
+    }
+
     /// All live assets, in the order of their ids.
     pub fn assets(&self) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
         self.assets.iter().filter_map(|(id, row)| Some((*id, row.summary.as_ref()?, row.usage)))
@@ -422,8 +429,17 @@ impl Catalog {
     fn change_asset(&mut self, id: AssetId, change: impl FnOnce(&mut AssetRow)) {
         let row = self.assets.entry(id).or_default();
         change(row);
-        if *row == AssetRow::default() {
+
+        let is_empty = *row == AssetRow::default();
+        let is_ready =
+            row.summary.as_ref().is_some_and(|asset| asset.status == IngestStatus::Ready);
+        if is_empty {
             self.assets.remove(&id);
+        }
+        if is_empty || is_ready {
+            self.unready_assets.remove(&id);
+        } else {
+            self.unready_assets.insert(id);
         }
     }
 
