@@ -26,7 +26,7 @@ pub fn transfer_buffer(length: usize) -> PooledBuffer {
     POOL.take(length)
 }
 
-/// Buffers that are not in use.
+/// Buffers that are not in use, the longest unused first.
 #[derive(Debug, Default)]
 pub struct BufferPool(Mutex<Vec<Vec<u8>>>);
 
@@ -46,8 +46,7 @@ impl BufferPool {
         let size = length.saturating_sub(PAGE_BYTES).next_power_of_two() + 2 * PAGE_BYTES;
 
         let mut idle = lock(&self.0);
-        let fitting =
-            idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));
+        let fitting = idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.remove(at));
         drop(idle);
         let bytes = fitting.unwrap_or_else(|| vec![0; size]);
 
@@ -85,8 +84,9 @@ impl Drop for PooledBuffer {
         }
 
         let mut idle = lock(&self.pool.0);
-        if idle.iter().map(Vec::len).sum::<usize>() + bytes.len() <= IDLE_BYTES_MAX {
-            idle.push(bytes);
+        idle.push(bytes);
+        while idle.iter().map(Vec::len).sum::<usize>() > IDLE_BYTES_MAX {
+            idle.remove(0);
         }
     }
 }

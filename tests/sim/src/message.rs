@@ -12,6 +12,7 @@ use vs_core::{
     state::ReplicaState,
 };
 use vsd_core_cluster::cluster::{ClusterNode, ClusterView, Unavailable};
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_media::upload::state::UploadState;
 use vsd_core_state::meta::{
     Command, UploadBegin,
@@ -83,6 +84,11 @@ pub enum Request {
         track: String,
         no: u32,
     },
+    Tally {
+        to: NodeId,
+        asset: AssetId,
+        index: u64,
+    },
 }
 
 #[derive(Clone, Debug)]
@@ -107,6 +113,7 @@ pub enum Reply {
     Upload(Result<Option<Box<UploadStatus>>, Unavailable>),
     VideoInfo(Result<Option<Box<VideoInfo>>, Unavailable>),
     Part(Option<Vec<u8>>),
+    Tally(Option<ChunkTally>),
 }
 
 /// What a node answers to a client that watches an upload.

@@ -21,6 +21,7 @@ use vsd_core_cluster::{
         objects::objects_of,
     },
 };
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{
     meta::{
         Command, LayoutCache,
@@ -313,6 +314,19 @@ impl NodeHost for Node {
             }
         }
         held
+    }
+
+    async fn query_tally(&self, question: ChunkQuery) -> Option<ChunkTally> {
+        let request =
+            Request::Tally { to: question.node, asset: question.asset, index: question.log_index };
+        match self
+            .world
+            .call(self.end(), self.machine_of(question.node)?, request, LOOK_TIMEOUT)
+            .await
+        {
+            Ok(Reply::Tally(tally)) => tally,
+            _ => None,
+        }
     }
 
     async fn put_chunk(

@@ -80,6 +80,10 @@ struct DirMaintenance {
 impl MaintenanceHost for DirMaintenance {
     type Disk = SimDisk;
 
+    fn hash_lanes(&self) -> usize {
+        8
+    }
+
     fn now(&self) -> Duration {
         self.store.world.kernel.now().saturating_sub(self.dir.opened)
     }

@@ -10,7 +10,7 @@ use vs_core::{
     sync::lock,
 };
 use vsd_core_cluster::cluster::{MetaState, NodeHost, Unavailable};
-use vsd_core_engine::storage::ChunkKey;
+use vsd_core_engine::storage::{ChunkKey, ChunkTally};
 use vsd_core_media::upload::state::UploadState;
 use vsd_core_state::{
     meta::{
@@ -41,7 +41,10 @@ impl Node {
                 Reply::Proposed(self.propose_here(client, command).await)
             }
             Request::ReadIndex => Reply::Index(self.own_index()),
-            Request::Put { to, .. } | Request::Get { to, .. } | Request::Check { to, .. }
+            Request::Put { to, .. }
+            | Request::Get { to, .. }
+            | Request::Check { to, .. }
+            | Request::Tally { to, .. }
                 if to != self.id =>
             {
                 Reply::Misdirected
@@ -76,6 +79,7 @@ impl Node {
             Request::Check { asset, chunks, index, deep, .. } => {
                 self.check(asset, &chunks, index, deep).await
             }
+            Request::Tally { asset, index, .. } => Reply::Tally(self.tally(asset, index).await),
             Request::Ping => Reply::Pong,
             Request::Begin(begin) => self.begin_upload(*begin).await,
             Request::Append { upload, file } => {
@@ -104,6 +108,17 @@ impl Node {
             self.world.oracle.counted_on(self.id, ChunkKey { hash, asset }, index);
         }
         Reply::Held(held)
+    }
+
+    /// A tally vouches for each of its chunks, as a check of them does.
+    async fn tally(&self, asset: AssetId, index: u64) -> Option<ChunkTally> {
+        let of_asset = self.store()?.list().into_iter().filter(|key| key.asset == asset);
+        let chunks = Vec::from_iter(of_asset.map(|key| key.hash));
+
+        let Reply::Held(states) = self.check(asset, &chunks, index, false).await else {
+            return None;
+        };
+        (states == vec![ReplicaState::Stored; chunks.len()]).then(|| chunks.iter().collect())
     }
 
     /// Proposes a command as the leader.

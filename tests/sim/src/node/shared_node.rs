@@ -14,6 +14,7 @@ use vsd_core_cluster::cluster::{
     ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutOptions, RepairEvent,
     Unavailable, io::OpenTier,
 };
+use vsd_core_engine::storage::ChunkTally;
 use vsd_core_state::{
     meta::{
         Command, LayoutCache,
@@ -103,6 +104,10 @@ impl NodeHost for SharedNode {
 
     async fn query_chunks(&self, question: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
         self.0.query_chunks(question, chunks).await
+    }
+
+    async fn query_tally(&self, question: ChunkQuery) -> Option<ChunkTally> {
+        self.0.query_tally(question).await
     }
 
     async fn put_chunk(

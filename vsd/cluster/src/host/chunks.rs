@@ -108,6 +108,7 @@ impl ChunkQueryClient {
     ) -> Result<v1::CheckChunksResponse, String> {
         let ChunkQuery { node, asset, log_index: index, verify_data: deep } = query;
         let client = self.client(addr).await?;
+        let with_tally = hashes.is_empty();
         let many = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
         let hashes = hashes.iter().flat_map(|hash| hash.0).collect();
         let deadline = if deep {
@@ -115,8 +116,7 @@ impl ChunkQueryClient {
         } else {
             self.lookup_timeout
         };
-        let request =
-            v1::CheckChunksRequest { asset: asset.0, hashes, index, deep, with_tally: many == 0 };
+        let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep, with_tally };
 
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {

@@ -277,11 +277,11 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         local_ms()
     }
 
-    /// A panic elsewhere leaves the state consistent: its values are figures, or replaced whole.
     fn hash_lanes(&self) -> usize {
         vs_core::hash::lanes()
     }
 
+    /// A panic elsewhere leaves the state consistent: its values are figures, or replaced whole.
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
         with(&mut lock(&self.state))
     }
@@ -295,6 +295,7 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     }
 
     async fn read_chunks<T: Send>(&self, ask: impl FnOnce(&EngineReader<D>) -> T + Send) -> T {
+        self.dir().block_until_idle();
         let _call = self.dir().begin_call();
         ask(self.reader())
     }

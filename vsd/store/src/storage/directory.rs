@@ -304,12 +304,24 @@ impl<D: Disk + 'static> Directory<D> {
     /// Waits, for a limited time, until half of the read permits are free.
     pub(crate) async fn wait_until_idle(&self) {
         let quiet = async {
-            while self.read_slots.available_permits() < self.reads_max / 2 {
+            while self.is_busy_reading() {
                 tokio::time::sleep(IDLE_POLL_INTERVAL).await;
             }
         };
         // After the timeout the caller reads anyway.
         let _ = tokio::time::timeout(IDLE_WAIT_MAX, quiet).await;
+    }
+
+    /// Like [`Self::wait_until_idle`], for a thread without a runtime.
+    pub(crate) fn block_until_idle(&self) {
+        let began = Instant::now();
+        while self.is_busy_reading() && began.elapsed() < IDLE_WAIT_MAX {
+            thread::sleep(IDLE_POLL_INTERVAL);
+        }
+    }
+
+    fn is_busy_reading(&self) -> bool {
+        self.read_slots.available_permits() < self.reads_max / 2
     }
 
     /// Waits for permission to read. Returns `None` if no permit is free and the disk is slow.

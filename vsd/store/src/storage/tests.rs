@@ -277,7 +277,10 @@ async fn a_damaged_copy_is_never_served_and_a_put_repairs_it() {
     file.write_all_at(b"P", 8192 + 128).expect("written");
     assert_eq!(get(&router, &uri, &[]).await.status, StatusCode::INTERNAL_SERVER_ERROR);
     assert_eq!(store.stats()[0].1.corrupt_reads, 1);
+    assert_eq!(store.intact_tally(AssetId(7)), None);
+
     assert_eq!(put(&router, &uri, "precious").await, StatusCode::CREATED);
+    assert_eq!(store.intact_tally(AssetId(7)).map(|tally| tally.chunks), Some(1));
     assert_eq!(get(&router, &uri, &[]).await.body, "precious");
 }
 

@@ -338,12 +338,7 @@ pub trait NodeHost: ChunkSource {
 
     /// The tally of what a node stores of an asset. `None` unless it reports all of that as intact, and the caller then
     /// asks for each chunk.
-    fn query_tally(
-        &self,
-        _question: ChunkQuery,
-    ) -> impl Future<Output = Option<ChunkTally>> + Send {
-        async { None }
-    }
+    fn query_tally(&self, question: ChunkQuery) -> impl Future<Output = Option<ChunkTally>> + Send;
 
     /// Writes a chunk to a node; it is durable there when this returns `Ok`.
     fn put_chunk(

@@ -17,7 +17,7 @@ use super::{
     asset_placement::{AssetPlacement, load_part, part_ids},
     cluster_state::{ChunkReport, PassContext, cluster_fingerprint, disk_reports_in},
     executor::Repairer,
-    settled::GroupSplit,
+    tallies::GroupSplit,
     verify::{AssetVerification, VerificationCache, VerifyStep},
 };
 use crate::cluster::io::{MetaState, NodeHost, RepairEvent, Unavailable};
@@ -133,10 +133,10 @@ impl<S: NodeHost> Repairer<S> {
                 confirmed = split.confirm(host, context, subject, to).await;
             }
 
-            // A settled group has no new replica to read, and tallies can stand in for its recheck.
+            // An unaffected group has no new replica to read, and tallies can stand in for its recheck.
             let groups = match &split {
                 Some(split) if !is_recheck || confirmed.is_some() => {
-                    split.parts[at].unsettled.clone()
+                    split.parts[at].affected.clone()
                 }
                 _ => match load_part(host, &host.local_state(), asset, names[at])? {
                     Some(part) => part.groups(asset.id, asset.scheme).collect(),

@@ -363,7 +363,14 @@ impl<S: NodeHost> Repairer<S> {
                 .boxed();
         let copying = async {
             while let Some((task, result)) = copies.next().await {
+                self.has_urgent_repairs.store(true, Relaxed);
+                let has_failed = result.error.is_some();
                 results.insert(task, result);
+
+                // Only a whole pass knows how to back off.
+                if has_failed {
+                    break;
+                }
             }
             pending().await
         };

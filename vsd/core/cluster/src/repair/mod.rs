@@ -26,7 +26,6 @@ pub mod open_uploads;
 pub mod plan;
 pub mod priority;
 pub mod scheme_policy;
-mod settled;
 mod shrink;
 mod shrink_queue;
 #[cfg(test)]
@@ -34,6 +33,7 @@ pub(crate) mod stage;
 pub(crate) mod status;
 pub(crate) mod survey;
 mod survey_cache;
+mod tallies;
 pub(crate) mod task;
 pub(crate) mod term_state;
 mod tiering;

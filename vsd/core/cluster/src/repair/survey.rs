@@ -1,7 +1,7 @@
 //! Inspects assets: which replicas are missing or in the wrong place. The
 //! [cache](super::survey_cache) decides which assets a pass inspects.
 //!
-//! Queries each node for the chunks that its [tally](super::settled) does not vouch for; [`plan`] evaluates the
+//! Queries each node for the chunks that its [tally](super::tallies) does not vouch for; [`super::plan`] evaluates the
 //! responses. Nodes respond from their index, and the task limit bounds memory.
 
 use std::collections::{BTreeMap, HashSet};
@@ -23,9 +23,9 @@ use vsd_core_state::meta::{
 use super::{
     asset_placement::{AssetPlacement, load_part, part_ids},
     cluster_state::{ChunkReport, PassContext},
-    plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
+    plan::{GroupHealth, GroupPlacement, Recoverability, RepairPlan},
     priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
-    settled::GroupSplit,
+    tallies::GroupSplit,
     task::{CopyTask, TaskKind},
     totals::Totals,
 };
@@ -96,13 +96,13 @@ impl AssetFindings {
     }
 
     /// Adds the groups that tallies have shown to be whole.
-    fn add_settled(&mut self, asset: &AssetRecord, split: &GroupSplit) {
-        for (node, settled) in &split.settled_on {
-            *self.totals.placed_bytes.entry(*node).or_default() += settled.bytes;
+    fn add_unaffected(&mut self, asset: &AssetRecord, split: &GroupSplit) {
+        for (node, unaffected) in &split.unaffected_on {
+            *self.totals.placed_bytes.entry(*node).or_default() += unaffected.bytes;
         }
 
         for ((track, _), part) in part_ids(asset).zip(&split.parts) {
-            self.totals.healthy += part.settled_data_chunks;
+            self.totals.healthy += part.unaffected_data_chunks;
             if rendition_of_draft(&asset.tracks[track]).is_none() {
                 self.survivable_losses =
                     part.survivable_losses.into_iter().chain(self.survivable_losses).min();
@@ -252,9 +252,9 @@ impl Survey {
         if let Some(split) = GroupSplit::of(host, context, state, subject, to)?
             && let Some(report) = split.confirm(host, context, subject, to).await
         {
-            seen.add_settled(asset, &split);
+            seen.add_unaffected(asset, &split);
             for ((track, _), part) in part_ids(asset).zip(&split.parts) {
-                let groups = PartGroups { subject, to, track, groups: &part.unsettled };
+                let groups = PartGroups { subject, to, track, groups: &part.affected };
                 self.inspect_groups(host, context, groups, Some(&report), &mut seen).await;
             }
         } else {
@@ -525,12 +525,12 @@ impl Survey {
 
 #[cfg(test)]
 mod tests {
-    use crate::repair::cluster_state::LayoutHistory;
     use std::time::Duration;
 
     use vs_core::{group::ChunkGroup, id::NodeId, manifest::ChunkRef};
 
     use super::*;
+    use crate::repair::cluster_state::LayoutHistory;
 
     fn task(asset: u64, work: TaskKind, tolerated: usize, fullness: u64) -> CopyTask {
         let health =

@@ -57,9 +57,7 @@ pub trait MaintenanceHost: Send + Sync {
     }
 
     /// How many chunks the processor hashes at once.
-    fn hash_lanes(&self) -> usize {
-        1
-    }
+    fn hash_lanes(&self) -> usize;
 
     /// Locks the state for a moment.
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T;

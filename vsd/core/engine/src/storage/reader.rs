@@ -328,6 +328,8 @@ pub(crate) struct UnhashedChunk {
     key: ChunkKey,
     place: PackedLocation,
     pub(crate) bytes: Bytes,
+    /// Only a mark from before the read is disproved by it.
+    was_damaged: bool,
 }
 
 /// Statistics of a chunk directory.
@@ -411,7 +413,12 @@ impl<D: Disk> EngineReader<D> {
             place.offset(),
             record_bytes(place.payload_bytes()),
         );
-        Ok(UnhashedChunk { key: *key, place, bytes: self.get(key)? })
+        Ok(UnhashedChunk {
+            key: *key,
+            place,
+            was_damaged: self.is_known_damaged(key),
+            bytes: self.get(key)?,
+        })
     }
 
     /// The second half of [`Self::check`], given the hash of the bytes that were read.
@@ -430,7 +437,9 @@ impl<D: Disk> EngineReader<D> {
         }
 
         // An earlier error may have been temporary, or the chunk was rewritten since.
-        self.0.damaged().remove(key);
+        if read.was_damaged {
+            self.0.damaged().remove(key);
+        }
         Ok(place.payload_bytes())
     }
 

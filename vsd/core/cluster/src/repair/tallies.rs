@@ -1,8 +1,9 @@
 //! Checks most chunks of an asset with one tally from each node, instead of asking for each.
 //!
-//! A group is *settled* if it has the same nodes in all layouts that matter, all of them are up, and none of its replicas is
-//! misplaced. Nodes are asked only for the other groups. If the tally of a node is that of its settled replicas plus those
-//! that it has just reported, it holds them all. On any difference, which garbage causes too, the caller asks for each chunk.
+//! A group is *unaffected* if it has the same nodes in all layouts that matter, all of them are up, and none of its replicas
+//! is misplaced. Nodes are asked only for the other groups. If the tally of a node is that of its unaffected replicas plus
+//! those that it has just reported, it holds them all. On any difference the caller asks for each chunk. Garbage causes one
+//! too, and so does a chunk that an asset has twice.
 
 #[cfg(test)]
 mod tests;
@@ -20,28 +21,28 @@ use super::{
 };
 use crate::cluster::io::{ChunkQuery, MetaState, NodeHost};
 
-/// Bounds the memory. With more unsettled groups, copying them takes far longer than any query.
-const UNSETTLED_MAX: usize = 4_096;
+/// Bounds the memory. With more affected groups, copying them takes far longer than any query.
+const AFFECTED_MAX: usize = 4_096;
 
-/// The groups of an asset: the sums of the settled ones, and the others themselves.
+/// The groups of an asset: the sums of the unaffected ones, and the others themselves.
 #[derive(Debug, Default)]
 pub(super) struct GroupSplit {
     /// In the order of [`part_ids`].
     pub(super) parts: Vec<PartSplit>,
-    pub(super) settled_on: BTreeMap<NodeId, SettledReplicas>,
+    pub(super) unaffected_on: BTreeMap<NodeId, UnaffectedReplicas>,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct PartSplit {
-    pub(super) unsettled: Vec<ChunkGroup>,
-    pub(super) settled_data_chunks: u64,
-    /// How many losses of nodes the worst settled group survives.
+    pub(super) affected: Vec<ChunkGroup>,
+    pub(super) unaffected_data_chunks: u64,
+    /// How many losses of nodes the worst unaffected group survives.
     pub(super) survivable_losses: Option<usize>,
 }
 
-/// The settled replicas of one node.
+/// The unaffected replicas of one node.
 #[derive(Debug, Default)]
-pub(super) struct SettledReplicas {
+pub(super) struct UnaffectedReplicas {
     tally: ChunkTally,
     pub(super) bytes: u64,
 }
@@ -67,33 +68,33 @@ impl GroupSplit {
         newer.dedup_by_key(|layout| layout.epoch);
 
         let mut split = Self::default();
-        let mut unsettled = 0;
+        let mut affected = 0;
         for name in part_ids(asset) {
             let Some(part) = load_part(host, state, asset, name)? else { return Ok(None) };
             let mut of_part = PartSplit::default();
             for group in part.groups(asset.id, asset.scheme) {
-                let is_settled = newer
+                let is_unaffected = newer
                     .iter()
                     .all(|layout| nodes_of(&group, layout).eq(nodes_of(&group, placed)))
                     && nodes_of(&group, placed).all(|node| context.node_state(node).is_up())
                     && !subject.misplaced.concern(&group);
-                if is_settled {
-                    split.add_settled(&mut of_part, &group, placed);
+                if is_unaffected {
+                    split.add_unaffected(&mut of_part, &group, placed);
                 } else {
-                    of_part.unsettled.push(group);
+                    of_part.affected.push(group);
                 }
             }
 
-            unsettled += of_part.unsettled.len();
-            if unsettled > UNSETTLED_MAX {
+            affected += of_part.affected.len();
+            if affected > AFFECTED_MAX {
                 return Ok(None);
             }
             split.parts.push(of_part);
         }
-        Ok(Some(split).filter(|split| !split.settled_on.is_empty()))
+        Ok(Some(split).filter(|split| !split.unaffected_on.is_empty()))
     }
 
-    /// Returns what the nodes report of the unsettled groups, if their tallies show that they hold all settled ones.
+    /// Returns what the nodes report of the affected groups, if their tallies show that they hold all unaffected ones.
     pub(super) async fn confirm(
         &self,
         host: &impl NodeHost,
@@ -102,7 +103,7 @@ impl GroupSplit {
         to: usize,
     ) -> Option<ChunkReport> {
         let asset = subject.asset.id;
-        let queries = self.settled_on.keys().map(|&node| {
+        let queries = self.unaffected_on.keys().map(|&node| {
             host.query_tally(ChunkQuery {
                 node,
                 asset,
@@ -114,32 +115,33 @@ impl GroupSplit {
             join_all(Vec::from_iter(queries)).await.into_iter().collect::<Option<_>>()?;
 
         let mut replicas = Vec::new();
-        for group in self.parts.iter().flat_map(|part| &part.unsettled) {
+        for group in self.parts.iter().flat_map(|part| &part.affected) {
             let misplaced = subject.misplaced.of_group(group);
             replicas.extend(subject.of_group(group, &misplaced, to).replicas_to_query());
         }
         let report = context.query_chunks(host, asset, replicas, false).await;
 
-        let is_confirmed = self.settled_on.iter().zip(tallies).all(|((node, settled), stored)| {
-            let mut expected = report.tally_of(*node);
-            expected.join(settled.tally);
-            stored.holds_exactly(expected)
-        });
+        let is_confirmed =
+            self.unaffected_on.iter().zip(tallies).all(|((node, unaffected), stored)| {
+                let mut expected = report.tally_of(*node);
+                expected.join(unaffected.tally);
+                stored.holds_exactly(expected)
+            });
         is_confirmed.then_some(report)
     }
 
-    fn add_settled(&mut self, part: &mut PartSplit, group: &ChunkGroup, placed: &Layout) {
+    fn add_unaffected(&mut self, part: &mut PartSplit, group: &ChunkGroup, placed: &Layout) {
         for (location, node) in nodes_of(group, placed).enumerate() {
             let member = &group.members[group.member_at(location)];
-            let settled = self.settled_on.entry(node).or_default();
-            settled.tally.add(&member.hash);
-            settled.bytes += u64::from(member.bytes);
+            let unaffected = self.unaffected_on.entry(node).or_default();
+            unaffected.tally.add(&member.hash);
+            unaffected.bytes += u64::from(member.bytes);
         }
 
         let losses = group.width.min(placed.width()).saturating_sub(group.data_count);
         part.survivable_losses =
             Some(part.survivable_losses.map_or(losses, |worst| worst.min(losses)));
-        part.settled_data_chunks += group.data_count as u64;
+        part.unaffected_data_chunks += group.data_count as u64;
     }
 }
 
