@@ -93,7 +93,9 @@ fn the_policy_is_read_and_changed_and_streams_are_filtered() {
     api.expect(404, "DELETE /redundancy/policy/trash.keep");
 
     assert_eq!(api.expect(201, r#"POST /streams {"title":"Wedding"}"#)["owner"], "admin");
-    for (filter, count) in [("state=scheduled&owner=admin", 1), ("state=live", 0), ("owner=ana", 0)]
+    api.expect(404, "GET /streams?owner=ana");
+    cluster.tools(0).vsctl(&["user", "add", "ana"]).ok();
+    for (filter, count) in [("state=scheduled&owner=Admin", 1), ("state=live", 0), ("owner=ana", 0)]
     {
         assert_eq!(
             items(&api.expect(200, &format!("GET /streams?{filter}"))["items"]).len(),

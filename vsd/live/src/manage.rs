@@ -14,7 +14,12 @@ use vs_core::{
 };
 use vs_library::folder::{FOLDER_TAG, FolderPath};
 use vs_wire::v1::{self, StreamAction};
-use vsd_base::{boxed, call::Call, rpc::previous_response, system::wall_ms};
+use vsd_base::{
+    boxed,
+    call::Call,
+    rpc::{find_account, previous_response},
+    system::wall_ms,
+};
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
@@ -122,6 +127,7 @@ impl LiveService {
         let warning = self.journal_warning(&state).await;
         let view = state.view();
         let visibility = Visibility::new(&view, &call.caller)?;
+        let wanted_owner = wanted_owner.map(|name| find_account(&view, name)).transpose()?;
 
         let mut found = Vec::new();
         let mut page = view.streams(None)?;
@@ -132,9 +138,9 @@ impl LiveService {
                     .filter(|video| video.trashed.is_none() && visibility.sees(video));
                 let Some(video) = video else { continue };
 
-                let has_wanted_owner = match wanted_owner {
+                let has_wanted_owner = match &wanted_owner {
                     Some(wanted) => {
-                        view.owner(&video.access)?.is_some_and(|owner| owner.name == wanted)
+                        view.owner(&video.access)?.is_some_and(|owner| owner.id == wanted.id)
                     }
                     None => true,
                 };

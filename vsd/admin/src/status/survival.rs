@@ -55,15 +55,16 @@ pub(crate) fn problem(
 
     // No remedy asks for fewer copies, since that would still hold once there are more nodes.
     let copies = view.setting(SettingName::RedundancyCopies)?;
+    let storage_nodes = view.storage_node_count()?;
     let remedy = if !ids.is_empty() {
         let ids = ids.join(" ");
         format!("add nodes, or give them replicas: `vsctl redundancy set {ids} replicate:{copies}`")
     } else if layout_width as u64 >= copies {
         "see `vsctl repair status` and `vsctl job ls`".to_owned()
-    } else if view.has_unaccepted_loss()? {
+    } else if view.has_unaccepted_loss()? && storage_nodes <= layout_width as u64 {
         format!(
             "bring nodes back or add some; to stay with {}, `vsctl cluster accept-size`",
-            counted(view.storage_node_count()?, "node")
+            counted(storage_nodes, "node")
         )
     } else {
         "bring back the nodes that are down or drained; see `vsctl node ls`".to_owned()
