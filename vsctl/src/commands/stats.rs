@@ -6,7 +6,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
-    unit::format_length,
+    unit::{format_length, human_bytes},
 };
 use vs_json::views::{DAYS_SHOWN, DayRow, ViewTotals, date_of, last_days};
 use vs_wire::v1;
@@ -104,6 +104,11 @@ fn chart(video: &v1::Video, days: &[v1::DayViews]) -> String {
         counted(days.len(), "day"),
         counted(video.views, "view"),
     ));
+
+    let served_bytes = days.iter().map(|day| day.served_bytes).fold(0, u64::saturating_add);
+    if served_bytes > 0 {
+        lines.push(format!("{} served over HTTP in those days", human_bytes(served_bytes)));
+    }
     lines.join("\n") + "\n"
 }
 
