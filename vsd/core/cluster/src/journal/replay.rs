@@ -92,9 +92,11 @@ impl<'a, D: Disk> Replay<'a, D> {
             return;
         }
 
+        let Some(last_index) = self.last.index.checked_add(new_ms.len() as u64) else { return };
+
         self.steps.push(Step { file, segment, skipped });
         self.times_ms.extend(new_ms);
-        self.last.index += new_ms.len() as u64;
+        self.last.index = last_index;
         self.last.wall_ms = *last_ms;
     }
 
