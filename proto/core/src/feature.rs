@@ -89,6 +89,8 @@ pub enum Feature {
     SharedScreens,
     /// The bytes that gateways send of a video count for its day.
     ServedBytes,
+    /// Later files of a batch can begin without an effect on the library.
+    UploadsInAdvance,
 }
 
 impl Feature {
@@ -131,6 +133,7 @@ impl Feature {
             | Self::UnplayableFiles
             | Self::Albums
             | Self::ServedBytes
+            | Self::UploadsInAdvance
             | Self::Phones
             | Self::ListingRules
             | Self::RelatedVideos

@@ -49,7 +49,7 @@ fn files_whose_tracks_are_made_in_advance_are_listed_in_order_up_to_the_first_fa
     wait_for("four files to be under way", || (tools.sessions(&[]).len() == 4).then_some(()));
     ffmpeg.release();
 
-    batch.wait().says(&["2 uploaded, 1 failed, 2 left"]);
+    batch.wait().exits(9).says(&["2 uploaded, 1 failed, 2 left"]);
     assert_eq!(tools.ls(&[]).len(), 2);
     assert_eq!(tools.download("@last", &node.work_dir().join("copy")), sha256(&second));
     assert_eq!(node.metrics()["vsd_upload_head_starts_total"], 1.0);

@@ -273,7 +273,7 @@ pub struct Chapter {
 pub struct BeginResponse {
     #[prost(message, optional, tag = "1")]
     pub session: ::core::option::Option<Session>,
-    /// False from a node that ignores `in_advance`.
+    /// False if a node of the cluster may ignore `in_advance`.
     #[prost(bool, tag = "2")]
     pub knows_in_advance: bool,
 }

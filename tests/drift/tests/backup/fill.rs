@@ -91,7 +91,8 @@ fn upload_videos(admin: &Tools) {
             .expect("it is written");
     }
 
-    let videos = [("Rain.mp4", "Film"), ("Clouds/S01E01.mp4", "Pilot"), ("Short.mp4", "Trailer")];
+    // In this order, the new file is the last of each upload, and so is `@last`.
+    let videos = [("Rain.mp4", "Film"), ("Short.mp4", "Trailer"), ("Clouds/S01E01.mp4", "Pilot")];
     for (number, (path, title)) in (1..).zip(videos) {
         fs::rename(numbered(Clip::Tiny, number, admin.home()), shelf.join(path))
             .expect("it is moved");

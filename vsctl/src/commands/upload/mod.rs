@@ -45,7 +45,7 @@ use trashed::OnTrashed;
 const AFTER_HELP: &str = "\
 Examples:
   vsctl upload bunny.mp4 --title \"Big Buck Bunny\" --tag genre=short
-  vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl";
+  vsctl upload -r videos/ --include '*.mkv' --continue-on-error -o jsonl";
 
 /// Most uploads of one command at the same time.
 const JOBS_MAX: u16 = 64;
@@ -106,7 +106,7 @@ pub(crate) struct UploadArgs {
     /// Upload the paths in this list; - for stdin
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     files_from: Option<PathBuf>,
-    /// Files to upload at the same time
+    /// Independent, unordered uploads
     #[arg(short, long, value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=i64::from(JOBS_MAX)))]
     jobs: u16,

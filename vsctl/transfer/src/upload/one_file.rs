@@ -24,7 +24,7 @@ use super::{
     fill_in::{fill_in, mark_as_watched},
     limits::RetryBudget,
     options::{OnDuplicate, WaitUntil},
-    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning},
+    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning, stable_text},
     send::{Source, Uploader, session_failure},
     source::{FileSource, StreamSource},
     transfer::{TransferOptions, UploadOutcome},
@@ -461,18 +461,8 @@ fn open_resume_file(
     let path = file.path.canonicalize()?;
 
     // All options are part of the key, because another title is another upload.
-    let options = format!("{:?}", transfer.options.begin(String::new(), "", 0, Vec::new()));
-
-    // The hash of this text names the record, so any other form would make an upload start over
-    // that was interrupted before an upgrade. That is why it stays `Debug` text, and why the empty
-    // fields that earlier builds did not have are cut out. Cut out a new field of the request too.
-    let options = options.replace(r#", tus_metadata: """#, "");
-    let options = options.replace(r#", private: false, owner: "", video: """#, "");
-    let options = options.replace(r#", repairs: "", viewers: []"#, "");
-    let options = options.replace(r#", more_facts_json: "", keep_unplayable: false"#, "");
-    let options =
-        options.replace(", leave_trashed: false", "").replace(", leave_trashed: true", "");
-    let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
+    let request = transfer.options.begin(String::new(), "", 0, Vec::new());
+    let options = stable_text(&request) + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {
         path: &path,

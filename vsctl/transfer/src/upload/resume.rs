@@ -20,6 +20,7 @@ use vs_core::{
     id::{ClusterId, UploadId},
     text::sanitize,
 };
+use vs_wire::v1;
 
 /// How long records are kept. Sessions of the server expire sooner.
 const KEEP_FOR: Duration = Duration::from_secs(30 * 86_400);
@@ -188,6 +189,24 @@ pub fn new_upload() -> UploadId {
     UploadId::from_random(*Uuid::new_v4().as_bytes())
 }
 
+/// Returns the text of a request that goes into the key of its record.
+///
+/// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
+/// and why the empty fields that earlier builds did not have are cut out.
+pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
+    const LATER_FIELDS: [&str; 8] = [
+        r#", tus_metadata: """#,
+        r#", private: false, owner: "", video: """#,
+        r#", repairs: "", viewers: []"#,
+        r#", more_facts_json: "", keep_unplayable: false"#,
+        ", leave_trashed: false",
+        ", leave_trashed: true",
+        ", facts: None",
+        ", in_advance: false",
+    ];
+    LATER_FIELDS.iter().fold(format!("{request:?}"), |text, field| text.replace(field, ""))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -220,5 +239,11 @@ mod tests {
         assert_eq!(open(10).unwrap().read(), None);
         entry.delete();
         assert_eq!(open(9).unwrap().read(), None);
+    }
+
+    #[test]
+    fn no_later_field_of_a_request_changes_the_key() {
+        let text = stable_text(&v1::BeginRequest::default());
+        assert!(text.ends_with(", file_modified_ms: 0 }"), "{text}");
     }
 }

@@ -32,7 +32,7 @@ use super::{
     options::{VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeRecord, new_upload, not_resumable_warning},
     source::{Blocks, FileSource, StreamSource},
-    turn::Turn,
+    turn::{Turn, is_short},
 };
 
 /// The longest wait for the node with the bytes, while another node could take them again: enough
@@ -299,6 +299,10 @@ impl Uploader<'_> {
             self.retry_budget.reset();
         }
 
+        self.check_not_cancelled()
+    }
+
+    fn check_not_cancelled(&self) -> Result<(), Failure> {
         if self.turn.is_cancelled() {
             return Err(Failure::new(ErrorCode::Partial, "the file before this one has failed"));
         }
@@ -308,12 +312,15 @@ impl Uploader<'_> {
     /// Starts a session. If the server has no space, it hashes the file and tries again: the
     /// library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
-        let overlaps = self.turn.is_previous_running();
-        if !overlaps {
-            // The batch may have stopped while this file was hashed.
-            self.wait_for_previous_file().await?;
+        // The batch may have stopped while this file was hashed.
+        self.check_not_cancelled()?;
+
+        // Without a record, an interruption during the request would leave a session that no later run finds.
+        if !self.is_resumed && !self.has_begun {
+            self.save_resume_record("");
         }
 
+        let overlaps = self.turn.is_previous_running();
         let mut session = self.begin_session().await;
         if session.is_err() && overlaps {
             // The files before this one take room in the spool and count against limits, and a duplicate must wait for them.
@@ -486,11 +493,14 @@ impl Uploader<'_> {
     async fn append(&mut self, blocks: Blocks, from: u64) -> Result<(), Failure> {
         let (queue, requests) = mpsc::channel(QUEUE_LENGTH);
         let sent = Arc::new(AtomicU64::new(from));
+
+        // The tracks of a long file are better made while it arrives.
+        let in_advance = self.turn.is_previous_running() && is_short(self.size());
         let send = send_blocks(
             blocks,
             queue,
             self.upload.to_string(),
-            self.turn.is_previous_running(),
+            in_advance,
             self.limiter.clone(),
             Arc::clone(&sent),
         );

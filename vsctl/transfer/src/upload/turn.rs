@@ -6,7 +6,7 @@
 
 use tokio::sync::watch;
 
-/// How many files of a batch are under way at a time. A node makes the tracks of three in advance.
+/// How many files of a batch are under way at a time.
 pub const FILES_IN_FLIGHT: usize = 4;
 const SHORT_FILE_BYTES_MAX: u64 = 256 << 20;
 
@@ -63,10 +63,9 @@ impl Turn {
         self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok())
     }
 
-    /// Waits until a file of this length may be sent. One of unknown length counts as long.
+    /// Waits until a file of this length may be sent.
     pub async fn until_may_send(&self, bytes: Option<u64>) {
-        let is_short = bytes.is_some_and(|bytes| bytes <= SHORT_FILE_BYTES_MAX);
-        let needed = if is_short { Progress::Sent } else { Progress::Accepted };
+        let needed = if is_short(bytes) { Progress::Sent } else { Progress::Accepted };
         self.wait_for_previous(|progress| *progress >= needed).await;
     }
 
@@ -80,6 +79,11 @@ impl Turn {
             let _ = previous.wait_for(is_reached).await;
         }
     }
+}
+
+/// A file of unknown length counts as long.
+pub(crate) fn is_short(bytes: Option<u64>) -> bool {
+    bytes.is_some_and(|bytes| bytes <= SHORT_FILE_BYTES_MAX)
 }
 
 #[cfg(test)]

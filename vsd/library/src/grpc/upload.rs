@@ -3,6 +3,7 @@
 use futures::{StreamExt, future::ready, stream::BoxStream};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming, service::Routes};
+use vs_core::feature::Feature;
 use vs_wire::{
     MESSAGE_BYTES_MAX,
     v1::{
@@ -27,12 +28,11 @@ impl Upload for Uploader {
     async fn begin(&self, request: Request<v1::BeginRequest>) -> Reply<v1::BeginResponse> {
         let (call, request) = split(request)?;
         let session = self.begin_upload(&call, request).await;
-        reply(
-            session.map(|session| v1::BeginResponse {
-                session: Some(session),
-                knows_in_advance: true,
-            }),
-        )
+
+        // Any node may get the next file.
+        let upgrade = self.meta().local().view().upgrade();
+        let knows_in_advance = upgrade.is_ok_and(|it| it.supports(Feature::UploadsInAdvance));
+        reply(session.map(|session| v1::BeginResponse { session: Some(session), knows_in_advance }))
     }
 
     async fn append(

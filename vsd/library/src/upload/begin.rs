@@ -14,7 +14,7 @@ use vsd_cluster::host::buckets::find_tier;
 use vsd_core_cluster::derive::policy::is_deriving_on;
 use vsd_core_media::upload::space;
 use vsd_core_state::{
-    access::{caller::Caller, routes::Need},
+    access::{caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         UploadAmendment, UploadBegin, View,
         table::{
@@ -30,6 +30,8 @@ use crate::saved_facts::facts_of;
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
+/// An upload in advance needs room for so many files of its length.
+const ADVANCE_ROOM_FACTOR: u64 = 4;
 
 fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDuplicate, Failure> {
     // Until an upgrade is finished, the trash is left alone only together with all else, and so not for a private upload.
@@ -130,16 +132,23 @@ pub(super) fn begin_command(
     })
 }
 
-/// Keeps an upload that begins in advance from ending as a duplicate, since its batch may yet stop at an earlier file.
-pub(super) fn withhold_duplicate(view: &View<'_>, begin: &mut UploadBegin) -> Result<(), Failure> {
-    let Some(offered) = begin.offered_sha256.take() else { return Ok(()) };
-    let Some(asset) = view.asset_with_content(&offered, &begin.options)? else { return Ok(()) };
+/// Refuses an upload that has to wait for the earlier files of its batch: a duplicate, since the batch may yet stop, and
+/// one that might take their room.
+pub(super) fn check_can_begin_in_advance(
+    uploader: &Uploader,
+    caller: &Caller,
+    begin: &UploadBegin,
+) -> Result<(), Failure> {
+    check_room(uploader, begin.size.unwrap_or(0).saturating_mul(ADVANCE_ROOM_FACTOR), false)?;
 
-    // A confined uploader must not learn what other accounts have.
-    let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
-    if begin.access.is_confined
-        && videos.iter().all(|video| video.access.owner != begin.access.owner)
-    {
+    let state = uploader.meta().local();
+    let view = state.view();
+    let Some(offered) = &begin.offered_sha256 else { return Ok(()) };
+    let Some(asset) = view.asset_with_content(offered, &begin.options)? else { return Ok(()) };
+
+    // The caller must not learn of a video that is hidden from it.
+    let visibility = Visibility::new(&view, caller)?;
+    if !view.videos_of(asset.id, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)) {
         return Ok(());
     }
     Err(Failure::new(ErrorCode::Conflict, "a file that the library has cannot begin in advance")

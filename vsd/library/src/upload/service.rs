@@ -28,7 +28,9 @@ use vsd_core_state::{
 use vsd_meta::service::cluster_view::addrs_to_try;
 
 use super::{
-    begin::{access_of, begin_command, check_can_begin, invalid, upload_id, withhold_duplicate},
+    begin::{
+        access_of, begin_command, check_can_begin, check_can_begin_in_advance, invalid, upload_id,
+    },
     sessions::Uploader,
 };
 use crate::ffmpeg::child::check_programs;
@@ -77,7 +79,10 @@ impl Uploader {
         let is_in_advance = request.in_advance;
         let mut begin = begin_command(self, &call.caller, request, access)?;
         if is_in_advance {
-            withhold_duplicate(&self.meta().local().view(), &mut begin)?;
+            check_can_begin_in_advance(self, &call.caller, &begin)?;
+
+            // An earlier file with the same bytes may be listed at any moment.
+            begin.offered_sha256 = None;
         }
 
         let upload = begin.upload;
