@@ -75,7 +75,7 @@ mod tests {
     fn get(cache: &ReadCache, key: usize, stored: u8) -> u8 {
         let value =
             cache.get_or_read(&key.to_be_bytes(), || Ok(Some(vec![stored; VALUE_BYTES_MAX])));
-        value.unwrap().unwrap()[0]
+        value.expect("it is read").expect("it exists")[0]
     }
 
     #[test]
