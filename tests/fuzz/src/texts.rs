@@ -12,11 +12,14 @@ pub(crate) fn accepts_subtitles(bytes: &[u8]) -> bool {
     let Some(webvtt) = subtitles::to_webvtt(&text) else { return false };
 
     // A WebVTT file is stored with its own markup, so it is its readers that have to bear anything.
-    if text.replace(['\0', '\u{1a}', '\u{feff}'], "").trim_start().starts_with("WEBVTT") {
+    let visible = text.chars().filter(|c| !matches!(c, '\0' | '\u{1a}' | '\u{feff}'));
+    if visible.skip_while(|c| c.is_whitespace()).take(6).eq("WEBVTT".chars()) {
         assert!(webvtt::piece(&webvtt, 0).starts_with("WEBVTT"));
         assert!(webvtt::plain_cues(&webvtt).iter().all(|(_, line)| !line.contains('\n')));
         assert!(!webvtt::to_subrip(&webvtt).contains("\n\n\n"));
-        return true;
+
+        // Nearly every mutation of it would be accepted too, and would crowd out the formats that are converted.
+        return false;
     }
 
     for cue in webvtt.split("\n\n").skip(1) {

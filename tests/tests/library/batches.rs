@@ -1,12 +1,24 @@
 //! The next file of a batch is sent while the one before it is processed.
 
 use vs_tests::{
-    Node,
+    Node, ask,
     media::{Clip, held::HeldFfmpeg, numbered},
     program::start,
     sha256,
-    wait::wait_for,
+    wait::{TIMEOUT, wait_for},
 };
+use vs_wire::v1;
+
+/// The first report of a node's disks counts as a change of them, which voids any head start from before it.
+fn await_disk_report(node: &Node) {
+    wait_for("the node to report its disks", || {
+        let state = ask(node.tools(), TIMEOUT, async |client| {
+            let mut states = client.cluster().watch(v1::ClusterWatchRequest {}).await?.into_inner();
+            states.message().await.map(tonic::Response::new)
+        })??;
+        (state.nodes.first()?.dirs_changed != 0).then_some(())
+    });
+}
 
 #[test]
 fn a_file_that_was_sent_early_is_left_out_if_the_one_before_it_fails() {
@@ -40,6 +52,7 @@ fn files_whose_tracks_are_made_in_advance_are_listed_in_order_up_to_the_first_fa
     let [first, second, broken, last] =
         [1, 2, 3, 4].map(|number| numbered(Clip::Tiny, number, &node.work_dir()));
     std::fs::write(&broken, [7; 5_000]).expect("it is written");
+    await_disk_report(&node);
     ffmpeg.hold();
 
     // The second `first` would become a video without any byte being sent.

@@ -205,14 +205,19 @@ impl TestCluster {
         self.run(Command::Tick { term: LeaderTerm::new(term, NodeId(1)), elapsed_ms: 1 });
     }
 
+    /// Lets the sleeps of the next `secs` seconds end.
+    pub(crate) fn allow_sleeps(&self, secs: u64) {
+        let mut inner = self.inner();
+        inner.until = inner.now + Duration::from_secs(secs);
+    }
+
     /// Runs a new leader for this long. Returns the commands that it proposed.
     pub(crate) fn run_leader<F: Future<Output = ()>>(
         &self,
         work: impl FnOnce(Arc<Repairer<Self>>) -> F + 'static,
         secs: u64,
     ) -> Vec<Command> {
-        let until = self.inner().now + Duration::from_secs(secs);
-        self.inner().until = until;
+        self.allow_sleeps(secs);
         self.inner().proposed.clear();
         let mut pool = LocalPool::new();
         let repairer = Arc::new(Repairer::new(self.clone()));

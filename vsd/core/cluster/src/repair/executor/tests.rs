@@ -65,6 +65,8 @@ fn repairs_begin_during_a_long_survey_unless_they_are_paused() {
             cluster.add_video(n);
         }
         cluster.lose_video(1, NodeId(3));
+        // The second copy waits for the rate limit.
+        cluster.allow_sleeps(1);
 
         let repairer = Repairer::new(cluster);
         let (_, early_results) = block_on(async {
