@@ -96,4 +96,12 @@ fn a_clip_is_known_by_its_bytes() {
     assert_eq!(ask("GET", &[]).body, video_bytes(tools, "second"));
     assert_eq!(ask("DELETE", &[]).status, 403);
     assert_eq!(tree(tools), ["Trip 2"]);
+
+    // A client that moves its files would delete the last copy after a success.
+    let second = video_bytes(tools, "second");
+    let id = text(&tools.show("@last")["id"]).to_owned();
+    for line in [format!("rm {id}"), format!("purge {id} --yes")] {
+        must(tools, &line);
+        assert_eq!(ask("PUT", &second).status, 409, "after {line}");
+    }
 }

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use super::kinds::{CAMCORDER_EXTENSION, SkippedKind, is_media_extension};
 
-/// macOS sends the attributes of a file under the first, and Android keeps its trash under the second.
-const UNWANTED_PREFIXES: [&str; 2] = ["._", ".trashed-"];
+/// The prefixes of macOS for the attributes of a file, and of Android for its trash and for a recording in progress.
+const UNWANTED_PREFIXES: [&str; 3] = ["._", ".trashed-", ".pending-"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SentKind<'a> {
@@ -58,5 +58,10 @@ mod tests {
             ["a.HEIC.part", "._a.MOV", "a.MOV.json", "7f3a.tmp"].map(SentKind::of),
             [SentKind::Photo, SentKind::Unwanted, SentKind::Unwanted, SentKind::Unknown]
         );
+    }
+
+    #[test]
+    fn a_recording_in_progress_is_unwanted() {
+        assert_eq!(SentKind::of(".pending-1700000000-VID_1.mp4"), SentKind::Unwanted);
     }
 }

@@ -86,8 +86,14 @@ pub(crate) async fn save(
     match cursor {
         Cursor::SentNames(after) => {
             next = Some(Cursor::Receipts(None));
-            for SentRecord { sender, name } in view.sent_records(after, PAGE_ITEMS_MAX)? {
-                next = Some(Cursor::SentNames(Some(sender.key_of(&name.path))));
+            for record in view.sent_records(after, PAGE_ITEMS_MAX)? {
+                next = Some(Cursor::SentNames(Some(record.sender.key_of(&record.name.path))));
+
+                // A restored name comes with a receipt, which would turn the file away.
+                if view.is_wanted_again(&record)? {
+                    continue;
+                }
+                let SentRecord { sender, name } = record;
                 rows_json.extend(to_json(
                     &view,
                     sender.owner,

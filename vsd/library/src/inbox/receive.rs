@@ -125,14 +125,10 @@ impl Inbox {
         let sha256 = hasher.finish();
 
         let video = match self.removed_video(sha256).await? {
-            // A phone would send a refused file again every night. Other clients may delete theirs after a success.
-            Some(video) if !self.sender.phone.is_empty() => upload.abort().await.map(|()| video)?,
-            Some(_) => {
-                return Err(Failure::new(
-                    ErrorCode::Conflict,
-                    "this file was sent before, and has since been removed or trimmed",
-                )
-                .hint("to bring it back, upload it on the page or with vsctl"));
+            Some(video) => {
+                self.check_may_leave_out("was sent before, and has since been removed or trimmed")?;
+                upload.abort().await?;
+                video
             }
             None => {
                 upload.finish(bytes, Vec::new()).await?;
@@ -141,6 +137,9 @@ impl Inbox {
                     .map_err(|_| Failure::new(ErrorCode::Timeout, "the file is not stored yet"))??
             }
         };
+        if upload.session.is_trashed {
+            self.check_may_leave_out("is in the library's trash")?;
+        }
 
         let v1::Session { stored, deduplicated, is_added, .. } = upload.session;
         let sent_ms = wall_ms();
@@ -152,6 +151,16 @@ impl Inbox {
             video,
             has_made_video: stored && (is_added || !deduplicated),
         })
+    }
+
+    /// Only a phone gets a success for a file that is not kept, since it would send a refused one again every night. Other
+    /// clients may delete their copy after a success.
+    fn check_may_leave_out(&self, reason: &str) -> Result<(), Failure> {
+        if self.sender.is_phone() {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
+            .hint("to bring it back, upload it on the page or with vsctl"))
     }
 
     /// Returns the video that these bytes once became, if it was since purged, trimmed or given to another account. Any

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use vs_core::{codec, hash::Hash, id::VideoId};
 use vs_library::folder::FolderPath;
 
-use super::watching::ViewerId;
+use super::{receipts::ReceiptKey, watching::ViewerId};
 use crate::meta::{
     table_def::{TableDef, key, load, page},
     view::{Read, View},
@@ -26,6 +26,11 @@ pub struct Sender {
 }
 
 impl Sender {
+    #[must_use]
+    pub fn is_phone(&self) -> bool {
+        !self.phone.is_empty()
+    }
+
     pub(crate) fn key(&self) -> Hash {
         self.key_of_folder(&FolderPath::default())
     }
@@ -104,6 +109,13 @@ impl View<'_> {
             .into_iter()
             .map(|(_, record)| record.name)
             .collect())
+    }
+
+    /// Whether the video of a sent file was purged as damaged, so that the library would take the file again.
+    pub fn is_wanted_again(&self, record: &SentRecord) -> Read<bool> {
+        let Some(file) = record.name.file else { return Ok(false) };
+        Ok(self.video(file.video)?.is_none()
+            && self.received(record.sender.owner, ReceiptKey::File(file.sha256))?.is_none())
     }
 
     /// Returns a page of the names of all senders, in the order of their keys.

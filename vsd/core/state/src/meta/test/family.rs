@@ -2,7 +2,7 @@
 
 use vs_core::{
     hash::Hash,
-    id::{AccountId, PlaylistId},
+    id::{AccountId, NodeId, PlaylistId, Version},
 };
 use vs_library::{
     dates::{
@@ -20,13 +20,16 @@ use crate::{
             playlist::PlaylistCommand,
         },
         table::{
-            Grant, PlaylistKind, PlaylistRecord, TokenRecord, ViewerId,
+            Grant, LeaderTerm, PlaylistKind, PlaylistRecord, TokenRecord, ViewerId,
             playlists::Album,
             receipts::{Receipt, Received},
             sent::{Sender, SentFile, SentName},
         },
     },
-    testing::video_id,
+    testing::{
+        tracks::{ASSET, accept, with_video},
+        video_id,
+    },
 };
 
 /// The entries of the golden file.
@@ -120,4 +123,26 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 #[test]
 fn the_new_commands_wait_for_version_24() {
     assert!(entries().iter().all(|entry| entry.command.version() == 24));
+}
+
+#[test]
+fn only_a_file_that_was_purged_as_damaged_is_wanted_again() {
+    for damaged in [false, true] {
+        let mut meta = with_video();
+        let video = video_id(1);
+        let sha256 = meta.asset(ASSET).sha256.expect("it has an original");
+        let file =
+            SentFile { sha256, bytes: 6, modified_ms: 7, sent_ms: 8, video, has_made_video: true };
+        let sent = LibraryCommand::Sent {
+            sender: Sender { owner: ViewerId::FIRST, phone: "p".to_owned() },
+            change: Box::new(SentChange::Put { path: FolderPath::of_tag("a"), file: Some(file) }),
+        };
+
+        let term = LeaderTerm::new(0, NodeId(0));
+        let damage = Command::AssetDamaged { asset: ASSET, version: Version(1), damaged, term };
+        accept(&mut meta, [sent.into(), damage, Command::VideoPurge { video }]);
+
+        let records = meta.view().sent_records(None, 1).expect("they are readable");
+        assert_eq!(meta.view().is_wanted_again(&records[0]).ok(), Some(damaged));
+    }
 }
