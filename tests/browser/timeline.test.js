@@ -9,6 +9,8 @@ import { scenario, visit } from './players.js';
 
 /** @typedef {import('playwright-core').Page} Page */
 
+/** Makes an MP4 file another one. */
+const EMPTY_BOX = Buffer.from('\0\0\0\bfree');
 const CLIPS = 96;
 
 /** @param {Page} page */
@@ -57,12 +59,12 @@ async function share(page, clip) {
     transfer.items.add(new File([Uint8Array.from(bytes)], 'shared.mp4'));
     document.forms[0].file.files = transfer.files;
     document.forms[0].submit();
-  }, [...readFileSync(clip)]);
+  }, [...readFileSync(clip), ...EMPTY_BOX]);
   await page.getByText('1 video to upload: shared.mp4').waitFor();
 
   await page.locator('[name=folder]').fill('Family');
   await page.getByRole('button', { name: 'Upload' }).tap();
-  await page.getByText('1 of 1 video ready').waitFor();
+  await page.getByText('1 of 1 video ready, 1 date of recording guessed').waitFor();
   await page.goto(page.url());
   assert.equal(await page.locator('[name=folder]').inputValue(), 'Family');
 }

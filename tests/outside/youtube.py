@@ -83,6 +83,7 @@ class Video:
     tags: list[str] = field(default_factory=list)
     license: str | None = None
     separate_tracks: bool = False
+    is_marked_in_lists: bool = True
 
 
 @dataclass
@@ -141,7 +142,8 @@ def html_page(data: Json) -> bytes:
 
 def list_entry(video: Video, renderer: str = "gridVideoRenderer") -> Json:
     """Returns a video as a list shows it."""
-    return {renderer: {"videoId": video.id, "title": {"simpleText": video.title}, **LIST_FIELDS.get(video.state, {})}}
+    marks = LIST_FIELDS.get(video.state, {}) if video.is_marked_in_lists else {}
+    return {renderer: {"videoId": video.id, "title": {"simpleText": video.title}, **marks}}
 
 
 def tab(title: str, content: Json) -> Json:

@@ -207,6 +207,8 @@ row! {
         /// Whether the upload has taken that video out of the trash.
         restored: bool = session.restored,
         is_trashed: bool = session.is_trashed,
+        /// Whether it has made a clip whose date of recording is a guess.
+        date_is_guess: bool = session.date_is_guess,
     }
 }
 

@@ -2,10 +2,12 @@
 
 use std::fs;
 
+use serde_json::json;
 use vs_tests::{
     Node, Tools,
     line::{must, text, vsctl},
     media::ffmpeg::ffmpeg,
+    secured::Library,
 };
 
 use crate::browsing::household::{column, titles, video_bytes, write, write_video};
@@ -71,6 +73,9 @@ fn one_evening_of_several_devices_is_in_order() {
 
     record_avchd(tools, "Z.MTS");
     must(tools, "upload videos/Z.MTS");
+    vsctl(tools, &format!("upload {}", write_video(tools, "Y.mp4").display()))
+        .ok()
+        .says(&["guessed 1 date"]);
     assert_eq!(date_of(tools, "Z"), "2011-07-23T16:45:12+01:00 frames");
 
     must(tools, "video date C D --starting 2018-08-05");
@@ -151,4 +156,20 @@ fn takeout_keeps_what_google_photos_knew() {
     must(tools, "playlist rm favourites IMG_1");
     must(tools, "upload -r videos");
     assert_eq!(tools.show("IMG_1")["favourite"], false);
+}
+
+#[test]
+fn a_video_of_googles_locked_folder_is_private_until_it_is_opened() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    write_video(admin, "IMG_2.mp4");
+    let json = r#"{"photoTakenTime": {"timestamp": "1463853600"}, "inLockedFolder": true}"#;
+    write(admin, "IMG_2.mp4.json", json);
+
+    vsctl(admin, "upload -r videos").ok().says(&["so it is private"]);
+    assert_eq!(admin.show("IMG_2")["viewers"], json!([]));
+
+    must(admin, "video viewers IMG_2 --everyone --yes");
+    must(admin, "upload -r videos");
+    assert!(admin.show("IMG_2")["viewers"].is_null());
 }

@@ -183,3 +183,27 @@ fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
     );
     vsctl(admin, &read_back).exits(9).says(&["not beside the video"]);
 }
+
+#[test]
+fn an_export_that_is_stale_or_incomplete_neither_opens_a_video_nor_succeeds() {
+    let old = library_with_accounts();
+    let admin = old.admin();
+    upload(admin, &["Family/diary.mp4", "Family/talk.mp4"]);
+    write(admin, "more/words.de.srt", SUBTITLES);
+    must(admin, "track add talk videos/more/words.de.srt");
+    must(admin, "export out");
+    let family = admin.home().join("out/Family");
+
+    // A file in the way of its new folder keeps the video from being written again.
+    must(admin, "video viewers diary ben");
+    must(admin, "mv diary Secret");
+    fs::write(admin.home().join("out/Secret"), "").expect("the file is written");
+    vsctl(admin, "export out").exits(9);
+
+    let new = library_with_accounts();
+    let from_inside = format!("cd {} && vsctl upload -r . --continue-on-error", family.display());
+    fs::remove_file(family.join("talk.de.vtt")).expect("the subtitles were exported");
+    new.admin().shell(&from_inside).exits(9).says(&["not all of its subtitles"]);
+    assert_eq!(new.admin().show("diary")["viewers"], json!([]));
+    new.admin().shell(&from_inside).exits(9).says(&["is not complete"]);
+}

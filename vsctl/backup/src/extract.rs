@@ -61,10 +61,17 @@ pub async fn run(
     let selected = selection.of(backup)?;
 
     let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
-    let export = as_export.then(|| ExportFolder::open(to, origin, context)).transpose()?;
+    let mut export = as_export.then(|| ExportFolder::open(to, origin, context)).transpose()?;
+    let records = selected.records(context)?;
+    if let Some(export) = &mut export {
+        let private =
+            records.iter().filter_map(|record| Some((record.id, record.viewers.as_ref()?)));
+        export.close_narrowed(private)?;
+    }
+
     let mut extractor =
         Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };
-    for record in selected.records(context)? {
+    for record in records {
         match Box::pin(extractor.extract(&record)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
                 let what = format!("there is no room in {}", to.display());
@@ -162,6 +169,12 @@ impl Extractor<'_> {
                 return self.write(record, Origin::Local(&joined, content), paths).await;
             }
             Err(failure) if self.backup.medium.is_outage(&failure) => return Err(failure),
+            // An upload would read only one of the tracks back.
+            Err(failure) if self.export.is_some() => {
+                return Err(failure.hint(
+                    "a video without an original needs ffmpeg; without `--export` it gets a file for each track",
+                ));
+            }
             Err(failure) => failure,
         };
 

@@ -54,6 +54,7 @@ pub(crate) async fn upload_test_video(
         options: VideoOptions {
             is_watched: false,
             is_favourite: false,
+            was_hidden: false,
             leaves_trashed: false,
             keep_unplayable: false,
             title: Some(title),

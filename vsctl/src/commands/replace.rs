@@ -158,6 +158,7 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
+        was_hidden: false,
         leaves_trashed: false,
         keep_unplayable: false,
         restored: Default::default(),

@@ -34,10 +34,29 @@ pub struct DateClues {
 impl DateClues {
     #[must_use]
     pub fn of_path(folder: &FolderPath, file_name: &str) -> Self {
-        // The more exact one wins, and of equals the name.
-        let dates =
-            in_names::in_folders(folder).into_iter().chain(in_names::in_file_name(file_name));
-        Self { in_path: dates.max_by_key(|date| date.precision.min(Precision::Day)), in_file: None }
+        let in_path = match (in_names::in_folders(folder), in_names::in_file_name(file_name)) {
+            (Some(folder), Some(name)) => Some(folder_or_name(folder, name)),
+            (folder, name) => folder.or(name),
+        };
+        Self { in_path, in_file: None }
+    }
+
+    /// Gives a time in UTC, as Google Takeout has it, the offset that the file's tag or name shows for the same moment.
+    #[must_use]
+    pub fn with_offset(&self, date: RecordedDate, in_asset: Option<RecordedDate>) -> RecordedDate {
+        if date.clock != Clock::Utc {
+            return date;
+        }
+        if let Some(tag) = self.in_file.or(in_asset)
+            && let Clock::Offset(minutes) = tag.clock
+            && tag.precision == Precision::Time
+            && date.seen_from(minutes).ms.abs_diff(tag.ms) <= SAME_MOMENT_MS.unsigned_abs()
+        {
+            return date.seen_from(minutes);
+        }
+
+        let name = self.in_path.filter(|date| date.source == DateSource::Name);
+        name.map_or(date, |name| with_offset_of_name(date, name))
     }
 
     /// Returns the date to trust, given the one in the asset, and the wall times of the file and of its upload.
@@ -65,16 +84,34 @@ impl DateClues {
     }
 }
 
+/// The name wins unless the folder is more exact. A folder in another month than the name tells when a tape was digitised.
+fn folder_or_name(folder: RecordedDate, name: RecordedDate) -> RecordedDate {
+    let [in_folder, in_name] = [folder.ms, name.ms].map(CalendarDay::at);
+    let is_folder_better = match name.precision {
+        Precision::Year => folder.precision > Precision::Year,
+        Precision::Month => {
+            folder.precision > Precision::Month
+                && (in_folder.year, in_folder.month) == (in_name.year, in_name.month)
+        }
+        Precision::Day | Precision::Time => false,
+    };
+    if is_folder_better { folder } else { name }
+}
+
 fn tag_or_name(tag: RecordedDate, name: RecordedDate) -> RecordedDate {
-    let ahead_ms = name.ms.saturating_sub(tag.ms);
-    if name.precision >= Precision::Month && ahead_ms < -TAG_DELAY_MS_MAX {
+    if name.precision >= Precision::Month && name.ms.saturating_sub(tag.ms) < -TAG_DELAY_MS_MAX {
         return name;
     }
+    with_offset_of_name(tag, name)
+}
+
+/// The same moment in UTC and in local time tells the offset of the place.
+fn with_offset_of_name(tag: RecordedDate, name: RecordedDate) -> RecordedDate {
     if tag.clock != Clock::Utc || name.clock != Clock::Local {
         return tag;
     }
 
-    // The same moment in UTC and in local time tells the offset of the place.
+    let ahead_ms = name.ms.saturating_sub(tag.ms);
     let steps = (ahead_ms / MINUTE_MS + OFFSET_STEP_MINUTES / 2).div_euclid(OFFSET_STEP_MINUTES);
     let offset = i16::try_from(steps * OFFSET_STEP_MINUTES).ok().filter(|minutes| {
         minutes.unsigned_abs() <= OFFSET_MINUTES_MAX

@@ -66,6 +66,33 @@ fn a_path_dates_a_file_without_a_tag() {
 }
 
 #[test]
+fn a_folder_only_refines_the_month_of_a_name() {
+    for (path, date) in [
+        ("2021-02-06 Digitised/1987-06 Lake.mp4", "1987-06"),
+        ("1987-06-21/1987-06 Lake.mp4", "1987-06-21"),
+    ] {
+        assert_eq!(date_of(path, None).to_string(), date, "{path}");
+    }
+}
+
+#[test]
+fn a_date_of_takeout_gets_the_offset_of_the_same_moment() {
+    let taken = RecordedDate::time(at("2023-04-10", 0), Clock::Utc, DateSource::Takeout);
+    let tag_in_japan =
+        |day| Some(RecordedDate::time(at(day, 9), Clock::Offset(540), DateSource::Tag));
+
+    for (name, tag, date) in [
+        ("IMG_1.MOV", tag_in_japan("2023-04-10"), "2023-04-10T09:00:00+09:00"),
+        ("20230410_090000.mp4", None, "2023-04-10T09:00:00+09:00"),
+        // Somebody has corrected the date in Google Photos.
+        ("IMG_1.MOV", tag_in_japan("2008-01-01"), "2023-04-09T16:00:00-08:00"),
+    ] {
+        let located = DateClues::of_path(&FolderPath::default(), name).with_offset(taken, tag);
+        assert_eq!(located.in_zone(&PacificWinter).to_string(), date, "{name}");
+    }
+}
+
+#[test]
 fn other_numbers_leave_a_guess() {
     for path in [
         "IMG_2019.MOV",

@@ -79,6 +79,23 @@ impl Site {
         lock(&self.files).insert(path.to_owned(), bytes.into());
     }
 
+    /// Serves a video whose bytes are its own, and never change.
+    fn put_stable_video(&self, path: &str, number: u64, tools: &Tools) {
+        let clip = numbered(Clip::Tiny, number, tools.home());
+        self.put(path, fs::read(clip).expect("the clip is readable"));
+    }
+
+    /// Serves a page whose script gives these files to JW Player. Returns its URL.
+    fn put_player(&self, path: &str, files: &[&str]) -> String {
+        let playlist = files.iter().map(|file| json!({ "title": file, "file": file }));
+        let setup = json!({ "playlist": Vec::from_iter(playlist) });
+        self.put(
+            path,
+            format!(r#"<title>Course</title><script>jwplayer("a").setup({setup});</script>"#),
+        );
+        format!("{}{path}", self.url)
+    }
+
     /// Serves `/feed.xml`, whose videos all have the same id and file name, and signatures that change. Returns its URL.
     fn put_feed(&self, titles: &[&str]) -> String {
         let mut items = String::new();
@@ -359,5 +376,86 @@ fn a_page_with_one_file_at_a_time_gives_each_of_its_videos() {
         site.put("/today", format!(r#"<title>Today</title><video src="/video.mp4?n={number}&amp;auth=day{day}"></video>"#));
         import(node.tools(), &[&format!("{}/today", site.url)]).ok().says(&[said]);
         assert_eq!(node.tools().ls(&[]).len(), number, "day {day}");
+    }
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn each_file_of_a_players_playlist_is_fetched() {
+    let node = Node::start(&[]);
+    let site = Site::start();
+    let files = ["/a/talk.m4v", "/b/talk.m4v", "/b/questions.m4v"];
+    for (number, file) in (1..).zip(files) {
+        site.put_stable_video(file, number, node.tools());
+    }
+    let page = site.put_player("/course", &files);
+
+    import(node.tools(), &[&page]).ok().says(&["3 imported, 0 already"]);
+    import(node.tools(), &[&page]).ok().says(&["0 imported, 3 already"]);
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn a_player_that_gets_another_file_gives_that_too_but_never_a_purged_one() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let site = Site::start();
+    for (number, file) in (1..).zip(["/monday.m4v", "/tuesday.m4v", "/old.m4v", "/new.m4v"]) {
+        site.put_stable_video(file, number, tools);
+    }
+
+    for (file, said) in [
+        ("/monday.m4v?sig=1", "1 imported"),
+        ("/monday.m4v?sig=2", "0 imported, 1 already"),
+        ("/tuesday.m4v", "1 imported"),
+    ] {
+        import(tools, &[&site.put_player("/today", &[file])]).ok().says(&[said]);
+    }
+
+    import(tools, &[&site.put_player("/other", &["/old.m4v"])]).ok();
+    must(tools, "purge @last --yes");
+    let page = site.put_player("/other", &["/new.m4v", "/old.m4v"]);
+    import(tools, &[&page]).ok().says(&["1 imported", "may be a video that you have purged"]);
+    import(tools, &[&page, "--again"]).ok().says(&["1 imported, 1 already"]);
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn pages_whose_files_differ_only_in_a_counter_give_a_video_each() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let site = Site::start();
+    site.put("/video.mp4", fs::read(Clip::Tiny.path()).expect("the clip is readable"));
+    let pages = [1, 2, 3, 4].map(|number| {
+        let html = format!(r#"<title>Part {number}</title><video src="/video.mp4?n={number}">"#);
+        site.put(&format!("/{number}"), html + "</video>");
+        format!("{}/{number}", site.url)
+    });
+    import(tools, &[&pages[0], &pages[1]]).ok().says(&["2 imported"]);
+
+    let items = String::from_iter(
+        pages[2..].iter().map(|page| format!("<item><link>{page}</link></item>")),
+    );
+    site.put(
+        "/feed.xml",
+        format!(r#"<rss version="2.0"><channel><title>Parts</title>{items}</channel></rss>"#),
+    );
+    let feed = format!("{}/feed.xml", site.url);
+    import(tools, &[&feed]).ok().says(&["2 imported, 0 already"]);
+    import(tools, &[&feed]).ok().says(&["0 imported, 2 already"]);
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn a_file_under_two_addresses_is_known_under_both() {
+    let node = Node::start(&[]);
+    let site = Site::start();
+    let urls = ["/first.m4v", "/second.m4v"].map(|path| {
+        site.put_stable_video(path, 1, node.tools());
+        format!("{}{path}", site.url)
+    });
+
+    for said in ["1 imported, 1 already", "0 imported, 2 already"] {
+        import(node.tools(), &[&urls[0], &urls[1]]).ok().says(&[said]);
     }
 }

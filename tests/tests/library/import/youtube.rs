@@ -122,6 +122,12 @@ fn only_a_complete_list_succeeds_and_shows_what_is_gone() {
     half["incomplete"] = json!(true);
     youtube.set(&half);
     youtube.import(&[CHANNEL, "--refresh"], &[]).exits_nonzero().says(&["Incomplete data"]);
+    for option in ["--no-warnings", "--color=always", "--extractor-retries=0"] {
+        youtube
+            .import(&[CHANNEL, "--refresh"], &[option])
+            .exits_nonzero()
+            .says(&["Incomplete data"]);
+    }
     assert_eq!(gone(), [""; 0]);
 
     youtube.set(&channel(&["public"; 2]));
@@ -267,4 +273,29 @@ fn subtitles_that_are_refused_for_three_videos_in_a_row_end_the_run() {
     }
 
     YouTube::start(&site).import(&[CHANNEL], &[]).exits(9).says(&["3 imported", "1 not tried"]);
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn missing_helpers_are_named_before_the_first_download() {
+    let youtube = YouTube::start(&channel(&["public"]));
+
+    youtube
+        .import(&[CHANNEL], &["--ffmpeg-location", "/nowhere"])
+        .exits_nonzero()
+        .says(&["finds no ffmpeg", "1 not tried"]);
+    assert_eq!(youtube.requests("media"), [""; 0]);
+
+    youtube.import(&[CHANNEL], &["--no-js-runtimes"]).ok().says(&["finds no JavaScript runtime"]);
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn a_stream_that_its_list_does_not_mark_is_not_recorded() {
+    let mut site = channel(&["live", "public"]);
+    site["videos"][0]["is_marked_in_lists"] = json!(false);
+    let youtube = YouTube::start(&site);
+
+    youtube.import(&[CHANNEL], &[]).ok().says(&["1 imported", "its stream is running"]);
+    assert_eq!(youtube.requests("media"), [id(1)]);
 }

@@ -72,7 +72,7 @@ impl<'a> ExportFolder<'a> {
         origin: ExportOrigin,
         context: &'a Context,
     ) -> Result<Self, Failure> {
-        let earlier = Index::read(root)?;
+        let mut earlier = Index::read(root)?;
         if earlier.is_none() && fs::read_dir(root).is_ok_and(|mut files| files.next().is_some()) {
             return Err(Failure::new(
                 ErrorCode::Conflict,
@@ -84,6 +84,10 @@ impl<'a> ExportFolder<'a> {
         if earlier.as_ref().is_some_and(|earlier| earlier.origin != origin) {
             let what = format!("{} is the export of another library or account", root.display());
             return Err(Failure::new(ErrorCode::Conflict, what).hint("name a new folder"));
+        }
+
+        if let Some(interrupted) = earlier.as_mut().filter(|earlier| !earlier.is_complete) {
+            interrupted.add_unlisted(root)?;
         }
 
         let earlier = Index {
@@ -108,6 +112,29 @@ impl<'a> ExportFolder<'a> {
             folder.write(&root.join(index::FILE), &marker)?;
         }
         Ok(folder)
+    }
+
+    /// Makes the files of earlier runs private whose videos have other viewers now. This comes before any video is
+    /// written, so that a run which fails or is interrupted leaves none more open than it is.
+    pub(crate) fn close_narrowed<'v>(
+        &mut self,
+        private_videos: impl Iterator<Item = (VideoId, &'v Vec<String>)>,
+    ) -> Result<(), Failure> {
+        if self.context.dry_run {
+            return Ok(());
+        }
+
+        let viewers_by_id = HashMap::<_, _>::from_iter(private_videos);
+        for ListedVideo { id, path } in self.earlier.videos.clone() {
+            let Some(viewers) = viewers_by_id.get(&id) else { continue };
+            let file = self.root.join(path);
+            if let Ok(Some(exported)) = ExportedVideo::beside(&file)
+                && exported.viewers.as_ref() != Some(viewers)
+            {
+                self.take_viewers_from(&file)?;
+            }
+        }
+        Ok(())
     }
 
     /// Dates the file of a video, and writes its JSON file and its `.nfo`.
@@ -232,7 +259,7 @@ impl<'a> ExportFolder<'a> {
             .collect()
     }
 
-    /// Makes an outdated file private in its JSON file, since nothing keeps the viewers there up to date.
+    /// Makes a file private in its JSON file, because the viewers there are out of date.
     fn take_viewers_from(&mut self, video_file: &Path) -> Result<(), Failure> {
         let Ok(Some(video)) = ExportedVideo::beside(video_file) else { return Ok(()) };
         let path = ExportedVideo::path_beside(video_file);

@@ -12,7 +12,10 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::VideoId,
 };
-use vsctl_transfer::{download::sink::file_error, scan::sidecars::exported::EXPORT_FORMAT};
+use vsctl_transfer::{
+    download::sink::file_error,
+    scan::sidecars::exported::{EXPORT_FORMAT, ExportedVideo},
+};
 
 use crate::tables::{folders::FolderViewers, playlists::SavedPlaylist, sources::RemovedSource};
 
@@ -85,10 +88,63 @@ impl Index {
         }
         Ok(Some(index))
     }
+
+    /// Lists the videos that an interrupted run has written, which are known only by their JSON files.
+    pub(super) fn add_unlisted(&mut self, root: &Path) -> Result<(), Failure> {
+        let known = self.videos.iter().map(|video| &video.path).chain(&self.outdated);
+        let known = BTreeSet::from_iter(known.cloned());
+
+        let mut folders = vec![PathBuf::new()];
+        while let Some(folder) = folders.pop() {
+            let unreadable = |error| file_error(&root.join(&folder), "read", &error);
+            for entry in fs::read_dir(root.join(&folder)).map_err(unreadable)? {
+                let entry = entry.map_err(unreadable)?;
+                let path = folder.join(entry.file_name());
+                if entry.file_type().map_err(unreadable)?.is_dir() {
+                    folders.push(path);
+                } else if !known.contains(&path)
+                    && let Ok(Some(video)) = ExportedVideo::beside(&entry.path())
+                {
+                    self.videos.push(ListedVideo { id: video.id, path });
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
 fn unusable(path: &Path, why: &str) -> Failure {
     Failure::new(ErrorCode::Invalid, format!("cannot use {}", path.display()))
         .because(why)
         .hint("export into a new folder; or move that file away, and do without the playlists")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_video_of_an_interrupted_run_is_listed_once() {
+        let root = tempfile::tempdir().expect("there is room");
+        let video = json!({
+            "format": 1, "id": VideoId::from_random([1; 16]), "title": "", "description": "", "tags": {},
+            "file_name": "", "sha256": "", "is_duplicate": false, "is_unplayable": false, "is_watched": false,
+            "created_at_ms": 0, "file_modified_ms": 0, "views": 0, "owner": "", "viewers": null,
+            "own_viewers": null, "facts": {}, "chapters": [], "marks": [], "sidecars": [],
+        });
+        let file = root.path().join("Family/diary.mp4");
+        fs::create_dir(root.path().join("Family")).expect("the folder is made");
+        fs::write(&file, "").expect("the file is written");
+        fs::write(ExportedVideo::path_beside(&file), video.to_string())
+            .expect("the file is written");
+
+        let mut index = Index::default();
+        for _ in 0..2 {
+            index.add_unlisted(root.path()).expect("the folder is readable");
+            let paths = Vec::from_iter(index.videos.iter().map(|video| &video.path));
+            assert_eq!(paths, [Path::new("Family/diary.mp4")]);
+        }
+    }
 }

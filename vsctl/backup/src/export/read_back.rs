@@ -21,7 +21,7 @@ use vsctl_transfer::scan::{
     sidecars::exported::ExportedVideo,
 };
 
-use super::index::Index;
+use super::index::{self, Index};
 use crate::tables::{access::is_admin, playlists, sources};
 
 /// An export among the folders of an upload.
@@ -37,16 +37,32 @@ impl Export {
         Ok(Index::read(root)?.map(|index| Self { root: root.to_owned(), index }))
     }
 
+    /// Returns a path by which the export around a file or a folder is found. A relative one may begin inside it.
+    pub fn path_through_root(path: &Path) -> PathBuf {
+        let is_in_export = |path: &Path| {
+            let mut folders = path.ancestors().filter(|folder| !folder.as_os_str().is_empty());
+            folders.any(|folder| folder.join(index::FILE).exists())
+        };
+        match path.canonicalize() {
+            Ok(whole) if !is_in_export(path) && is_in_export(&whole) => whole,
+            _ => path.to_owned(),
+        }
+    }
+
+    /// Fails if the last run of the export has not written every video, since the library is then missing some too.
+    pub fn check_complete(&self) -> Result<(), Failure> {
+        if self.index.is_complete {
+            return Ok(());
+        }
+        let what = format!("the export in {} is not complete", self.root.display());
+        Err(Failure::new(ErrorCode::Partial, what)
+            .because("it was interrupted, or some videos could not be read")
+            .hint("keep its library; run the export again, and then this upload"))
+    }
+
     /// Puts the videos of the export first and in their order, and leaves outdated files out. With `adds_unfound`, also adds
     /// those that a scan has not taken for videos.
     pub fn arrange(&self, inputs: &mut Vec<InputResult>, adds_unfound: bool, context: &Context) {
-        if !self.index.is_complete {
-            context.ui.message(&sanitize(&format!(
-                "! the export in {} is not complete",
-                self.root.display()
-            )));
-        }
-
         let listed = HashSet::<PathBuf>::from_iter(
             self.index.videos.iter().map(|video| self.root.join(&video.path)),
         );
@@ -75,11 +91,16 @@ impl Export {
         );
     }
 
+    /// Says why a file that the index does not list is not uploaded.
     fn reason_to_leave_out(&self, path: &Path) -> Option<&'static str> {
-        if self.index.outdated.contains(path.strip_prefix(&self.root).ok()?) {
-            return Some("it is of an earlier export");
+        let below_root = path.strip_prefix(&self.root).ok()?;
+        if !ExportedVideo::path_beside(path).exists() {
+            return Some("no JSON file says who may see it");
         }
-        (!ExportedVideo::path_beside(path).exists()).then_some("no JSON file says who may see it")
+
+        // Only an interrupted run has files that are up to date and not listed.
+        let is_outdated = self.index.is_complete || self.index.outdated.contains(below_root);
+        is_outdated.then_some("it is of an earlier export")
     }
 
     fn checked_input(&self, path: PathBuf) -> InputResult {

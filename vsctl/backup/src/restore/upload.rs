@@ -164,6 +164,7 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
         facts: record.own.facts.known.clone(),
         is_watched: false,
         is_favourite: false,
+        was_hidden: false,
         leaves_trashed: false,
         keep_unplayable: record.is_unplayable,
         base_folder: Default::default(),

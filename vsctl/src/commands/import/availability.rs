@@ -22,6 +22,8 @@ const THROTTLING_ERRORS: [&str; 3] = ["rate-limited", "HTTP Error 429", "not a b
 /// The warnings after which an import is not complete, although yt-dlp goes on and exits with 0.
 const FATAL_WARNINGS: [&str; 2] =
     ["cookies are no longer valid", "Incomplete data received. Giving up"];
+/// The end of the second of them if the user allows no retries.
+const INCOMPLETE_AT_ONCE: &str = "Incomplete data received";
 
 impl Unavailable {
     /// YouTube marks private and deleted videos only by their titles.
@@ -58,6 +60,7 @@ pub(super) fn is_throttling(error: &str) -> bool {
 
 pub(super) fn is_fatal(warning: &str) -> bool {
     FATAL_WARNINGS.iter().any(|words| warning.contains(words))
+        || warning.ends_with(INCOMPLETE_AT_ONCE)
 }
 
 /// Whether a warning is given for every plain page, or has been given in our own words.
@@ -65,4 +68,21 @@ pub(super) fn is_routine(warning: &str) -> bool {
     ["generic information extractor", "No supported JavaScript runtime"]
         .iter()
         .any(|words| warning.contains(words))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incomplete_data_is_fatal_only_if_yt_dlp_gives_up() {
+        let endings = [
+            ". Giving up after 3 retries",
+            "",
+            ". Retrying (1/3)...",
+            " in embedded initial data; re-fetching using API.",
+        ];
+        let fatal = endings.map(|ending| is_fatal(&format!("Incomplete data received{ending}")));
+        assert_eq!(fatal, [true, true, false, false]);
+    }
 }

@@ -8,14 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::hash::Hash;
 
-use super::ids::{self, Query};
+use super::ids::{self, Query, REFETCHED_FILES_MAX, is_counter};
 
-/// A date has eight digits, and a time of expiry has ten.
-const COUNTER_DIGITS_MAX: usize = 8;
-/// A new part of the id has every file with that parameter fetched once more, which is too much for more files.
-const REFETCHED_FILES_MAX: usize = 3;
-
-/// What the last import has seen of the queries of one list.
+/// What imports have last seen of the queries of files, on whichever page.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct QueryHistory {
@@ -32,6 +27,10 @@ pub(super) struct QueryChanges {
 }
 
 impl QueryHistory {
+    pub(super) fn append(&mut self, other: &mut Self) {
+        self.values.append(&mut other.values);
+    }
+
     /// Notes the addresses of a listing, and adds its new counters to `kept`, the parameters that its ids have.
     pub(super) fn observe(&mut self, urls: &[&str], kept: &mut BTreeSet<String>) -> QueryChanges {
         let files = Vec::from_iter(urls.iter().copied().filter_map(ids::unknown_parameters));
@@ -75,13 +74,7 @@ fn key_of(path: &str, query: &Query<'_>, kept: &BTreeSet<String>) -> String {
     fingerprint(&in_id.fold(path.to_owned(), |id, (name, value)| format!("{id}&{name}={value}")))
 }
 
-/// Whether a value is a short number or a date.
-fn is_counter(value: &str) -> bool {
-    let digits = value.replace('-', "");
-    digits.len() <= COUNTER_DIGITS_MAX && digits.parse::<u32>().is_ok()
-}
-
-fn fingerprint(text: &str) -> String {
+pub(super) fn fingerprint(text: &str) -> String {
     Hash::of(text.as_bytes()).short()
 }
 

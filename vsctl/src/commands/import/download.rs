@@ -25,9 +25,10 @@ use super::{
     entry::{Entry, Source},
     fate::Fate,
     lists::Subscription,
+    message::Message,
     state::Importer,
     work_dir::Pending,
-    yt_dlp::{Message, Parts, RunOutcome},
+    yt_dlp::{Parts, RunOutcome},
 };
 
 impl Importer<'_> {
@@ -35,10 +36,11 @@ impl Importer<'_> {
     pub(super) async fn fetch(
         &mut self,
         subscription: &Subscription,
-        skipped: Vec<String>,
+        skipped: &[String],
         entries: &mut Vec<Entry>,
     ) -> anyhow::Result<RunOutcome> {
-        let archive = self.work_dir.write_archive(self.known.archive_lines().chain(skipped))?;
+        let lines = self.known.archive_lines().chain(skipped.iter().cloned());
+        let archive = self.work_dir.write_archive(lines)?;
         let address = self.address_of(subscription);
         let mut run = self.yt_dlp.fetch(&address, Parts::All, &archive, &self.work_dir)?;
         let mut download: Option<(String, ProgressTask)> = None;
@@ -185,7 +187,7 @@ impl Importer<'_> {
         };
 
         if !takes_tags || self.app.mutate(edit, rpc!(meta.edit_video)).await.is_err() {
-            self.known.add_duplicate(source);
+            self.known.add_duplicate(source, is_listed.then(|| video.id.clone()));
         }
         if is_listed {
             self.known.add(source, video.id);
@@ -226,11 +228,7 @@ pub(super) fn ending_without_space(error: anyhow::Error) -> anyhow::Result<RunOu
     match error.downcast_ref::<Failure>() {
         Some(failure) if failure.code == ErrorCode::NoSpace => {
             let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
-            Ok(RunOutcome {
-                is_aborted: true,
-                errors: vec![format!("{failure}{hint}; the videos after it were not tried")],
-                ..RunOutcome::default()
-            })
+            Ok(RunOutcome::aborted(format!("{failure}{hint}; the videos after it were not tried")))
         }
         _ => Err(error),
     }
@@ -255,6 +253,7 @@ pub(super) fn video_options(tags: Vec<v1::Tag>) -> VideoOptions {
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
+        was_hidden: false,
         leaves_trashed: false,
         keep_unplayable: false,
         restored: Default::default(),

@@ -14,7 +14,7 @@ use super::{availability::Unavailable, ids::former_id};
 /// The fields that [`Entry`] needs, as a template of yt-dlp.
 pub(super) const FIELDS: &str = "%(.{id,extractor_key,ie_key,title,filepath,channel,channel_id,uploader,uploader_id,\
                                  playlist_id,playlist_title,playlist_channel_id,playlist_uploader_id,playlist_index,\
-                                 url,id_with_query,live_status,availability,filename})j";
+                                 url,file_url,file_id,id_with_query,live_status,availability,filename})j";
 const FOLDER_NAME_CHARS_MAX: usize = 100;
 const HASHED: &str = "sha256:";
 
@@ -39,6 +39,10 @@ pub(super) struct Entry {
     playlist_uploader_id: Text,
     playlist_index: Text,
     pub(super) url: Text,
+    /// The address of its media, if that is embedded in a plain page.
+    file_url: Text,
+    /// That address without its signature, unless it is the id already.
+    pub(super) file_id: Text,
     /// Its id before a signature was cut from it. An entry has this once its id is final.
     id_with_query: Text,
     live_status: Text,
@@ -71,7 +75,7 @@ impl Text {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Source {
     pub(super) site: String,
-    id: String,
+    pub(super) id: String,
 }
 
 impl Source {
@@ -129,9 +133,31 @@ impl Entry {
         (id != source.id).then_some(Source { id, ..source })
     }
 
+    /// Returns its id and its file, if the id is that of its page.
+    pub(super) fn page_id_and_file(&self) -> Option<(&str, &str)> {
+        self.id.get().zip(self.file_id.get()).filter(|(id, file)| id != file)
+    }
+
+    pub(super) fn is_embedded(&self) -> bool {
+        self.file_url.get().is_some()
+    }
+
+    /// The address of its media, or else the one that its list has for it.
+    pub(super) fn media_url(&self) -> &str {
+        self.file_url.get().unwrap_or(&self.url.0)
+    }
+
     /// Its list and its number there. A single address has neither.
     pub(super) fn position(&self) -> (String, String) {
         (self.playlist_id.0.clone(), self.playlist_index.0.clone())
+    }
+
+    /// Whether this listed entry is the one that yt-dlp has opened, as far as that can be told.
+    pub(super) fn may_be(&self, opened: &Self) -> bool {
+        match self.final_source() {
+            Some(source) => Some(source) == opened.source(),
+            None => self.position() == opened.position(),
+        }
     }
 
     pub(super) fn is_in_list(&self) -> bool {

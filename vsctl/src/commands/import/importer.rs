@@ -13,17 +13,19 @@ use super::{
     download::{ending_without_space, tags_of, video_options},
     entry::{Entry, WebPlaylist},
     fate::Fate,
-    ids,
     lists::Subscription,
+    message::Message,
     playlist, refresh,
     setup::INSTALL,
     state::Importer,
     tally,
-    yt_dlp::{Message, Parts, RunOutcome},
+    yt_dlp::{Parts, RunOutcome},
 };
 
 /// How far lists are followed that have lists: from a channel to its tabs, and from there to its playlists.
 const NESTING_MAX: usize = 3;
+/// How often an address is read again for new ids. The files of a page may differ only once a parameter is kept.
+const REFINEMENTS_MAX: usize = 2;
 
 impl Importer<'_> {
     pub(super) async fn import_all(
@@ -103,20 +105,14 @@ impl Importer<'_> {
         let of_site = entries.first().and_then(|entry| entry.playlist(&subscription.shown_url()));
         let mut outcome = listing;
         if (!new.is_empty() || is_cut_short) && !outcome.is_throttled {
-            let mut opened = Vec::new();
-            let mut fetching = match self.check_helpers(&new) {
-                Ok(()) => Box::pin(self.fetch(
-                    subscription,
-                    archive_lines(skipped.into_iter().chain(lists)),
-                    &mut opened,
-                ))
-                .await
-                .or_else(ending_without_space)?,
-                Err(why) => {
-                    RunOutcome { is_aborted: true, errors: vec![why], ..RunOutcome::default() }
+            let skipped = archive_lines(skipped.into_iter().chain(lists));
+            let has_unopened_pages = new.iter().any(|entry| entry.final_source().is_none());
+            let (opened, mut fetching) = match self.check_helpers(&new) {
+                Ok(()) => {
+                    self.fetch_with_unique_ids(subscription, &skipped, has_unopened_pages).await?
                 }
+                Err(why) => (Vec::new(), RunOutcome::aborted(why)),
             };
-            self.work_dir.clear()?;
 
             // The second run has listed the address again, but yt-dlp warns of rejected cookies only once.
             fetching.fatal_warnings.append(&mut outcome.fatal_warnings);
@@ -291,34 +287,46 @@ impl Importer<'_> {
         self.add_outcome(subscription, outcome)
     }
 
-    /// Lists an address, and once more if its videos need more of their queries to be told apart.
+    /// Lists an address, and again if its videos need other ids to be told apart.
     async fn list_with_unique_ids(
         &mut self,
         subscription: &Subscription,
     ) -> Result<(Vec<Entry>, RunOutcome), Failure> {
-        let (entries, outcome) = self.list(subscription).await?;
-        let of_plain_sites = entries
-            .iter()
-            .filter(|entry| entry.source().is_none_or(|source| is_plain_site(&source.site)));
-        let urls = Vec::from_iter(of_plain_sites.map(|entry| entry.url.0.as_str()));
-
-        let list = self.known.notes.of_list(&subscription.url);
-        let had_shared_ids = ids::tell_apart(urls.iter().copied(), &mut list.kept_parameters);
-        let changes = list.queries.observe(&urls, &mut list.kept_parameters);
-        let has_new_ids = had_shared_ids || !changes.counters.is_empty();
-
-        let url = subscription.shown_url();
-        for (name, file) in changes.unexplained {
-            self.report.warn_once(&sanitize(&format!(
-                "{url}: the parameter `{name}` of {file} has changed, and is taken for a signature; \
-                 if it names another video, import the URL of that file"
-            )));
+        for _ in 0..REFINEMENTS_MAX {
+            let (entries, outcome) = self.list(subscription).await?;
+            let of_plain_sites = entries
+                .iter()
+                .filter(|entry| entry.source().is_none_or(|source| is_plain_site(&source.site)));
+            if !self.refine_ids(subscription, &Vec::from_iter(of_plain_sites)) {
+                return Ok((entries, outcome));
+            }
         }
+        self.list(subscription).await
+    }
 
-        if has_new_ids {
-            return self.list(subscription).await;
+    /// Fetches the new videos of an address, and returns the entries that yt-dlp has opened.
+    ///
+    /// A list of pages does not show their files, so only now may two videos turn out to share an id. Then it is fetched again.
+    async fn fetch_with_unique_ids(
+        &mut self,
+        subscription: &Subscription,
+        skipped: &[String],
+        has_unopened_pages: bool,
+    ) -> anyhow::Result<(Vec<Entry>, RunOutcome)> {
+        let mut refinements = 0;
+        loop {
+            let mut opened = Vec::new();
+            let fetched = Box::pin(self.fetch(subscription, skipped, &mut opened)).await;
+            let outcome = fetched.or_else(ending_without_space)?;
+            self.work_dir.clear()?;
+
+            let embedded = Vec::from_iter(opened.iter().filter(|entry| entry.is_embedded()));
+            let has_new_ids = has_unopened_pages && self.refine_ids(subscription, &embedded);
+            if !has_new_ids || outcome.is_aborted || refinements == REFINEMENTS_MAX {
+                return Ok((opened, outcome));
+            }
+            refinements += 1;
         }
-        Ok((entries, outcome))
     }
 
     async fn list(

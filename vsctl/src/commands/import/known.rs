@@ -62,6 +62,13 @@ impl ImportIndex {
             known.videos.insert(source.source, source.video);
         }
 
+        let listed = HashSet::<String>::from_iter(known.videos.values().cloned());
+        for (line, video) in &known.notes.duplicate_videos {
+            if listed.contains(video) {
+                known.videos.entry(line.clone()).or_insert_with(|| video.clone());
+            }
+        }
+
         // These come second, so that a video which is purged meanwhile is in one of the two lists.
         if forgets_purged {
             known.notes.perhaps_purged.clear();
@@ -102,7 +109,10 @@ impl ImportIndex {
     /// Leaves an entry out from now on if a purged video had its former id, since there are no bytes to compare it with.
     pub(super) fn hold_back_if_purged(&mut self, entry: &Entry) {
         let Some(source) = entry.final_source().filter(|source| !self.has(source)) else { return };
-        if entry.former_source().is_some_and(|former| self.purged.contains(&former.line())) {
+        let Some(former) = entry.former_source() else { return };
+
+        let is_other_file = self.notes.files.had_other_file(&former.id, &entry.file_id.0);
+        if self.purged.contains(&former.line()) && !is_other_file {
             self.note_archive_line(&source);
             self.unwanted.insert(source.line());
             self.notes.perhaps_purged.insert(source.line());
@@ -117,7 +127,9 @@ impl ImportIndex {
         self.videos.insert(source.line(), video);
     }
 
-    pub(super) fn add_duplicate(&mut self, source: &Source) {
+    /// `video` has the same bytes, and is `None` if that is in the trash.
+    pub(super) fn add_duplicate(&mut self, source: &Source, video: Option<String>) {
+        self.notes.duplicate_videos.extend(video.map(|video| (source.line(), video)));
         self.unwanted.insert(source.line());
         self.notes.duplicates.insert(source.line());
     }

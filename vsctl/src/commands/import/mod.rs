@@ -18,11 +18,13 @@ mod ids;
 mod importer;
 mod known;
 mod lists;
+mod message;
 mod notes;
 mod playlist;
 mod refresh;
 mod report;
 mod setup;
+mod shared_ids;
 mod state;
 mod tally;
 mod work_dir;
@@ -108,6 +110,11 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
 
     if !subscriptions.is_empty() {
         yt_dlp.read_setup().await?;
+    }
+    if yt_dlp.setup.hides_warnings() {
+        app.ui.message(
+            "! yt-dlp has the option `--no-warnings`, so rejected cookies and missing subtitles go unnoticed",
+        );
     }
     app.require(Feature::Playlists, "imports").await?;
     let cluster = find_cluster(app).await?;

@@ -31,6 +31,18 @@ impl Setup {
             && !self.has_option(&["--no-write-sub", "--no-write-auto", "--write-auto"])
     }
 
+    pub(super) fn hides_warnings(&self) -> bool {
+        self.has_option(&["--no-warning"])
+    }
+
+    pub(super) fn has_extractor_args(&self) -> bool {
+        self.has_option(&["--extractor-arg"])
+    }
+
+    pub(super) fn has_match_filters(&self) -> bool {
+        self.has_option(&["--match-filter"])
+    }
+
     /// Whether a list may have only some of its videos.
     pub(super) fn selects_videos(&self) -> bool {
         self.has_option(&[

@@ -18,6 +18,14 @@ pub(super) fn merge(mut listed: Vec<Entry>, opened: Vec<Entry>) -> Vec<Entry> {
         HashMap::<_, _>::from_iter(without_id.map(|(at, entry)| (entry.position(), at)));
 
     for entry in opened {
+        // Only its own page may show that an entry is not available.
+        if entry.unavailable().is_some()
+            && let Some(same) = listed.iter_mut().find(|other| other.may_be(&entry))
+        {
+            *same = entry;
+            continue;
+        }
+
         let Some(source) = entry.final_source() else { continue };
         let is_new = known.insert(source.line());
         match waiting.remove(&entry.position()) {
@@ -84,6 +92,15 @@ mod tests {
             Fate::Filtered,
         ];
         assert_eq!(fates(&entries, &ImportIndex::default(), &mut run), wanted);
+    }
+
+    #[test]
+    fn an_entry_that_turns_out_to_be_live_is_not_available() {
+        let entries = merge(vec![entry("a", ""), entry("b", "")], vec![entry("b", "is_live")]);
+        assert_eq!(
+            fates(&entries, &ImportIndex::default(), &mut RunOutcome::default()),
+            [Fate::Filtered, Fate::Unavailable(Unavailable::Running)]
+        );
     }
 
     #[test]

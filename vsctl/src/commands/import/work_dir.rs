@@ -83,8 +83,7 @@ impl WorkDir {
 
     /// Reads the work directory's notes. Returns empty notes if their file is missing or damaged.
     pub(super) fn read_notes(&self) -> Notes {
-        serde_json::from_slice(&fs::read(self.root.join(NOTES)).unwrap_or_default())
-            .unwrap_or_default()
+        Notes::parse(&fs::read(self.root.join(NOTES)).unwrap_or_default())
     }
 
     pub(super) fn write_notes(&self, notes: &Notes) -> Result<(), Failure> {

@@ -13,7 +13,6 @@ use std::{
     time::Duration,
 };
 
-use serde::Deserialize;
 use tokio::{
     io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Split},
     process::{Child, ChildStdout, Command},
@@ -21,9 +20,10 @@ use tokio::{
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{
-    availability::{is_fatal, is_routine, is_throttling},
-    entry::{Entry, FIELDS},
-    ids,
+    availability::{Unavailable, is_fatal, is_routine, is_throttling},
+    entry::FIELDS,
+    ids::{self, IdRules},
+    message::Message,
     setup::{INSTALL, Setup},
     work_dir::WorkDir,
 };
@@ -51,6 +51,8 @@ const DEFAULTS: &[&str] = &[
 
 /// `--sub-langs` adds to its list, so this is left out if the user names languages.
 const ALL_LANGUAGES: &str = "--sub-langs=all,-live_chat";
+/// An incomplete list is otherwise only a warning. That is better where it is shown, since the listed videos are still fetched.
+const INCOMPLETE_LIST_FAILS: &str = "--extractor-args=youtube:raise_incomplete_data=true";
 /// yt-dlp waits at a stage with this command for a line from us, and ends if we are gone. Without a field, it would append
 /// the path.
 const WAIT: &str = "read -r _ || kill $PPID; : %(epoch)d";
@@ -68,7 +70,16 @@ const FOR_FETCHING: &[&str] = &[
     "--no-break-on-existing",
     // Subtitles that fail would otherwise cost the video.
     "--ignore-errors",
+    // A title with half an emoji gives no file name.
+    "--replace-in-metadata",
+    "title",
+    r"[\ud800-\udfff]",
+    "",
 ];
+
+/// A list may not say that an entry is a running stream, whose recording would hold up all that follows.
+const NO_RUNNING_STREAMS_OF_LISTS: [&str; 2] =
+    ["--match-filters=live_status!=?is_live", "--match-filters=!playlist_id"];
 
 const FILE_NAME: &str = "%(autonumber)d/Videos/%(title).150B.%(ext)s";
 
@@ -86,34 +97,6 @@ const REFUSED: &[(&[&str], &str)] = &[
         "`--dry-run` shows what would be fetched",
     ),
 ];
-
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Message {
-    /// The address has this video, which may be left out.
-    Found(Entry),
-    Progress(Progress),
-    /// The video is complete, and yt-dlp waits for [`Run::go_on`].
-    Fetched(Entry),
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub(super) struct Progress {
-    pub(super) filename: String,
-    downloaded_bytes: Option<f64>,
-    total_bytes: Option<f64>,
-    total_bytes_estimate: Option<f64>,
-}
-
-impl Progress {
-    /// How many bytes are there, and of how many. The second is 0 if it is not known.
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is only shown")]
-    pub(super) fn bytes(&self) -> (u64, u64) {
-        let total = self.total_bytes.or(self.total_bytes_estimate);
-        (self.downloaded_bytes.unwrap_or(0.0) as u64, total.unwrap_or(0.0) as u64)
-    }
-}
 
 /// The program with the user's options.
 #[derive(Debug)]
@@ -154,11 +137,11 @@ pub(super) struct RunOutcome {
     pub(super) fatal_warnings: BTreeSet<String>,
 }
 
-/// An address, with the parameters that the ids of its videos keep.
+/// An address, with the rules for the ids of its videos.
 #[derive(Debug)]
 pub(super) struct Address<'a> {
     pub(super) url: &'a str,
-    pub(super) kept_parameters: BTreeSet<String>,
+    pub(super) id_rules: IdRules,
 }
 
 /// What is downloaded of each video.
@@ -194,6 +177,15 @@ impl YtDlp {
             .kill_on_drop(true);
         let described = probe.output().await.map_err(cannot_start)?.stderr;
         self.setup = Setup(String::from_utf8_lossy(&described).into_owned());
+
+        // Of two sets of arguments for one extractor, only the later counts.
+        if self.setup.hides_warnings() && self.setup.has_extractor_args() {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "with `--no-warnings` and `--extractor-args`, an incomplete list would go unnoticed",
+            )
+            .hint("remove `--no-warnings` from the options and from yt-dlp's configuration"));
+        }
         Ok(())
     }
 
@@ -226,6 +218,11 @@ impl YtDlp {
             .args((parts == Parts::AllButVideo).then_some("--skip-download"))
             .arg(format!("--exec={stage}:{WAIT}"));
         command.args(FOR_FETCHING).arg("--download-archive").arg(archive);
+
+        // A video that passes any filter is fetched, so ours would overrule those of the user.
+        if !self.setup.may_get(Unavailable::Running) && !self.setup.has_match_filters() {
+            command.args(NO_RUNNING_STREAMS_OF_LISTS);
+        }
         command.args([
             print("pre_process", "found"),
             print("after_video", "found"),
@@ -288,7 +285,10 @@ impl YtDlp {
                 format!("--sleep-subtitles={}", pause.as_secs() / 2),
             ]);
         }
-        command.args(&self.options).arg("--quiet");
+        command.args(self.setup.hides_warnings().then_some(INCOMPLETE_LIST_FAILS));
+
+        // Its errors and warnings are known by their first word, which a colour would change.
+        command.args(&self.options).args(["--quiet", "--color=never"]);
         command
     }
 }
@@ -304,7 +304,7 @@ fn paths_option(folder: &Path) -> OsString {
 }
 
 fn start(command: &mut Command, address: &Address<'_>, work_dir: &WorkDir) -> Result<Run, Failure> {
-    command.args(ids::options(&address.kept_parameters)).args(["--", address.url]);
+    command.args(ids::options(&address.id_rules)).args(["--", address.url]);
     command.stdout(Stdio::piped()).stderr(work_dir.new_log()?).kill_on_drop(true);
 
     let mut child = command.spawn().map_err(cannot_start)?;
@@ -337,8 +337,12 @@ impl Run {
 
             let Ok(read) = waited else { continue };
             let Some(line) = read.map_err(lost)? else { break };
-            if let Ok(message) = serde_json::from_slice(&line) {
-                return Ok(Some(message));
+            let message = Message::parse(&line).map_err(|error| {
+                Failure::new(ErrorCode::NotFetched, "cannot read what yt-dlp says of a video")
+                    .because(error)
+            })?;
+            if message.is_some() {
+                return Ok(message);
             }
         }
         Ok(None)
@@ -409,6 +413,10 @@ impl Run {
 }
 
 impl RunOutcome {
+    pub(super) fn aborted(why: String) -> Self {
+        Self { is_aborted: true, errors: vec![why], ..Self::default() }
+    }
+
     /// Whether it has gone through all of its list without a failure.
     pub(super) fn is_complete(&self) -> bool {
         self.is_whole && self.errors.is_empty() && self.fatal_warnings.is_empty()

@@ -213,12 +213,12 @@ impl Batch {
         }
         if total > 1 || !self.skipped.is_empty() {
             app.ui.message(&self.summary(&result, total));
-            if result.guessed_dates > 0 {
-                app.ui.message(&format!(
-                    "note: guessed {} of recording; to correct them: vsctl video date --help",
-                    counted(result.guessed_dates, "date")
-                ));
-            }
+        }
+        if result.guessed_dates > 0 {
+            app.ui.message(&format!(
+                "note: guessed {} of recording; to correct a date: vsctl video date --help",
+                counted(result.guessed_dates, "date")
+            ));
         }
         trashed::settle(&result.trashed, self.on_trashed, app).await?;
         let albums = result.keep_albums(app).await.and(self.restore_playlists(&result, app).await);
@@ -227,6 +227,7 @@ impl Batch {
 
         let exit = self.exit_code(result, total)?;
         albums?;
+        self.exports.iter().try_for_each(Export::check_complete)?;
         Ok(exit)
     }
 

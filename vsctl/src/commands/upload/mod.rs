@@ -131,7 +131,7 @@ pub(crate) struct UploadArgs {
 }
 
 /// Runs `vsctl upload`.
-pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
+pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     UPLOAD_OUTCOMES.check(&app.style)?;
 
     args.check(app)?;
@@ -140,6 +140,9 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     let mut options = args.video_options(on_trashed)?;
     options.check()?;
 
+    if args.recursive && !args.watch {
+        args.paths = args.paths.iter().map(|path| Export::path_through_root(path)).collect();
+    }
     let folders =
         FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
     let found = if args.watch && !app.dry_run {
@@ -166,6 +169,9 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     if app.dry_run {
         let files: Vec<_> = inputs.iter().flatten().cloned().collect();
         let exit = print_upload_plan(inputs, &options, app);
+        for incomplete in exports.iter().filter_map(|export| export.check_complete().err()) {
+            app.ui.message(&vs_core::text::sanitize(&format!("! {incomplete}")));
+        }
         if args.recursive {
             forecast::print(&files, &options, args.transfer.bwlimit, app).await;
         }
@@ -240,6 +246,7 @@ impl UploadArgs {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
+            was_hidden: false,
             leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
             keep_unplayable: self.keep_unplayable,
             title: self.title.clone(),

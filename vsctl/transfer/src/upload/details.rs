@@ -67,12 +67,7 @@ impl VideoOptions {
             None => {}
         }
         match files.takeout.map(|path| read_takeout(&path)) {
-            Some(Ok(takeout)) => {
-                if takeout.was_hidden && !self.private {
-                    warnings.push("it was in the trash or the locked folder of Google Photos, so check who sees it".to_owned());
-                }
-                options.take_takeout(takeout);
-            }
+            Some(Ok(takeout)) => options.take_takeout(takeout),
             Some(Err(warning)) => warnings.push(warning),
             None => {}
         }
@@ -261,6 +256,7 @@ impl VideoOptions {
         }
         self.facts.sidecar_date = takeout.date;
         self.is_favourite = takeout.is_favourite;
+        self.was_hidden = takeout.was_hidden;
 
         let cast =
             takeout.people.into_iter().map(|name| Actor { name, role: String::new() }).collect();

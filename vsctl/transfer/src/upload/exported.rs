@@ -34,6 +34,8 @@ pub(super) struct ExportedUpload {
     is_operator: bool,
     /// The sidecars that do not fit into the upload.
     later_sidecars: Vec<v1::Sidecar>,
+    /// Whether a subtitle or a picture could not be read, or was refused.
+    has_lost_sidecar: bool,
     /// The video that has its id in the library, unless it is known to be damaged.
     present: Option<v1::Video>,
 }
@@ -83,6 +85,7 @@ impl ExportedUpload {
             account: token.map(|token| token.account),
             is_operator,
             later_sidecars: Vec::new(),
+            has_lost_sidecar: false,
             present: present
                 .filter(|detail| {
                     detail.redundancy.as_ref().is_some_and(|chunks| chunks.missing == 0)
@@ -176,9 +179,11 @@ impl ExportedUpload {
             };
             match context.mutate(request, rpc!(meta.add_track)).await {
                 Err(failure) if failure.code.is_retryable() => return Err(failure),
-                added => outcome
-                    .warnings
-                    .extend(added.err().map(|why| format!("a track was not stored: {why}"))),
+                Err(why) => {
+                    self.has_lost_sidecar = true;
+                    outcome.warnings.push(format!("a track was not stored: {why}"));
+                }
+                Ok(_) => {}
             }
         }
         if self.video.is_watched {
@@ -202,11 +207,27 @@ impl ExportedUpload {
             ));
         }
 
-        if outcome.sha256.as_ref().is_some_and(|sent| *sent != self.video.sha256) {
-            return Err(Failure::new(ErrorCode::LocalFile, "the file was stored, but has changed since the export")
-.hint("`sha256sum -c SHA256SUMS` in the export names all such files; `--continue-on-error` uploads the others"));
-        }
-        Ok(())
+        self.check_whole(outcome)
+    }
+
+    /// Fails if the library has not got just what was exported.
+    fn check_whole(&self, outcome: &UploadOutcome) -> Result<(), Failure> {
+        let (what, remedy) =
+            if outcome.sha256.as_ref().is_some_and(|sent| *sent != self.video.sha256) {
+                (
+                    "the file was stored, but has changed since the export",
+                    "`sha256sum -c SHA256SUMS` in the export names all such files",
+                )
+            } else if self.has_lost_sidecar {
+                (
+                    "the video was stored, but not all of its subtitles and pictures",
+                    "only `vsctl track add` adds them now",
+                )
+            } else {
+                return Ok(());
+            };
+        Err(Failure::new(ErrorCode::LocalFile, what)
+            .hint(format!("{remedy}; `--continue-on-error` uploads the other videos")))
     }
 
     /// Whether a video is just as the upload of this file makes it, now or in a run that was interrupted.
@@ -293,7 +314,8 @@ impl ExportedUpload {
                     outcome.sidecars.push(path);
                 }
                 Err(why) => {
-                    outcome.warnings.push(format!("{} was not stored: {why}", path.display()))
+                    self.has_lost_sidecar = true;
+                    outcome.warnings.push(format!("{} was not stored: {why}", path.display()));
                 }
             }
         }

@@ -13,6 +13,7 @@ use vs_core::{
 use vs_library::files::companions::SidecarFile;
 use vs_wire::v1::{self, SessionState};
 use vsctl_base::{
+    calls::identity,
     context::Context,
     text::{short_id, truncation_note},
     ui::{ProgressReporter, ProgressTask},
@@ -23,7 +24,7 @@ use super::{
     exported::ExportedUpload,
     fill_in::{fill_in, mark_as_watched},
     limits::RetryBudget,
-    options::{OnDuplicate, WaitUntil},
+    options::{OnDuplicate, VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning, stable_text},
     send::{Source, Uploader, session_failure},
     source::{FileSource, StreamSource},
@@ -62,7 +63,7 @@ pub async fn upload_file(
         (Err(failure), _) => UploadOutcome { failure: Some(failure), ..outcome },
         (Ok(Some((exported, mut transfer))), Input::File(path, _)) => {
             if let Some(known) = exported.outcome_if_present(path, &transfer).await {
-                return known;
+                return UploadOutcome { warnings: outcome.warnings, ..known };
             }
 
             // The owner and the viewers can be set only once the video is listed.
@@ -345,8 +346,10 @@ async fn upload_input(
     let mut resume_file = None;
     let mut record = None;
     if let Source::File(file) = &source {
-        let (of_file, warnings) = transfer.options.for_file(&file.path, &transfer.roots);
+        let (of_file, mut warnings) = transfer.options.for_file(&file.path, &transfer.roots);
         options = of_file;
+        warnings.extend(keep_hidden(&mut options, context).await?);
+
         // A duplicate that cannot be read is sent a second time.
         outcome.warnings.retain(|earlier| !warnings.contains(earlier));
         outcome.warnings.extend(warnings);
@@ -429,6 +432,28 @@ async fn upload_input(
         }
     }
     result.map_err(|failure| with_resume_hint(failure, input, transfer, context))
+}
+
+/// Makes the upload private if its video was hidden where it comes from. Returns what the user should know.
+async fn keep_hidden(
+    options: &mut VideoOptions,
+    context: &Context,
+) -> Result<Option<String>, Failure> {
+    const WAS_HIDDEN: &str = "it was in the trash or the locked folder of Google Photos";
+
+    if !options.was_hidden || options.private {
+        return Ok(None);
+    }
+    if identity(context).await?.token.is_none() {
+        return Ok(Some(format!("{WAS_HIDDEN}, but this library has no accounts to hide it from")));
+    }
+
+    // A repeated upload must not close a video that its owner has opened since.
+    options.private = true;
+    if matches!(options.on_duplicate, OnDuplicate::Skip | OnDuplicate::Show) {
+        options.on_duplicate = OnDuplicate::Leave;
+    }
+    Ok(Some(format!("{WAS_HIDDEN}, so it is private unless the library had it already")))
 }
 
 /// Returns the bytes of an input, and the name of its file.

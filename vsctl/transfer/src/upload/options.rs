@@ -116,6 +116,8 @@ pub struct VideoOptions {
     pub is_watched: bool,
     /// Whether such a file says that it is one of the uploader's favourites.
     pub is_favourite: bool,
+    /// Whether such a file says that it was in the trash or the locked folder of Google Photos.
+    pub was_hidden: bool,
     /// Whether a file that cannot be played is stored all the same.
     pub keep_unplayable: bool,
     /// Set only for a video that is restored from a backup.
@@ -233,6 +235,7 @@ mod tests {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
+            was_hidden: false,
             leaves_trashed: false,
             keep_unplayable: false,
         }

@@ -36,6 +36,7 @@ impl AssetDates {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VideoDates {
     Known(RecordedDate),
+    Sidecar { date: RecordedDate, clues: DateClues },
     Clues { clues: DateClues, modified_ms: Option<u64>, uploaded_ms: u64 },
     Legacy { fallback: Option<RecordedDate> },
 }
@@ -48,8 +49,14 @@ impl VideoDates {
 
         // A trim keeps the date that the video had, which may be a guess.
         let sure = facts.date.filter(|date| !date.is_guess());
-        if let Some(date) = set.or(sure).or(facts.sidecar_date).or(facts.date) {
+        if let Some(date) = set.or(sure) {
             return Self::Known(date);
+        }
+        if let Some(date) = facts.sidecar_date {
+            return Self::Sidecar { date, clues: facts.date_clues.unwrap_or_default() };
+        }
+        if let Some(guess) = facts.date {
+            return Self::Known(guess);
         }
         if let Some(clues) = facts.date_clues {
             return Self::Clues {
@@ -73,6 +80,7 @@ impl VideoDates {
     pub fn best(&self, asset: AssetDates) -> Option<RecordedDate> {
         match *self {
             Self::Known(date) => Some(date),
+            Self::Sidecar { date, clues } => Some(clues.with_offset(date, asset.current)),
             Self::Clues { clues, modified_ms, uploaded_ms } => {
                 clues.choose(asset.current, modified_ms, uploaded_ms)
             }

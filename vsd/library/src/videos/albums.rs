@@ -57,6 +57,8 @@ impl Library {
             let videos = self.oldest_first(&call.caller, ids)?;
             match self.keep_album(&call.repeatable(), folder.clone(), videos).await {
                 Ok(album) => kept.items.extend(album),
+                // The caller can repeat the call, and must not take its folders for kept.
+                Err(why) if why.code.is_retryable() => return Err(why),
                 Err(why) => {
                     kept.warnings.push(format!("{folder} was not kept as a playlist: {why}"))
                 }

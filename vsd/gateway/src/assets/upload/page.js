@@ -162,12 +162,14 @@ function tally() {
   const failed = count('[data-outcome=failed]:not([data-video])');
   const unplayable = count('[data-outcome=failed][data-video]');
   const trashed = count('[data-outcome=trashed]');
+  const guessed = count('[data-guessed-date]');
   const ready = `${count('[data-outcome=ready]')} of ${counted(count(''), 'video')} ready`;
   need('#tally', HTMLElement).textContent = [
     ready,
     unplayable > 0 && `${unplayable} stored but not playable`,
     trashed > 0 && `${trashed} left in the trash`,
     failed > 0 && `${failed} not uploaded`,
+    guessed > 0 && `${counted(guessed, 'date')} of recording guessed`,
   ]
     .filter(Boolean)
     .join(', ');

@@ -20,6 +20,7 @@ import { asSentence, LOGGED_OUT, loginLink, Refusal, request, TOO_LARGE } from '
  * @property {boolean} is_existing_video
  * @property {boolean} is_of_another
  * @property {boolean} is_trashed
+ * @property {boolean} date_is_guess
  * @property {string} title
  * @property {string[]} warnings
  * @property {string[]} notices
@@ -312,6 +313,7 @@ export class Transfer {
       this.#offerRestore(video, session.title);
     } else if (ENDED_STATES.includes(state)) {
       if (video) this.row.dataset.video = video;
+      this.row.toggleAttribute('data-guessed-date', session.date_is_guess);
       this.#remarks.push(...warnings, ...notices);
       this.#end(error ?? (video ? 'Ready' : 'Cancelled'), state === 'ready');
     } else {
