@@ -101,10 +101,12 @@ impl Uploader<'_> {
                 self.save_resume_record("");
                 false
             }
-            Err(failure) if failure.code == ErrorCode::LocalFile || self.turn.is_cancelled() => {
+            Err(failure) if failure.code == ErrorCode::LocalFile => {
                 self.abort().await;
                 true
             }
+            // A session that cannot be cancelled holds room and quota until the next run resumes it.
+            Err(_) if self.turn.is_cancelled() => self.abort().await || !self.has_begun,
             Err(failure) => !failure.code.is_retryable() && failure.code != ErrorCode::OtherCluster,
         };
         if let Some((file, _)) = self.resume_file.take_if(|_| is_over) {

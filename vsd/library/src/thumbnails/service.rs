@@ -44,6 +44,8 @@ const IDLE_PER_SCAN: u32 = 500;
 const IDLE_MAX: Duration = Duration::from_secs(30);
 /// How many thumbnails may wait for a batch of uploads to end.
 const POSTPONED_MAX: usize = 10_000;
+/// A batch counts as running for this long after its last video, if further uploads are open.
+const BATCH_GAP_MAX: Duration = Duration::from_secs(60);
 
 /// The thumbnails of one node.
 #[derive(Debug)]
@@ -192,16 +194,21 @@ impl Thumbnails {
         let mut pause = pause_min;
         let mut seen = self.files.kept();
         let mut postponed = Vec::new();
+        let mut last_new = Instant::now();
         loop {
             self.meta.poller().sleep(pause).await;
             let began = Instant::now();
             let new = self.scan(&mut seen).await;
             pause = (began.elapsed() * IDLE_PER_SCAN).min(IDLE_MAX).max(pause_min);
 
-            // While videos keep coming, their uploads need the processor. A page still gets the thumbnails that it shows.
-            let is_batch_running = !new.is_empty() && self.has_open_uploads().await;
+            if !new.is_empty() {
+                last_new = began;
+            }
             postponed.splice(..0, new);
-            if is_batch_running && postponed.len() < POSTPONED_MAX {
+
+            // While videos keep coming, their uploads need the processor. A page still gets the thumbnails that it shows.
+            let may_wait = (1..POSTPONED_MAX).contains(&postponed.len());
+            if may_wait && last_new.elapsed() < BATCH_GAP_MAX && self.has_open_uploads().await {
                 continue;
             }
 

@@ -347,15 +347,12 @@ impl<S: NodeHost> Repairer<S> {
             term.surveys.survey(&self.host, context, state, failed, limit, Some(sender)).boxed();
 
         let mut results = EarlyResults::new();
+        // Only a whole pass knows how to back off, so no further copy begins after a failure.
+        let has_failed = AtomicBool::new(false);
         let mut copies =
             found
                 .take(limit.get())
-                .take_while(|_| {
-                    ready(
-                        !self.is_repair_paused()
-                            && context.is_up_to_date(&self.host.cluster_view()),
-                    )
-                })
+                .take_while(|_| ready(!has_failed.load(Relaxed) && self.may_copy_early(context)))
                 .map(|task: CopyTask| async move {
                     (task.key(), self.run_throttled(&task, context).await)
                 })
@@ -364,19 +361,18 @@ impl<S: NodeHost> Repairer<S> {
         let copying = async {
             while let Some((task, result)) = copies.next().await {
                 self.has_urgent_repairs.store(true, Relaxed);
-                let has_failed = result.error.is_some();
+                has_failed.fetch_or(result.error.is_some(), Relaxed);
                 results.insert(task, result);
-
-                // Only a whole pass knows how to back off.
-                if has_failed {
-                    break;
-                }
             }
             pending().await
         };
 
         let survey = select(surveying, copying.boxed()).await.factor_first().0?;
         Ok((survey, results))
+    }
+
+    fn may_copy_early(&self, context: &PassContext) -> bool {
+        !self.is_repair_paused() && context.is_up_to_date(&self.host.cluster_view())
     }
 
     /// True also if the jobs cannot be read.
@@ -437,7 +433,8 @@ impl<S: NodeHost> Repairer<S> {
         let started_at = self.host.now();
         let mut ahead = RemainingTasks::of(survey);
         let mut moved = false;
-        let mut finished = 0;
+        let mut finished = 0_usize;
+        let early_count = early_results.len();
 
         term.forget_failures();
         let allowed: Vec<_> =
@@ -496,6 +493,9 @@ impl<S: NodeHost> Repairer<S> {
         }
 
         drop(open);
+
+        // Copies that were made during the survey have taken none of the time since.
+        let finished = finished.saturating_sub(early_count - early_results.len());
         term.task_limit = TaskLimit::after(survey_time, finished, self.since(started_at));
         Ok(if moved { PassOutcome::MoreWork } else { PassOutcome::Blocked })
     }
