@@ -1,6 +1,7 @@
 //! Data and programs of earlier builds work with this one.
 
 mod buckets;
+mod clients;
 mod drafts;
 mod journal;
 mod live;

@@ -174,10 +174,17 @@ fn state(cluster: &Cluster, at: usize) -> String {
 /// which changes nothing.
 fn drain(cluster: &Cluster, library: &Library<'_>, at: usize) -> bool {
     wait_for("a drain during which layout and disks stay the same", || {
+        let settled_epoch = layout(&library.tools).epoch;
         await_repair_idle(&library.tools);
         await_collected(cluster, &library.tools);
         library.disks.await_reported(cluster);
-        drain_while_nothing_changes(cluster, &library.tools, at)
+
+        // The chunks of a newer layout would still move between the dry run and the drain.
+        let inputs = PlanInputs::of(cluster, &library.tools);
+        if inputs.epoch != settled_epoch {
+            return None;
+        }
+        drain_while_nothing_changes(cluster, &library.tools, at, &inputs)
     })
 }
 
@@ -200,9 +207,13 @@ impl PlanInputs {
 
 /// `None` if the drain was refused and cannot be compared with the dry run, because weights or disks
 /// have changed meanwhile.
-fn drain_while_nothing_changes(cluster: &Cluster, tools: &Tools, at: usize) -> Option<bool> {
+fn drain_while_nothing_changes(
+    cluster: &Cluster,
+    tools: &Tools,
+    at: usize,
+    inputs: &PlanInputs,
+) -> Option<bool> {
     let id = cluster.id(at, 0).expect("the node is listed");
-    let inputs = PlanInputs::of(cluster, tools);
 
     let expected = tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]);
     let plan = expected.json();
@@ -228,7 +239,7 @@ fn drain_while_nothing_changes(cluster: &Cluster, tools: &Tools, at: usize) -> O
     }
 
     output.fails(11, "VS-E1101");
-    if PlanInputs::of(cluster, tools) != inputs {
+    if PlanInputs::of(cluster, tools) != *inputs {
         return None;
     }
     expected.fails(11, "VS-E1101");
