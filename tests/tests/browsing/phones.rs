@@ -7,6 +7,7 @@ use vs_tests::{
     line::{must, text, vsctl},
     program,
     secured::Library,
+    sha256_of,
     wait::poll_slowly,
 };
 
@@ -103,5 +104,7 @@ fn a_clip_is_known_by_its_bytes() {
     for line in [format!("rm {id}"), format!("purge {id} --yes")] {
         must(tools, &line);
         assert_eq!(ask("PUT", &second).status, 409, "after {line}");
+        let listed = String::from_utf8_lossy(&ask("PROPFIND", &[]).body).into_owned();
+        assert!(!listed.contains(&sha256_of(&second)), "after {line}");
     }
 }

@@ -17,7 +17,7 @@ use vsd_base::{boxed, call::Call};
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
-        LibraryCommand,
+        LibraryCommand, View,
         command::library::{FinalName, SentChange},
         table::{
             AccountRecord, Grant, Scope, ViewerId,
@@ -70,14 +70,31 @@ impl Inbox {
 
     /// Looks a path up in this node's state.
     pub fn find(&self, path: &FolderPath) -> Result<Option<SentName>, Failure> {
-        Ok(self.uploader.meta().local().view().sent_name(&self.sender, path)?)
+        let name = self.uploader.meta().local().view().sent_name(&self.sender, path)?;
+        Ok(self.shown(Vec::from_iter(name))?.pop())
     }
 
     /// Lists a folder by this node's state.
     pub fn list(&self, folder: &FolderPath) -> Result<Vec<SentName>, Failure> {
-        Ok(block_in_place(|| {
-            self.uploader.meta().local().view().sent_names_in(&self.sender, folder)
-        })?)
+        block_in_place(|| {
+            self.shown(self.uploader.meta().local().view().sent_names_in(&self.sender, folder)?)
+        })
+    }
+
+    /// Only a phone's list keeps the files that the library no longer has. Another client may delete its copy of a listed file.
+    fn shown(&self, names: Vec<SentName>) -> Result<Vec<SentName>, Failure> {
+        if self.sender.is_phone() {
+            return Ok(names);
+        }
+
+        let state = self.uploader.meta().local();
+        let mut shown = Vec::new();
+        for name in names {
+            if name.file.map_or(Ok(true), |file| is_kept(&state.view(), file))? {
+                shown.push(name);
+            }
+        }
+        Ok(shown)
     }
 
     #[boxed]
@@ -177,6 +194,14 @@ impl Inbox {
             LibraryCommand::Sent { sender: self.sender.clone(), change: Box::new(change) };
         self.uploader.meta().change(&self.call, command, false).await.map(drop)
     }
+}
+
+/// Whether the video of a file still has its bytes, and is not in the trash.
+fn is_kept(view: &View<'_>, file: SentFile) -> Result<bool, Failure> {
+    let Some(video) = view.video(file.video)?.filter(|video| video.trashed.is_none()) else {
+        return Ok(false);
+    };
+    Ok(view.asset(video.asset)?.is_some_and(|asset| asset.sha256 == Some(file.sha256)))
 }
 
 pub(super) fn video_name(sent: &str) -> &str {
