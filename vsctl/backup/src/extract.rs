@@ -28,7 +28,7 @@ use crate::{
     medium::{scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
     selection::Selection,
-    tables::{access_file::SavedAccess, playlists, sources},
+    tables::{access_file::SavedAccess, folders::FolderViewers, playlists, sources},
     verify::check_whole,
     written_files::{Destination, TakenPaths, content_of, create_beside, publish},
 };
@@ -64,9 +64,8 @@ pub async fn run(
     let mut export = as_export.then(|| ExportFolder::open(to, origin, context)).transpose()?;
     let records = selected.records(context)?;
     if let Some(export) = &mut export {
-        let private =
-            records.iter().filter_map(|record| Some((record.id, record.viewers.as_ref()?)));
-        export.close_narrowed(private)?;
+        let viewers = records.iter().map(|record| (record.id, record.viewers.as_ref()));
+        export.update_viewers(viewers, &folder_viewers(backup)?)?;
     }
 
     let mut extractor =
@@ -90,13 +89,17 @@ pub async fn run(
     }
     if let Some(export) = extractor.export {
         let tables = LibraryTables {
-            folders: SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default(),
+            folders: folder_viewers(backup)?,
             playlists: playlists::read(backup)?,
             removed_sources: sources::read(backup)?,
         };
         export.finish(tables, report)?;
     }
     Ok(selected.incompleteness(context))
+}
+
+fn folder_viewers(backup: &Backup) -> Result<Vec<FolderViewers>, Failure> {
+    Ok(SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default())
 }
 
 impl Extractor<'_> {

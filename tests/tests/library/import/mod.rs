@@ -96,6 +96,17 @@ impl Site {
         format!("{}{path}", self.url)
     }
 
+    /// Serves a feed whose items link to these pages. Returns its URL.
+    fn put_feed_of_pages(&self, pages: &[String]) -> String {
+        let items =
+            String::from_iter(pages.iter().map(|page| format!("<item><link>{page}</link></item>")));
+        self.put(
+            "/pages.xml",
+            format!(r#"<rss version="2.0"><channel><title>Parts</title>{items}</channel></rss>"#),
+        );
+        format!("{}/pages.xml", self.url)
+    }
+
     /// Serves `/feed.xml`, whose videos all have the same id and file name, and signatures that change. Returns its URL.
     fn put_feed(&self, titles: &[&str]) -> String {
         let mut items = String::new();
@@ -392,6 +403,40 @@ fn each_file_of_a_players_playlist_is_fetched() {
 
     import(node.tools(), &[&page]).ok().says(&["3 imported, 0 already"]);
     import(node.tools(), &[&page]).ok().says(&["0 imported, 3 already"]);
+
+    // A feed shows only the page, whose files are seen once it is opened.
+    for (number, file) in (4..).zip(["/c.m4v", "/d.m4v"]) {
+        site.put_stable_video(file, number, node.tools());
+    }
+    let feed = site.put_feed_of_pages(&[site.put_player("/week", &["/c.m4v", "/d.m4v"])]);
+    for summary in
+        ["2 imported, 0 already in the library\n", "0 imported, 2 already in the library\n"]
+    {
+        import(node.tools(), &[&feed]).ok().says(&[summary]);
+    }
+}
+
+#[test]
+#[ignore = "needs yt-dlp; run by `make import`"]
+fn a_page_that_describes_another_file_gives_that_too() {
+    let node = Node::start(&[]);
+    let site = Site::start();
+
+    for (file, said) in [("a", "1 imported"), ("b", "1 imported"), ("b", "0 imported, 1 already")] {
+        site.put(
+            &format!("/{file}.mp4"),
+            fs::read(Clip::Tiny.path()).expect("the clip is readable"),
+        );
+        let video = json!({
+            "@context": "https://schema.org",
+            "@type": "VideoObject",
+            "contentUrl": format!("{}/{file}.mp4", site.url),
+        });
+        let script = format!(r#"<script type="application/ld+json">{video}</script>"#);
+        site.put("/today", format!("<title>Half &#55357; an emoji</title>{script}"));
+
+        import(node.tools(), &[&format!("{}/today", site.url)]).ok().says(&[said]);
+    }
 }
 
 #[test]
@@ -433,14 +478,7 @@ fn pages_whose_files_differ_only_in_a_counter_give_a_video_each() {
     });
     import(tools, &[&pages[0], &pages[1]]).ok().says(&["2 imported"]);
 
-    let items = String::from_iter(
-        pages[2..].iter().map(|page| format!("<item><link>{page}</link></item>")),
-    );
-    site.put(
-        "/feed.xml",
-        format!(r#"<rss version="2.0"><channel><title>Parts</title>{items}</channel></rss>"#),
-    );
-    let feed = format!("{}/feed.xml", site.url);
+    let feed = site.put_feed_of_pages(&pages[2..]);
     import(tools, &[&feed]).ok().says(&["2 imported, 0 already"]);
     import(tools, &[&feed]).ok().says(&["0 imported, 2 already"]);
 }

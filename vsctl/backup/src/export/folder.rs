@@ -114,23 +114,31 @@ impl<'a> ExportFolder<'a> {
         Ok(folder)
     }
 
-    /// Makes the files of earlier runs private whose videos have other viewers now. This comes before any video is
-    /// written, so that a run which fails or is interrupted leaves none more open than it is.
-    pub(crate) fn close_narrowed<'v>(
+    /// Notes the viewers of folders, and makes the files of earlier runs private whose videos are gone or have other viewers
+    /// now. This comes before any video is written, so that a run which fails or is interrupted leaves none more open than
+    /// it is. `videos` are all videos, each with its viewers if it is private.
+    pub(crate) fn update_viewers<'v>(
         &mut self,
-        private_videos: impl Iterator<Item = (VideoId, &'v Vec<String>)>,
+        videos: impl Iterator<Item = (VideoId, Option<&'v Vec<String>>)>,
+        folders: &[FolderViewers],
     ) -> Result<(), Failure> {
         if self.context.dry_run {
             return Ok(());
         }
 
-        let viewers_by_id = HashMap::<_, _>::from_iter(private_videos);
+        self.earlier.folders = folders.to_vec();
+        self.write(&self.root.join(index::FILE), &to_json(&self.earlier)?)?;
+
+        let viewers_by_id = HashMap::<_, _>::from_iter(videos);
         for ListedVideo { id, path } in self.earlier.videos.clone() {
-            let Some(viewers) = viewers_by_id.get(&id) else { continue };
             let file = self.root.join(path);
-            if let Ok(Some(exported)) = ExportedVideo::beside(&file)
-                && exported.viewers.as_ref() != Some(viewers)
-            {
+            let is_stale = match viewers_by_id.get(&id) {
+                None => true,
+                Some(None) => false,
+                Some(viewers) => ExportedVideo::beside(&file)
+                    .is_ok_and(|old| old.is_some_and(|old| old.viewers.as_ref() != *viewers)),
+            };
+            if is_stale {
                 self.take_viewers_from(&file)?;
             }
         }

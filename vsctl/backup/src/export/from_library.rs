@@ -79,10 +79,10 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
     };
     let origin = ExportOrigin { cluster: context.stale_status().await?.cluster_id, account };
     let mut folder = ExportFolder::open(root, origin, context).map_err(with_hint_for_full_disk)?;
-    let private = videos.iter().filter(|video| video.private);
-    folder
-        .close_narrowed(private.filter_map(|video| Some((video.id.parse().ok()?, &video.viewers))))
-        .map_err(with_hint_for_full_disk)?;
+    let viewers = videos.iter().filter_map(|video| {
+        Some((video.id.parse().ok()?, video.private.then_some(&video.viewers)))
+    });
+    folder.update_viewers(viewers, &tables.folders).map_err(with_hint_for_full_disk)?;
 
     let mut exporter = Exporter {
         root,

@@ -14,7 +14,7 @@ use super::{availability::Unavailable, ids::former_id};
 /// The fields that [`Entry`] needs, as a template of yt-dlp.
 pub(super) const FIELDS: &str = "%(.{id,extractor_key,ie_key,title,filepath,channel,channel_id,uploader,uploader_id,\
                                  playlist_id,playlist_title,playlist_channel_id,playlist_uploader_id,playlist_index,\
-                                 url,file_url,file_id,id_with_query,live_status,availability,filename})j";
+                                 url,webpage_url,file_url,file_id,id_with_query,live_status,availability,filename})j";
 const FOLDER_NAME_CHARS_MAX: usize = 100;
 const HASHED: &str = "sha256:";
 
@@ -39,6 +39,7 @@ pub(super) struct Entry {
     playlist_uploader_id: Text,
     playlist_index: Text,
     pub(super) url: Text,
+    webpage_url: Text,
     /// The address of its media, if that is embedded in a plain page.
     file_url: Text,
     /// That address without its signature, unless it is the id already.
@@ -147,6 +148,16 @@ impl Entry {
         self.file_url.get().unwrap_or(&self.url.0)
     }
 
+    /// The page that a list points to, as [`Self::page`] has it once that is opened.
+    pub(super) fn linked_page(&self) -> &str {
+        without_fragment(&self.url.0)
+    }
+
+    /// The page on which it was found.
+    pub(super) fn page(&self) -> Option<&str> {
+        self.webpage_url.get().map(without_fragment)
+    }
+
     /// Its list and its number there. A single address has neither.
     pub(super) fn position(&self) -> (String, String) {
         (self.playlist_id.0.clone(), self.playlist_index.0.clone())
@@ -229,6 +240,11 @@ impl Entry {
             .find_map(folder_of)
             .unwrap_or_default()
     }
+}
+
+/// yt-dlp keeps notes of its own in the fragment.
+fn without_fragment(url: &str) -> &str {
+    url.split('#').next().unwrap_or(url)
 }
 
 #[cfg(test)]

@@ -45,10 +45,10 @@ const ADDRESS_IN_ID: [&str; 2] = [
 ];
 
 /// Gives the video of a page the field `file_url`. If its id is that of the page, it also gets `file_id`, which loses its
-/// signature as an id does. A link that leads straight to a file gets neither.
+/// signature as an id does. A list's link to a file gets neither, since it may be redirected to another name each time.
 const FILE_OF_PAGE: [&str; 2] = [
-    "--parse-metadata=after_filter:%(extractor_key)s%(direct|)s %(formats.0.manifest_url,formats.0.url,url)s:\
-     ^Generic (?P<file_url>(?P<file_id>.+))$",
+    "--parse-metadata=after_filter:%(extractor_key)s %(direct|)s%(playlist_id&InList|)s \
+     %(formats.0.manifest_url,formats.0.url,url)s:^Generic (?!TrueInList)[A-Za-z]* (?P<file_url>(?P<file_id>.+))$",
     "--parse-metadata=after_filter:%(extractor_key)s %(formats.0.url,url)s:^HTML5MediaEmbed (?P<file_url>.+)$",
 ];
 

@@ -8,8 +8,13 @@ use super::{
     availability::Unavailable, entry::Entry, fate::Fate, known::ImportIndex, yt_dlp::RunOutcome,
 };
 
-/// Gives the listed entries the ids that they got when they were opened, and adds those that were not listed.
+/// Gives the listed entries the ids that they got when they were opened, and adds those that were not listed. A listed page
+/// with several videos gives way to those.
 pub(super) fn merge(mut listed: Vec<Entry>, opened: Vec<Entry>) -> Vec<Entry> {
+    let with_id = opened.iter().filter(|entry| entry.final_source().is_some());
+    let opened_pages =
+        HashSet::<String>::from_iter(with_id.filter_map(Entry::page).map(str::to_owned));
+
     let mut known = HashSet::<String>::from_iter(
         listed.iter().filter_map(|entry| Some(entry.final_source()?.line())),
     );
@@ -34,6 +39,10 @@ pub(super) fn merge(mut listed: Vec<Entry>, opened: Vec<Entry>) -> Vec<Entry> {
             None => {}
         }
     }
+
+    listed.retain(|entry| {
+        entry.final_source().is_some() || !opened_pages.contains(entry.linked_page())
+    });
     listed
 }
 

@@ -47,6 +47,11 @@ const DEFAULTS: &[&str] = &[
     "--sub-format=vtt/srt/ass/best",
     // It would otherwise leave holes in the video, and call that a success.
     "--abort-on-unavailable-fragments",
+    // Half an emoji can be written neither into a file's name nor into its details.
+    "--replace-in-metadata",
+    "title,fulltitle,description,channel,uploader,playlist,playlist_title",
+    r"[\ud800-\udfff]",
+    "",
 ];
 
 /// `--sub-langs` adds to its list, so this is left out if the user names languages.
@@ -70,18 +75,15 @@ const FOR_FETCHING: &[&str] = &[
     "--no-break-on-existing",
     // Subtitles that fail would otherwise cost the video.
     "--ignore-errors",
-    // A title with half an emoji gives no file name.
-    "--replace-in-metadata",
-    "title",
-    r"[\ud800-\udfff]",
-    "",
+    // The first message of a video is printed before its title is cleaned, and must not make a file name of that.
+    "--parse-metadata=after_filter:%(title)s:(?s)(?P<file_title>.+)",
 ];
 
 /// A list may not say that an entry is a running stream, whose recording would hold up all that follows.
 const NO_RUNNING_STREAMS_OF_LISTS: [&str; 2] =
     ["--match-filters=live_status!=?is_live", "--match-filters=!playlist_id"];
 
-const FILE_NAME: &str = "%(autonumber)d/Videos/%(title).150B.%(ext)s";
+const FILE_NAME: &str = "%(autonumber)d/Videos/%(file_title).150B.%(ext)s";
 
 /// Options that an import would overrule or be broken by, each with what to do instead.
 const REFUSED: &[(&[&str], &str)] = &[
