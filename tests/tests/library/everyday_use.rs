@@ -1,6 +1,6 @@
 //! Everyday use of a library: folders in, finding and naming, folders out, and what takes space.
 
-use std::{fs, io::Write, time::Duration};
+use std::{fs, io::Write, path::Path, time::Duration};
 
 use serde_json::Value;
 use vs_tests::{
@@ -19,6 +19,16 @@ fn make_files(node: &Node, paths: &[&str]) {
         fs::rename(numbered(Clip::Short, number, &node.work_dir()), path)
             .expect("the file is moved");
     }
+}
+
+/// Appends a box that players skip to an MP4 file, and keeps its date.
+fn pad(path: &Path, bytes: u32) {
+    let mut file = fs::OpenOptions::new().append(true).open(path).expect("the file is there");
+    let before = file.metadata().expect("the file is there");
+    file.write_all(&[bytes.to_be_bytes(), *b"free"].concat())
+        .and_then(|()| file.set_len(before.len() + u64::from(bytes)))
+        .and_then(|()| file.set_modified(before.modified()?))
+        .expect("the file is written");
 }
 
 fn titles(tools: &Tools, args: &[&str]) -> Vec<Value> {
@@ -107,6 +117,11 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
     let tools = node.tools();
     make_files(&node, &["in/a.mp4", "in/b.mp4", "c.mp4"]);
 
+    // At the limit below, these are under way for longer than the test waits, however slow the node is.
+    for name in ["in/b.mp4", "c.mp4"] {
+        pad(&tools.home().join(name), 16 << 20);
+    }
+
     for (args, name, progress) in [
         (&["-r", "in", "--on-duplicate", "new"][..], "b.mp4", "1 uploaded, 1 left"),
         (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted"),
@@ -131,7 +146,9 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
             !interrupted.exits(130).says(&[progress]).err.contains("all bytes are sent"),
             "{interrupted}"
         );
-        tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
+        let resume = format!("vsctl{}", interrupted.after(": vsctl"));
+        assert!(resume.contains("80KiB/s"), "{resume}");
+        tools.shell(&resume.replace("80KiB/s", "1GiB/s")).ok();
         assert!(tools.sessions(&[]).is_empty(), "it went on with the same session");
     }
 

@@ -214,7 +214,7 @@ impl Batch {
         if total > 1 || !self.skipped.is_empty() {
             app.ui.message(&self.summary(&result, total));
         }
-        if result.guessed_dates > 0 {
+        if result.guessed_dates > 0 && result.done > 0 {
             app.ui.message(&format!(
                 "note: guessed {} of recording; to correct a date: vsctl video date --help",
                 counted(result.guessed_dates, "date")
