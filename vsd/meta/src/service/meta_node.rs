@@ -341,6 +341,11 @@ impl MetaNode {
 
     /// Transfers this node's leadership. A sole voter gives its vote to the named node first.
     pub(crate) async fn hand_over(&self, to: Option<NodeId>) -> Result<NodeId, MetaError> {
+        // The caller may be retrying a transfer that timed out but succeeded.
+        if to == Some(self.node) && self.leadership.current_leader() == CurrentLeader::ThisNode {
+            return Ok(self.node);
+        }
+
         let is_sole_voter = self.sole_voter() == Some(self.node);
         let Some(to) = to.filter(|to| is_sole_voter && *to != self.node) else {
             return self.elections.transfer_leadership(to, &self.proposals).await;

@@ -232,6 +232,15 @@ async fn leadership_transfer_needs_no_election_timeout() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_transfer_to_the_leader_itself_succeeds() {
+    let member = Member::first().await;
+    wait_until("it leads", || member.meta().leader_term().is_some()).await;
+
+    let transferred = member.meta().transfer_leadership(Some(member.node)).await;
+    assert_eq!(transferred.expect("the node leads already"), (member.node, member.node));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_leader_judges_nobody_by_what_it_saw_as_a_follower() {
     let mut members = start_three().await;
     members[2].stop().await;
