@@ -28,7 +28,7 @@ use crate::{
     medium::{scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
     selection::Selection,
-    tables::{access_file::SavedAccess, folders::FolderViewers, playlists, sources},
+    tables::{access_file::SavedAccess, playlists, sources},
     verify::check_whole,
     written_files::{Destination, TakenPaths, content_of, create_beside, publish},
 };
@@ -59,13 +59,15 @@ pub async fn run(
     context: &Context,
 ) -> Result<Option<Failure>, Failure> {
     let selected = selection.of(backup)?;
-
-    let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
-    let mut export = as_export.then(|| ExportFolder::open(to, origin, context)).transpose()?;
     let records = selected.records(context)?;
-    if let Some(export) = &mut export {
-        let viewers = records.iter().map(|record| (record.id, record.viewers.as_ref()));
-        export.update_viewers(viewers, &folder_viewers(backup)?)?;
+
+    let mut folders = Vec::new();
+    let mut export = None;
+    if as_export {
+        folders = SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default();
+        let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
+        let opened = export.insert(ExportFolder::open(to, origin, &folders, context)?);
+        opened.update_viewers(records.iter().map(|record| (record.id, record.viewers.as_ref())))?;
     }
 
     let mut extractor =
@@ -89,17 +91,13 @@ pub async fn run(
     }
     if let Some(export) = extractor.export {
         let tables = LibraryTables {
-            folders: folder_viewers(backup)?,
+            folders,
             playlists: playlists::read(backup)?,
             removed_sources: sources::read(backup)?,
         };
         export.finish(tables, report)?;
     }
     Ok(selected.incompleteness(context))
-}
-
-fn folder_viewers(backup: &Backup) -> Result<Vec<FolderViewers>, Failure> {
-    Ok(SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default())
 }
 
 impl Extractor<'_> {

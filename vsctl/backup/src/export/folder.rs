@@ -66,10 +66,11 @@ pub(crate) struct ExportFolder<'a> {
 }
 
 impl<'a> ExportFolder<'a> {
-    /// Takes a folder that is new, empty, or an earlier export.
+    /// Takes a folder that is new, empty, or an earlier export. Marks it as incomplete, and notes the viewers of `folders`.
     pub(crate) fn open(
         root: &'a Path,
         origin: ExportOrigin,
+        folders: &[FolderViewers],
         context: &'a Context,
     ) -> Result<Self, Failure> {
         let mut earlier = Index::read(root)?;
@@ -94,6 +95,7 @@ impl<'a> ExportFolder<'a> {
             format: EXPORT_FORMAT,
             origin,
             is_complete: false,
+            folders: folders.to_vec(),
             ..earlier.unwrap_or_default()
         };
         let marker = to_json(&earlier)?;
@@ -114,20 +116,16 @@ impl<'a> ExportFolder<'a> {
         Ok(folder)
     }
 
-    /// Notes the viewers of folders, and makes the files of earlier runs private whose videos are gone or have other viewers
-    /// now. This comes before any video is written, so that a run which fails or is interrupted leaves none more open than
-    /// it is. `videos` are all videos, each with its viewers if it is private.
+    /// Makes the files of earlier runs private whose videos are gone or have other viewers now. This comes before any video
+    /// is written, so that a run which fails or is interrupted leaves none more open than it is. `videos` are all videos,
+    /// each with its viewers if it is private.
     pub(crate) fn update_viewers<'v>(
         &mut self,
         videos: impl Iterator<Item = (VideoId, Option<&'v Vec<String>>)>,
-        folders: &[FolderViewers],
     ) -> Result<(), Failure> {
         if self.context.dry_run {
             return Ok(());
         }
-
-        self.earlier.folders = folders.to_vec();
-        self.write(&self.root.join(index::FILE), &to_json(&self.earlier)?)?;
 
         let viewers_by_id = HashMap::<_, _>::from_iter(videos);
         for ListedVideo { id, path } in self.earlier.videos.clone() {

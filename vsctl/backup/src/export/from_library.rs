@@ -78,11 +78,12 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         identity(context).await?.token.map(|token| token.account)
     };
     let origin = ExportOrigin { cluster: context.stale_status().await?.cluster_id, account };
-    let mut folder = ExportFolder::open(root, origin, context).map_err(with_hint_for_full_disk)?;
+    let mut folder = ExportFolder::open(root, origin, &tables.folders, context)
+        .map_err(with_hint_for_full_disk)?;
     let viewers = videos.iter().filter_map(|video| {
         Some((video.id.parse().ok()?, video.private.then_some(&video.viewers)))
     });
-    folder.update_viewers(viewers, &tables.folders).map_err(with_hint_for_full_disk)?;
+    folder.update_viewers(viewers).map_err(with_hint_for_full_disk)?;
 
     let mut exporter = Exporter {
         root,

@@ -51,7 +51,7 @@ impl QueryHistory {
                 changed.cloned().partition(|name| is_counter(query[name]) && is_rare(name));
 
             if counters.is_empty() {
-                let file_name = path.rsplit('/').next().unwrap_or_default();
+                let file_name = ids::file_name_of(path);
                 changes
                     .unexplained
                     .extend(others.into_iter().map(|name| (name, file_name.to_owned())));
@@ -70,8 +70,9 @@ impl QueryHistory {
 
 /// Two addresses have the same key if they get the same id.
 fn key_of(path: &str, query: &Query<'_>, kept: &BTreeSet<String>) -> String {
-    let in_id = query.iter().filter(|(name, _)| kept.contains(*name));
-    fingerprint(&in_id.fold(path.to_owned(), |id, (name, value)| format!("{id}&{name}={value}")))
+    let mut in_id = query.clone();
+    in_id.retain(|name, _| kept.contains(name));
+    fingerprint(&ids::with_query(path, in_id))
 }
 
 pub(super) fn fingerprint(text: &str) -> String {

@@ -141,8 +141,15 @@ pub(super) fn split_name(file_id: &str) -> (String, String) {
     (with_query(file_name, naming), with_query(folder, others))
 }
 
-fn with_query(path: &str, query: Query<'_>) -> String {
+/// Joins a path and its parameters into a text that is only compared. Its hash is stored, so it must not change.
+pub(super) fn with_query(path: &str, query: Query<'_>) -> String {
     query.into_iter().fold(path.to_owned(), |url, (name, value)| format!("{url}&{name}={value}"))
+}
+
+/// Returns the last part of an address, without its query.
+pub(super) fn file_name_of(url: &str) -> &str {
+    let path = url.split_once('?').map_or(url, |(path, _)| path);
+    path.rsplit_once('/').map_or(path, |(_, name)| name)
 }
 
 /// Adds the parameters to `kept` without which two of these addresses would get one id. Returns those that are taken for
@@ -176,7 +183,7 @@ pub(super) fn tell_apart<'a>(
             let mut values = queries.iter().filter_map(|query| query.get(name));
             if single_files.count() > REFETCHED_FILES_MAX && !values.all(|value| is_counter(value))
             {
-                doubtful.insert(name.clone(), path.rsplit('/').next().unwrap_or(path).to_owned());
+                doubtful.insert(name.clone(), file_name_of(path).to_owned());
             } else {
                 *kept = with_name;
             }

@@ -292,16 +292,19 @@ impl Importer<'_> {
         &mut self,
         subscription: &Subscription,
     ) -> Result<(Vec<Entry>, RunOutcome), Failure> {
-        for _ in 0..REFINEMENTS_MAX {
+        let mut refinements = 0;
+        loop {
             let (entries, outcome) = self.list(subscription).await?;
             let of_plain_sites = entries
                 .iter()
                 .filter(|entry| entry.source().is_none_or(|source| is_plain_site(&source.site)));
-            if !self.refine_ids(subscription, &Vec::from_iter(of_plain_sites)) {
+            if refinements == REFINEMENTS_MAX
+                || !self.refine_ids(subscription, &Vec::from_iter(of_plain_sites))
+            {
                 return Ok((entries, outcome));
             }
+            refinements += 1;
         }
-        self.list(subscription).await
     }
 
     /// Fetches the new videos of an address, and returns the entries that yt-dlp has opened.

@@ -7,7 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{changed_queries::fingerprint, entry::Entry, ids::split_name};
+use super::{
+    changed_queries::fingerprint,
+    entry::Entry,
+    ids::{file_name_of, split_name},
+};
 
 /// The file that each id of a page has stood for. Ids and files are hashed, since they may hold secrets.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -57,8 +61,7 @@ impl FileHistory {
             if earlier.name != seen.name {
                 changes.shared.insert(id.to_owned());
             } else if earlier.rest != seen.rest {
-                let path = file.split('?').next().unwrap_or(file);
-                changes.moved.extend(path.rsplit('/').next().map(str::to_owned));
+                changes.moved.insert(file_name_of(file).to_owned());
                 *earlier = seen;
             }
         }

@@ -6,6 +6,7 @@ use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
+    hash::Hash,
     text::fold,
 };
 use vs_library::{
@@ -20,7 +21,7 @@ use vsd_core_state::{
         LibraryCommand, View,
         command::library::{FinalName, SentChange},
         table::{
-            AccountRecord, Grant, Scope, ViewerId,
+            AccountRecord, Grant, Scope, VideoRecord, ViewerId,
             sent::{SENT_NAMES_MAX, SENT_PATH_CHARS_MAX, Sender, SentFile, SentName},
             uploads::FILE_NAME_CHARS_MAX,
             videos::folder_in,
@@ -198,10 +199,17 @@ impl Inbox {
 
 /// Whether the video of a file still has its bytes, and is not in the trash.
 fn is_kept(view: &View<'_>, file: SentFile) -> Result<bool, Failure> {
-    let Some(video) = view.video(file.video)?.filter(|video| video.trashed.is_none()) else {
-        return Ok(false);
-    };
-    Ok(view.asset(video.asset)?.is_some_and(|asset| asset.sha256 == Some(file.sha256)))
+    let listed = view.video(file.video)?.filter(|video| video.trashed.is_none());
+    listed.map_or(Ok(false), |video| has_bytes(view, &video, file.sha256))
+}
+
+/// Whether the original of a video is the file with this hash, which it no longer is after a trim.
+pub(super) fn has_bytes(
+    view: &View<'_>,
+    video: &VideoRecord,
+    sha256: Hash,
+) -> Result<bool, Failure> {
+    Ok(view.asset(video.asset)?.is_some_and(|asset| asset.sha256 == Some(sha256)))
 }
 
 pub(super) fn video_name(sent: &str) -> &str {

@@ -26,7 +26,7 @@ use vsd_core_state::meta::{
     },
 };
 
-use super::names::{Inbox, video_name};
+use super::names::{Inbox, has_bytes, video_name};
 use crate::upload::handle::UploadHandle;
 
 /// So many bytes tell a photo from a video.
@@ -175,8 +175,8 @@ impl Inbox {
         };
 
         let Some(video) = view.video(id)? else { return Ok(Some(id)) };
-        let is_as_sent = video.access.owner == self.call.caller.account()
-            && view.asset(video.asset)?.is_some_and(|asset| asset.sha256 == Some(sha256));
+        let is_as_sent =
+            video.access.owner == self.call.caller.account() && has_bytes(&view, &video, sha256)?;
         Ok((!is_as_sent).then_some(id))
     }
 }
