@@ -13,7 +13,10 @@ use rskafka::{
     record::Record,
 };
 use vs_client::outbound::tls::client_config;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    crc::crc32c,
+    error::{ErrorCode, Failure},
+};
 use vsd_base::system::wall_ms;
 
 use super::address::{KafkaAddress, SaslMechanism};
@@ -77,8 +80,7 @@ impl Producer {
         let mut batches: BTreeMap<usize, Vec<Record>> = BTreeMap::new();
         let mut bytes = 0;
         for message in messages {
-            let partition =
-                crc32c::crc32c(message.subject.as_bytes()) as usize % self.partitions.len();
+            let partition = crc32c(message.subject.as_bytes()) as usize % self.partitions.len();
             batches.entry(partition).or_default().push(record_of(message));
             bytes += message.json.len();
             if bytes > BATCH_BYTES_MAX {

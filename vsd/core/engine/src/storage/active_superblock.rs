@@ -5,6 +5,8 @@ use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
 };
 
+use vs_core::crc::crc32c;
+
 use super::{
     chunk::ChunkKey,
     cipher::{StorageKey, Tag},
@@ -164,7 +166,7 @@ impl<F> ActiveSuperblock<F> {
                 bytes.as_mut().copy_from_slice(record.payload);
                 header.tag =
                     key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
-                header.payload_crc = crc32c::crc32c(bytes.as_ref());
+                header.payload_crc = crc32c(bytes.as_ref());
                 Some(bytes)
             }
             _ => None,
