@@ -21,7 +21,7 @@ use std::{
     io::{self, Write},
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex,
+        Arc, Mutex, RwLock,
         atomic::{AtomicBool, Ordering},
     },
 };
@@ -29,7 +29,12 @@ use std::{
 use openraft::EntryPayload;
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use vs_core::{codec, hash::Hasher, id::AssetId, sync::lock};
+use vs_core::{
+    codec,
+    hash::Hasher,
+    id::AssetId,
+    sync::{lock, write_lock},
+};
 use vsd_base::opaque_debug;
 use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::meta::{
@@ -71,7 +76,7 @@ pub struct Generation {
     pub(super) db: DB,
     pub(super) folder: GenerationDir,
     /// Keys that were written since the catalog was updated; none while it has to be built anew.
-    changed: Mutex<Option<BTreeSet<Vec<u8>>>>,
+    changed: RwLock<Option<BTreeSet<Vec<u8>>>>,
     asset_changes: Mutex<AssetChanges>,
     read_cache: Mutex<LatestCache>,
 }
@@ -177,7 +182,7 @@ impl Generation {
         Ok(Self {
             db,
             folder: GenerationDir { path, retired: false.into() },
-            changed: Mutex::default(),
+            changed: RwLock::default(),
             read_cache: Mutex::default(),
             asset_changes: AssetChanges::new(applied.map_or(0, |id| id.index)).into(),
         })
@@ -277,7 +282,7 @@ impl Generation {
         lock(&self.asset_changes).record(applied.index, writes.keys());
 
         // under the lock, so that a state and its changed keys are of the same moment
-        let mut changed = lock(&self.changed);
+        let mut changed = write_lock(&self.changed);
         self.db.write_opt(batch, &WriteOptions::default())?;
         if let Some(keys) = &mut *changed {
             keys.extend(writes.into_keys().filter(|key| Catalog::depends_on(key)));
@@ -289,8 +294,15 @@ impl Generation {
     /// The state, and the keys of the catalog that have changed since the last call, if they are
     /// known.
     pub(crate) fn read_changes(self: &Arc<Self>) -> (StateRead, Option<BTreeSet<Vec<u8>>>) {
-        let mut changed = lock(&self.changed);
+        let mut changed = write_lock(&self.changed);
         (StateRead::new(self.clone()), changed.replace(BTreeSet::new()))
+    }
+
+    /// Returns the state if no key of the catalog has changed since [`Self::read_changes`]. While a write is under way it
+    /// returns `None` instead of waiting for the disk.
+    pub(crate) fn read_if_unchanged(self: &Arc<Self>) -> Option<StateRead> {
+        let changed = self.changed.try_read().ok()?;
+        changed.as_ref()?.is_empty().then(|| StateRead::new(self.clone()))
     }
 
     /// Disk space that a snapshot takes: its files once, and what is still in memory twice.

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use tokio::{
     runtime::{Handle, Runtime},
-    sync::{OwnedMappedMutexGuard, OwnedMutexGuard, watch},
+    sync::watch,
 };
 use tokio_util::sync::CancellationToken;
 use vs_client::connect::Connector;
@@ -23,7 +23,6 @@ use vsd_base::{
     poll::Poller,
     system::as_millis,
 };
-use vsd_core_catalog::videos::Catalog;
 use vsd_core_cluster::{
     cluster::{self, FullNodeReport},
     layout::next_layout,
@@ -41,6 +40,7 @@ use vsd_core_state::{
 
 use super::{
     audit::AuditLog,
+    catalog::SharedCatalog,
     cluster_view::{self, NodeInfoSource},
     leader_tasks,
     meta_node::{MetaNode, MetaOptions, start_raft},
@@ -65,15 +65,12 @@ pub struct StaleRead {
     pub age_ms: u64,
 }
 
-/// The catalog, which others wait for until this is dropped.
-pub(crate) type LockedCatalog = OwnedMappedMutexGuard<Option<Catalog>, Catalog>;
-
 /// The metadata of this node. Clones share it.
 #[derive(Clone)]
 pub struct Meta {
     pub(super) inner: Arc<MetaNode>,
     threads: Arc<RaftRuntime>,
-    catalog: Arc<tokio::sync::Mutex<Option<Catalog>>>,
+    pub(super) catalog: SharedCatalog,
 }
 
 /// The threads of Raft; they end with the last clone.
@@ -225,31 +222,6 @@ impl Meta {
             .unwrap_or_else(|| self.inner.state.since_last_entry());
         let age_ms = as_millis(age);
         StaleRead { state: self.inner.state.read(), age_ms }
-    }
-
-    /// This node's state with its catalog, which is locked meanwhile. The first call builds it.
-    ///
-    /// # Errors
-    /// When the state cannot be read.
-    #[boxed]
-    pub async fn catalog(&self) -> Result<(StateRead, LockedCatalog), MetaError> {
-        let node = self.inner.clone();
-        let mut kept = self.catalog.clone().lock_owned().await;
-
-        let updated = tokio::task::spawn_blocking(move || {
-            let (state, changed) = node.state.generation().read_changes();
-            // The catalog is taken out, so after a failed update the next call builds it anew.
-            let catalog = match kept.take().zip(changed) {
-                Some((mut catalog, keys)) => {
-                    keys.iter()
-                        .try_for_each(|key| catalog.update(key, &state.view(), &node.layouts))?;
-                    catalog
-                }
-                None => Catalog::build(&state.view(), &node.layouts)?,
-            };
-            Ok((state, OwnedMutexGuard::map(kept, |kept| kept.insert(catalog))))
-        });
-        updated.await.map_err(MetaError::stopped)?
     }
 
     /// The state as this node has it, of any age.

@@ -13,6 +13,7 @@
 
 pub mod admission;
 pub(crate) mod audit;
+mod catalog;
 pub mod cluster_view;
 pub(crate) mod digests;
 mod for_cores;

@@ -10,6 +10,7 @@ pub(crate) mod store;
 
 use std::{path::Path, time::Duration};
 
+use futures::FutureExt;
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
@@ -122,6 +123,33 @@ async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_respons
 
         close(meta).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn readers_share_the_catalog() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let meta = open(dir.path()).await;
+    let first = meta.catalog().await.expect("it is built");
+
+    // A reader that meets any write of the state waits for the first one, so it asks again.
+    cluster::wait_until("a second reader gets it at once", || {
+        meta.catalog().now_or_never().is_some()
+    })
+    .await;
+
+    drop(first);
+    close(meta).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_catalog_has_every_applied_change() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let meta = open(dir.path()).await;
+    assert!(!meta.catalog().await.expect("it is built").1.has_open_uploads());
+
+    propose_accepted(&meta, upload_begin(1)).await;
+    assert!(meta.catalog().await.expect("it is updated").1.has_open_uploads());
+    close(meta).await;
 }
 
 /// A second command for the same upload.

@@ -1,5 +1,7 @@
 //! The first page, and at the same address the search, the list of all videos, and the trash.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
@@ -11,7 +13,7 @@ use vsd_base::{
 };
 use vsd_core_state::meta::table::Scope;
 
-use super::{read::read_list, search};
+use super::{read::read_lists, search};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
@@ -101,10 +103,12 @@ pub(crate) async fn page(
     }
 }
 
-async fn first_page(gateway: &Gateway, call: &Call) -> Reply {
+async fn first_page(gateway: &Arc<Gateway>, call: &Call) -> Reply {
+    let requests = ROWS.map(|(shelf, ..)| v1::BrowseRequest::of(shelf, "", ROW_CARDS));
+    let lists = read_lists(gateway, call, requests).await?;
+
     let mut rows = Vec::new();
-    for (shelf, purpose, title, url) in ROWS {
-        let listed = read_list(gateway, call, v1::BrowseRequest::of(shelf, "", ROW_CARDS)).await?;
+    for ((_, purpose, title, url), listed) in ROWS.into_iter().zip(lists) {
         if listed.total > 0 {
             rows.push(html! {
                 .heading {
