@@ -10,7 +10,7 @@
 //! - Actions of operators are stored in the log, so that the next leader follows them.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, VecDeque},
     sync::{
         Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering::Relaxed},
@@ -22,7 +22,7 @@ use futures::{
     FutureExt, StreamExt,
     channel::mpsc,
     future::{join4, pending, ready, select},
-    stream::FuturesUnordered,
+    stream::{self, FuturesUnordered},
 };
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -304,6 +304,7 @@ impl<S: NodeHost> Repairer<S> {
         let mut with_losses = survey.lost.clone();
         with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
         self.confirm_losses(&with_losses).boxed().await?;
+        let seen = cluster_fingerprint(&self.host);
         if !survey.tasks.is_empty() {
             pass =
                 self.execute(term, &context, &survey, survey_time, early_results).boxed().await?;
@@ -312,13 +313,13 @@ impl<S: NodeHost> Repairer<S> {
             self.set_damaged(&context, *asset, false).await?;
         }
 
-        let seen = cluster_fingerprint(&self.host);
-        for (asset, epoch) in &survey.ready_to_place {
-            let placed = self
-                .commit_placement(term.verified.clone(), &context, *asset, *epoch)
-                .boxed()
-                .await?;
-            pass = if placed { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
+        let verified = term.verified.clone();
+        let mut placements = stream::iter(survey.ready_to_place.clone())
+            .map(|(asset, epoch)| self.commit_placement(verified.clone(), &context, asset, epoch))
+            .buffer_unordered(context.concurrency)
+            .boxed();
+        while let Some(placed) = placements.next().await {
+            pass = if placed? { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
             // There may be something more urgent now.
             if cluster_fingerprint(&self.host) != seen {
                 return Ok(Some(PassOutcome::MoreWork));
@@ -431,6 +432,7 @@ impl<S: NodeHost> Repairer<S> {
         mut early_results: EarlyResults,
     ) -> Result<PassOutcome, Unavailable> {
         let started_at = self.host.now();
+        let seen = cluster_fingerprint(&self.host);
         let mut ahead = RemainingTasks::of(survey);
         let mut moved = false;
         let mut finished = 0_usize;
@@ -441,9 +443,12 @@ impl<S: NodeHost> Repairer<S> {
             survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
         let mut allowed = allowed.into_iter();
 
-        // `open` holds tasks and commits. Only the tasks count towards the concurrency limit.
+        // `open` holds tasks and commits, and the concurrency limit applies to each kind. Thousands of assets can be complete
+        // at once after a survey, and that many queries could time out and proposals be refused.
         let mut open = FuturesUnordered::new();
         let mut running = 0;
+        let mut complete = VecDeque::new();
+        let mut committing = 0;
         loop {
             let started = allowed.by_ref().take(context.concurrency - running);
             let started: Vec<_> = started
@@ -454,10 +459,26 @@ impl<S: NodeHost> Repairer<S> {
             running += started.len();
             open.extend(started);
 
+            while committing < context.concurrency
+                && let Some((asset, epoch)) = complete.pop_front()
+            {
+                let placement = self.commit_placement(term.verified.clone(), context, asset, epoch);
+                open.push(placement.map(Completion::Placement).boxed());
+                committing += 1;
+            }
+
             let (task, done) = match open.next().await {
                 None => break,
                 Some(Completion::Placement(placed)) => {
+                    committing -= 1;
                     moved |= placed?;
+                    self.publish_progress_if_due(term, context, survey).await?;
+
+                    // New damage must not wait for a long queue of commits. The next survey finds their assets again.
+                    let is_only_queue_left = running == 0 && !complete.is_empty();
+                    if is_only_queue_left && cluster_fingerprint(&self.host) != seen {
+                        break;
+                    }
                     continue;
                 }
                 Some(Completion::Task(task, done)) => (task, done),
@@ -471,15 +492,12 @@ impl<S: NodeHost> Repairer<S> {
             self.record_result(term, task, done);
 
             if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
-                let placement =
-                    self.commit_placement(term.verified.clone(), context, task.asset, epoch);
-                open.push(placement.map(Completion::Placement).boxed());
+                complete.push_back((task.asset, epoch));
             }
 
             let now = self.host.now();
-            if term.since_last_report(now) >= PROGRESS_INTERVAL {
-                self.publish_progress(term, context, survey).await?;
-            }
+            self.publish_progress_if_due(term, context, survey).await?;
+
             if !term.is_allowed(task.kind) || term.yields_to_repair(task, survey_time, now) {
                 break;
             }
@@ -491,7 +509,6 @@ impl<S: NodeHost> Repairer<S> {
                 break;
             }
         }
-
         drop(open);
 
         // Copies that were made during the survey have taken none of the time since.
@@ -556,6 +573,18 @@ impl<S: NodeHost> Repairer<S> {
                 .unwrap_or(context.bytes_per_s)
         };
         self.throttle.acquire(&self.host, bytes, rate).await;
+    }
+
+    async fn publish_progress_if_due(
+        &self,
+        term: &mut TermState,
+        context: &PassContext,
+        survey: &Survey,
+    ) -> Result<(), Unavailable> {
+        if term.since_last_report(self.host.now()) < PROGRESS_INTERVAL {
+            return Ok(());
+        }
+        self.publish_progress(term, context, survey).await
     }
 
     /// Writes the progress to the status and to the log.

@@ -63,6 +63,9 @@ struct TestClusterInner {
     queried_chunks: usize,
     chunks_of: BTreeMap<AssetId, [ChunkHash; 2]>,
     gives_tallies: bool,
+    /// The assets for which a tally is awaited, and the most that there have been at once.
+    tallying: BTreeSet<AssetId>,
+    max_concurrent_tallies: usize,
 }
 
 impl TestCluster {
@@ -89,6 +92,8 @@ impl TestCluster {
             queried_chunks: 0,
             chunks_of: BTreeMap::new(),
             gives_tallies: true,
+            tallying: BTreeSet::new(),
+            max_concurrent_tallies: 0,
         };
         Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
     }
@@ -152,6 +157,11 @@ impl TestCluster {
     /// How many single replicas nodes have been asked for.
     pub(crate) fn queried_chunks(&self) -> usize {
         self.inner().queried_chunks
+    }
+
+    /// The most assets whose tallies were asked for at the same time.
+    pub(crate) fn max_concurrent_tallies(&self) -> usize {
+        self.inner().max_concurrent_tallies
     }
 
     /// From now on the nodes behave like those of a release without tallies.
@@ -358,15 +368,19 @@ impl NodeHost for TestCluster {
     }
 
     async fn query_tally(&self, query: ChunkQuery) -> Option<ChunkTally> {
-        // Other work goes on while a node responds.
-        let mut has_yielded = false;
+        self.inner().tallying.insert(query.asset);
+
+        // Other work goes on while a node responds, which takes much longer than a copy does here.
+        let mut polls_left = 0..50;
         poll_fn(|context| {
             context.waker().wake_by_ref();
-            if std::mem::replace(&mut has_yielded, true) { Poll::Ready(()) } else { Poll::Pending }
+            if polls_left.next().is_some() { Poll::Pending } else { Poll::Ready(()) }
         })
         .await;
 
         let mut inner = self.inner();
+        inner.max_concurrent_tallies = inner.max_concurrent_tallies.max(inner.tallying.len());
+        inner.tallying.remove(&query.asset);
         inner.queried.insert(query.asset);
         let chunks = inner.chunks_of.get(&query.asset).filter(|_| inner.gives_tallies)?;
         Some(chunks.iter().filter(|chunk| inner.held[*chunk].1.contains(&query.node)).collect())

@@ -212,7 +212,7 @@ impl<D: Disk> Engine<D> {
         let is_saved = Compaction::of(&reader, &held)
             .is_some_and(|compaction| self.move_and_retire(&reader, compaction));
         if !is_saved {
-            self.shared.state_mut().files.stats_of(number).is_unlinked = true;
+            self.shared.state_mut().files.unlinked.insert(number);
         }
         Some((number, is_saved))
     }

@@ -29,8 +29,6 @@ pub(crate) struct SuperblockStats {
     pub sealed: bool,
     /// Whether the superblock takes no more writes although it has no footer.
     pub is_abandoned: bool,
-    /// Whether the superblock's file was removed while open, and its records could not be rewritten.
-    pub(crate) is_unlinked: bool,
     /// Some of it was unreadable at the last open, and may be readable at the next.
     pub(crate) has_unread_records: bool,
     /// Chunks that the index points to.
@@ -49,7 +47,6 @@ impl Default for SuperblockStats {
         Self {
             sealed: false,
             is_abandoned: false,
-            is_unlinked: false,
             has_unread_records: false,
             live_chunks: 0,
             live_bytes: 0,
@@ -148,13 +145,21 @@ pub(crate) struct SuperblockSet<F> {
     held: BTreeMap<u32, SuperblockEntry<F>>,
     /// Files without a valid header. They may hold anything.
     pub unreadable: BTreeSet<u32>,
+    /// Superblocks whose files were removed while open, and whose records could not be rewritten. Repair asks for them once
+    /// for every asset, so they are not a flag among the statistics of thousands of files.
+    pub unlinked: BTreeSet<u32>,
     /// How often a file was sealed or removed.
     pub changes: u64,
 }
 
 impl<F> Default for SuperblockSet<F> {
     fn default() -> Self {
-        Self { held: BTreeMap::new(), unreadable: BTreeSet::new(), changes: 0 }
+        Self {
+            held: BTreeMap::new(),
+            unreadable: BTreeSet::new(),
+            unlinked: BTreeSet::new(),
+            changes: 0,
+        }
     }
 }
 
@@ -168,6 +173,7 @@ impl<F> SuperblockSet<F> {
 
     pub(crate) fn remove(&mut self, number: u32) {
         self.held.remove(&number);
+        self.unlinked.remove(&number);
     }
 
     /// A file was sealed or removed, so some tombstones may no longer be needed.

@@ -523,7 +523,7 @@ impl<D: Disk> EngineReader<D> {
     /// Whether a chunk of the asset is known to be damaged, or may be [suspect](Self::is_suspect).
     #[must_use]
     pub fn has_doubtful_chunk(&self, asset: AssetId) -> bool {
-        let has_unlinked_file = self.0.state().files.iter().any(|held| held.stats.is_unlinked);
+        let has_unlinked_file = !self.0.state().files.unlinked.is_empty();
         let has_damage = self.0.damaged().iter().any(|key| key.asset == asset);
         has_unlinked_file
             || has_damage
@@ -601,16 +601,15 @@ impl<D: Disk> EngineReader<D> {
     /// Counts the failed deletes and the removed files that make chunks [suspect](Self::is_suspect).
     #[must_use]
     pub fn suspect_causes(&self) -> usize {
-        let unlinked = self.0.state().files.iter().filter(|held| held.stats.is_unlinked).count();
+        let unlinked = self.0.state().files.unlinked.len();
         unlinked + self.0.suspect_chunks().len()
     }
 
     /// Whether the chunk is in a file that was removed and could not be rescued.
     pub(super) fn is_unlinked(&self, key: &ChunkKey) -> bool {
         let state = self.0.state();
-        let held =
-            state.index.get(key).and_then(|entry| state.files.entry(entry.location.number()));
-        held.is_some_and(|held| held.stats.is_unlinked)
+        let entry = state.index.get(key);
+        entry.is_some_and(|entry| state.files.unlinked.contains(&entry.location.number()))
     }
 
     /// An open superblock whose file is no longer in the directory, for
@@ -622,8 +621,8 @@ impl<D: Disk> EngineReader<D> {
         let open: Vec<_> = state
             .files
             .iter()
-            .filter(|held| !held.stats.is_unlinked)
             .map(|held| held.superblock.number)
+            .filter(|number| !state.files.unlinked.contains(number))
             .collect();
         drop(state);
 

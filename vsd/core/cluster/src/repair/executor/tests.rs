@@ -1,4 +1,4 @@
-//! Tests what the status shows after an operator's action.
+//! Tests passes of the leader, and what the status shows after an operator's action.
 
 use futures::executor::block_on;
 use vs_core::{id::NodeId, layout::DesiredState};
@@ -85,4 +85,31 @@ fn repairs_begin_during_a_long_survey_unless_they_are_paused() {
         });
         assert_eq!(early_results.values().flat_map(|result| &result.written).count(), expected);
     }
+}
+
+/// Moves 99 videos to a new layout in one pass. Returns how many of them were verified at the same time.
+fn max_concurrent_commits(needs_copies: bool) -> usize {
+    let cluster = TestCluster::of(3);
+    let assets = Vec::from_iter((1..=99).map(|n| cluster.add_video(n)));
+    if needs_copies {
+        (1..=99).for_each(|n| cluster.lose_video(n, NodeId(3)));
+    }
+    cluster.set_layout(&[1, 2, 3]);
+    cluster.allow_sleeps(600);
+
+    block_on(Repairer::new(cluster.clone()).run_pass(&mut None)).expect("the pass succeeds");
+
+    let epoch = cluster.cluster_view().epoch;
+    assert!(assets.iter().all(|asset| cluster.asset(*asset).placement_epoch == epoch));
+    cluster.max_concurrent_tallies()
+}
+
+#[test]
+fn assets_that_need_no_copy_are_committed_several_at_a_time() {
+    assert_eq!(max_concurrent_commits(false), 4);
+}
+
+#[test]
+fn commits_after_copies_keep_to_the_concurrency_limit() {
+    assert_eq!(max_concurrent_commits(true), 4);
 }
