@@ -3,17 +3,12 @@
 //! Invariant: a reader gets a catalog together with the state that it was made of. The changed keys are taken only under
 //! the write lock, so whoever holds the read lock and finds none has a current catalog.
 
-use std::sync::Arc;
-
-use tokio::sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard, RwLock};
+use tokio::sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard};
 use vsd_base::boxed;
 use vsd_core_catalog::videos::Catalog;
 
 use super::handle::Meta;
 use crate::raft::{generation::StateRead, types::MetaError};
-
-/// The catalog of a node. It is `None` until it is built, and after a failed update.
-pub(super) type SharedCatalog = Arc<RwLock<Option<Catalog>>>;
 
 /// A read lock on the catalog. Its next update, and all readers after that, wait until this is dropped.
 pub(crate) type LockedCatalog = OwnedRwLockReadGuard<Option<Catalog>, Catalog>;

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use tokio::{
     runtime::{Handle, Runtime},
-    sync::watch,
+    sync::{RwLock, watch},
 };
 use tokio_util::sync::CancellationToken;
 use vs_client::connect::Connector;
@@ -23,6 +23,7 @@ use vsd_base::{
     poll::Poller,
     system::as_millis,
 };
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_cluster::{
     cluster::{self, FullNodeReport},
     layout::next_layout,
@@ -40,7 +41,6 @@ use vsd_core_state::{
 
 use super::{
     audit::AuditLog,
-    catalog::SharedCatalog,
     cluster_view::{self, NodeInfoSource},
     leader_tasks,
     meta_node::{MetaNode, MetaOptions, start_raft},
@@ -70,7 +70,8 @@ pub struct StaleRead {
 pub struct Meta {
     pub(super) inner: Arc<MetaNode>,
     threads: Arc<RaftRuntime>,
-    pub(super) catalog: SharedCatalog,
+    /// `None` until it is built, and after a failed update.
+    pub(super) catalog: Arc<RwLock<Option<Catalog>>>,
 }
 
 /// The threads of Raft; they end with the last clone.
