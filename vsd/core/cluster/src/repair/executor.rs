@@ -10,7 +10,6 @@
 //! - Actions of operators are stored in the log, so that the next leader follows them.
 
 use std::{
-    collections::{BTreeMap, VecDeque},
     sync::{
         Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering::Relaxed},
@@ -22,11 +21,9 @@ use futures::{
     FutureExt, StreamExt,
     channel::mpsc,
     future::{join4, pending, ready, select},
-    stream::{self, FuturesUnordered},
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    hash::Hash,
     id::{AssetId, Epoch},
     limit::PAGE_ITEMS_MAX,
     sync::lock,
@@ -38,10 +35,9 @@ use vsd_core_state::meta::{
 
 use super::{
     cluster_state::{ClusterFingerprint, PassContext, cluster_fingerprint},
-    priority::TaskLimit,
     status::{ActionTarget, OperatorAction, RepairStatus, WorkState, WriteThrottle},
     survey::Survey,
-    task::{CopyTask, TaskKind, TaskResult},
+    task::{CopyTask, EarlyResults, TaskKind, TaskResult},
     term_state::{TermState, new_job},
 };
 use crate::{
@@ -59,10 +55,6 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const IDLE_DELAY_FACTOR: u32 = 20;
 /// The pause after a pass that was blocked, as a multiple of the pass's duration.
 const RETRY_DELAY_FACTOR: u32 = 4;
-/// How long a pass works through its tasks before it reacts to changes in the cluster.
-const RESURVEY_AFTER_MIN: Duration = Duration::from_secs(1);
-/// How often the progress of a job is written to the log.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a lost chunk has to stay lost before its asset is marked as damaged.
 const LOSS_CONFIRM_DELAY: Duration = Duration::from_secs(2);
 /// Assets that one pass marks as damaged.
@@ -86,11 +78,8 @@ impl<S> std::fmt::Debug for Repairer<S> {
     }
 }
 
-/// The results of the tasks that ran during a survey, by [`CopyTask::key`].
-type EarlyResults = BTreeMap<(AssetId, Hash), TaskResult>;
-
 /// How a pass ended, which decides the pause before the next one.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum PassOutcome {
     Idle,
     /// Something could not be done now.
@@ -304,26 +293,14 @@ impl<S: NodeHost> Repairer<S> {
         let mut with_losses = survey.lost.clone();
         with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
         self.confirm_losses(&with_losses).boxed().await?;
-        let seen = cluster_fingerprint(&self.host);
-        if !survey.tasks.is_empty() {
-            pass =
+
+        if !survey.tasks.is_empty() || !survey.ready_to_place.is_empty() {
+            let has_advanced =
                 self.execute(term, &context, &survey, survey_time, early_results).boxed().await?;
+            pass = if has_advanced { PassOutcome::MoreWork } else { PassOutcome::Blocked };
         }
         for asset in &survey.readable_again {
             self.set_damaged(&context, *asset, false).await?;
-        }
-
-        let verified = term.verified.clone();
-        let mut placements = stream::iter(survey.ready_to_place.clone())
-            .map(|(asset, epoch)| self.commit_placement(verified.clone(), &context, asset, epoch))
-            .buffer_unordered(context.concurrency)
-            .boxed();
-        while let Some(placed) = placements.next().await {
-            pass = if placed? { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
-            // There may be something more urgent now.
-            if cluster_fingerprint(&self.host) != seen {
-                return Ok(Some(PassOutcome::MoreWork));
-            }
         }
 
         if pass == PassOutcome::Idle {
@@ -421,131 +398,7 @@ impl<S: NodeHost> Repairer<S> {
         Ok(context.map(|context| (context, state)))
     }
 
-    /// Runs all tasks that are not paused. An asset is committed as soon as its last task is done,
-    /// so that its old replicas can be deleted and free their space.
-    async fn execute(
-        &self,
-        term: &mut TermState,
-        context: &PassContext,
-        survey: &Survey,
-        survey_time: Duration,
-        mut early_results: EarlyResults,
-    ) -> Result<PassOutcome, Unavailable> {
-        let started_at = self.host.now();
-        let seen = cluster_fingerprint(&self.host);
-        let mut ahead = RemainingTasks::of(survey);
-        let mut moved = false;
-        let mut finished = 0_usize;
-        let early_count = early_results.len();
-
-        term.forget_failures();
-        let allowed: Vec<_> =
-            survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
-        let mut allowed = allowed.into_iter();
-
-        // `open` holds tasks and commits, and the concurrency limit applies to each kind. Thousands of assets can be complete
-        // at once after a survey, and that many queries could time out and proposals be refused.
-        let mut open = FuturesUnordered::new();
-        let mut running = 0;
-        let mut complete = VecDeque::new();
-        let mut committing = 0;
-        loop {
-            let started = allowed.by_ref().take(context.concurrency - running);
-            let started: Vec<_> = started
-                .map(|task| {
-                    self.run_unless_done(task, early_results.remove(&task.key()), context).boxed()
-                })
-                .collect();
-            running += started.len();
-            open.extend(started);
-
-            while committing < context.concurrency
-                && let Some((asset, epoch)) = complete.pop_front()
-            {
-                let placement = self.commit_placement(term.verified.clone(), context, asset, epoch);
-                open.push(placement.map(Completion::Placement).boxed());
-                committing += 1;
-            }
-
-            let (task, done) = match open.next().await {
-                None => break,
-                Some(Completion::Placement(placed)) => {
-                    committing -= 1;
-                    moved |= placed?;
-                    self.publish_progress_if_due(term, context, survey).await?;
-
-                    // New damage must not wait for a long queue of commits. The next survey finds their assets again.
-                    let is_only_queue_left = running == 0 && !complete.is_empty();
-                    if is_only_queue_left && cluster_fingerprint(&self.host) != seen {
-                        break;
-                    }
-                    continue;
-                }
-                Some(Completion::Task(task, done)) => (task, done),
-            };
-
-            term.reads_failed(task.kind, done.reads_failed);
-            running -= 1;
-            moved |= !done.written.is_empty();
-            let is_done = done.error.is_none();
-            finished += usize::from(is_done);
-            self.record_result(term, task, done);
-
-            if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
-                complete.push_back((task.asset, epoch));
-            }
-
-            let now = self.host.now();
-            self.publish_progress_if_due(term, context, survey).await?;
-
-            if !term.is_allowed(task.kind) || term.yields_to_repair(task, survey_time, now) {
-                break;
-            }
-
-            // A change in the cluster matters more than the rest of the list.
-            if self.since(started_at) > RESURVEY_AFTER_MIN.max(survey_time)
-                && !context.is_up_to_date(&self.host.cluster_view())
-            {
-                break;
-            }
-        }
-        drop(open);
-
-        // Copies that were made during the survey have taken none of the time since.
-        let finished = finished.saturating_sub(early_count - early_results.len());
-        term.task_limit = TaskLimit::after(survey_time, finished, self.since(started_at));
-        Ok(if moved { PassOutcome::MoreWork } else { PassOutcome::Blocked })
-    }
-
-    fn record_result(&self, term: &mut TermState, task: &CopyTask, done: TaskResult) {
-        let now = self.host.now();
-        let asset = task.asset;
-        for (node, chunk, bytes) in done.written {
-            term.written((task.kind, asset), node, chunk, bytes.into(), now);
-        }
-
-        match &done.error {
-            Some(failure) => {
-                self.host.on_event(RepairEvent::TaskFailed { asset, failure });
-                term.failed(task, failure, &done.full_nodes, now);
-            }
-            None => term.done(task),
-        }
-    }
-
-    async fn run_unless_done<'a>(
-        &self,
-        task: &'a CopyTask,
-        early_result: Option<TaskResult>,
-        context: &PassContext,
-    ) -> Completion<'a> {
-        match early_result {
-            Some(result) => Completion::Task(task, result),
-            None => Completion::Task(task, self.run_throttled(task, context).await),
-        }
-    }
-
-    async fn run_throttled(&self, task: &CopyTask, context: &PassContext) -> TaskResult {
+    pub(super) async fn run_throttled(&self, task: &CopyTask, context: &PassContext) -> TaskResult {
         self.acquire_quota(task.bytes(), context).await;
         let result = task.run(&self.host, context).await;
 
@@ -575,20 +428,8 @@ impl<S: NodeHost> Repairer<S> {
         self.throttle.acquire(&self.host, bytes, rate).await;
     }
 
-    async fn publish_progress_if_due(
-        &self,
-        term: &mut TermState,
-        context: &PassContext,
-        survey: &Survey,
-    ) -> Result<(), Unavailable> {
-        if term.since_last_report(self.host.now()) < PROGRESS_INTERVAL {
-            return Ok(());
-        }
-        self.publish_progress(term, context, survey).await
-    }
-
     /// Writes the progress to the status and to the log.
-    async fn publish_progress(
+    pub(super) async fn publish_progress(
         &self,
         term: &mut TermState,
         context: &PassContext,
@@ -636,40 +477,6 @@ fn job_kind(target: ActionTarget) -> JobKind {
     match target {
         ActionTarget::Repair => JobKind::Repair,
         ActionTarget::Moves => JobKind::Move,
-    }
-}
-
-/// A copy task or a commit that has ended.
-enum Completion<'a> {
-    Task(&'a CopyTask, TaskResult),
-    /// Whether an asset was committed.
-    Placement(Result<bool, Unavailable>),
-}
-
-/// Assets that can be committed once their tasks are done.
-struct RemainingTasks<'a> {
-    placeable: &'a BTreeMap<AssetId, Epoch>,
-    left: BTreeMap<AssetId, usize>,
-}
-
-impl<'a> RemainingTasks<'a> {
-    fn of(survey: &'a Survey) -> Self {
-        let mut left = BTreeMap::new();
-        for task in &survey.tasks {
-            *left.entry(task.asset).or_insert(0) += 1;
-        }
-        Self { placeable: &survey.placeable_after_tasks, left }
-    }
-
-    /// A task has ended. Returns the layout by which its asset can be committed, if it was the last
-    /// task and all succeeded.
-    fn task_finished(&mut self, asset: AssetId, is_done: bool) -> Option<Epoch> {
-        if !is_done {
-            return None;
-        }
-        let left = self.left.get_mut(&asset)?;
-        *left = left.checked_sub(1)?;
-        if *left == 0 { self.placeable.get(&asset).copied() } else { None }
     }
 }
 

@@ -39,6 +39,7 @@ pub(crate) mod term_state;
 mod tiering;
 mod totals;
 pub mod verify;
+mod work_list;
 
 pub use cluster_state::{ChunkReport, DiskReport, MisplacedReplicas, disk_reports_in};
 pub use executor::Repairer;

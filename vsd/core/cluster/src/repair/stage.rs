@@ -63,9 +63,10 @@ struct TestClusterInner {
     queried_chunks: usize,
     chunks_of: BTreeMap<AssetId, [ChunkHash; 2]>,
     gives_tallies: bool,
-    /// The assets for which a tally is awaited, and the most that there have been at once.
+    /// The assets for which a tally is awaited.
     tallying: BTreeSet<AssetId>,
-    max_concurrent_tallies: usize,
+    /// The largest size that `tallying` has had.
+    max_assets_tallying: usize,
 }
 
 impl TestCluster {
@@ -93,7 +94,7 @@ impl TestCluster {
             chunks_of: BTreeMap::new(),
             gives_tallies: true,
             tallying: BTreeSet::new(),
-            max_concurrent_tallies: 0,
+            max_assets_tallying: 0,
         };
         Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
     }
@@ -160,8 +161,8 @@ impl TestCluster {
     }
 
     /// The most assets whose tallies were asked for at the same time.
-    pub(crate) fn max_concurrent_tallies(&self) -> usize {
-        self.inner().max_concurrent_tallies
+    pub(crate) fn max_assets_tallying(&self) -> usize {
+        self.inner().max_assets_tallying
     }
 
     /// From now on the nodes behave like those of a release without tallies.
@@ -379,7 +380,7 @@ impl NodeHost for TestCluster {
         .await;
 
         let mut inner = self.inner();
-        inner.max_concurrent_tallies = inner.max_concurrent_tallies.max(inner.tallying.len());
+        inner.max_assets_tallying = inner.max_assets_tallying.max(inner.tallying.len());
         inner.tallying.remove(&query.asset);
         inner.queried.insert(query.asset);
         let chunks = inner.chunks_of.get(&query.asset).filter(|_| inner.gives_tallies)?;

@@ -91,6 +91,9 @@ pub(crate) struct TaskResult {
     pub(crate) full_nodes: Vec<NodeId>,
 }
 
+/// The results of the tasks that ran during a survey, by [`CopyTask::key`].
+pub(super) type EarlyResults = BTreeMap<(AssetId, Hash), TaskResult>;
+
 impl CopyTask {
     /// Identifies the task from one pass to the next.
     pub(crate) fn key(&self) -> (AssetId, Hash) {

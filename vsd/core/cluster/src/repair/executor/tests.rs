@@ -101,7 +101,7 @@ fn max_concurrent_commits(needs_copies: bool) -> usize {
 
     let epoch = cluster.cluster_view().epoch;
     assert!(assets.iter().all(|asset| cluster.asset(*asset).placement_epoch == epoch));
-    cluster.max_concurrent_tallies()
+    cluster.max_assets_tallying()
 }
 
 #[test]
@@ -112,4 +112,25 @@ fn assets_that_need_no_copy_are_committed_several_at_a_time() {
 #[test]
 fn commits_after_copies_keep_to_the_concurrency_limit() {
     assert_eq!(max_concurrent_commits(true), 4);
+}
+
+#[test]
+fn verifying_an_asset_that_needs_no_copy_waits_for_the_copies_of_others() {
+    // While no time passes, the rate limit holds back the second copy.
+    for (secs, is_committed) in [(0, false), (60, true)] {
+        let cluster = TestCluster::of(3);
+        let [_, whole] = [1, 2].map(|n| cluster.add_video(n));
+        cluster.lose_video(1, NodeId(3));
+        cluster.set_layout(&[1, 2, 3]);
+
+        cluster.run_leader(
+            |repairer| async move {
+                repairer.run_pass(&mut None).await.expect("the pass succeeds");
+            },
+            secs,
+        );
+
+        let is_placed = cluster.asset(whole).placement_epoch == cluster.cluster_view().epoch;
+        assert_eq!(is_placed, is_committed, "after {secs} s");
+    }
 }
