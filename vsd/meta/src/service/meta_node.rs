@@ -341,11 +341,6 @@ impl MetaNode {
 
     /// Transfers this node's leadership. A sole voter gives its vote to the named node first.
     pub(crate) async fn hand_over(&self, to: Option<NodeId>) -> Result<NodeId, MetaError> {
-        // The caller may be retrying a transfer that timed out but succeeded.
-        if to == Some(self.node) && self.leadership.current_leader() == CurrentLeader::ThisNode {
-            return Ok(self.node);
-        }
-
         let is_sole_voter = self.sole_voter() == Some(self.node);
         let Some(to) = to.filter(|to| is_sole_voter && *to != self.node) else {
             return self.elections.transfer_leadership(to, &self.proposals).await;
@@ -379,28 +374,36 @@ impl MetaNode {
         &self,
         to: Option<NodeId>,
     ) -> Result<(NodeId, NodeId), MetaError> {
-        match self.leadership.wait_for_leader(self.leadership.leaderless_max()).await {
-            CurrentLeader::ThisNode => self.hand_over(to).await.map(|to| (self.node, to)),
+        let current = self.leadership.wait_for_leader(self.leadership.leaderless_max()).await;
+        let leader = match current {
+            CurrentLeader::ThisNode => self.node,
+            CurrentLeader::Other(leader) => leader,
             CurrentLeader::Unknown => {
-                Err(quorum::no_quorum_error(&self.leadership, &self.peers).await)
+                return Err(quorum::no_quorum_error(&self.leadership, &self.peers).await);
             }
-            CurrentLeader::Other(leader) if to == Some(leader) => Ok((leader, leader)),
-            CurrentLeader::Other(leader) => {
-                let order = v1::HandOverRequest { to: to.map(|to| to.0) };
-                let asked = self.peers.call(
-                    leader,
-                    propose::PROPOSE_TIMEOUT,
-                    order,
-                    |mut peer, request| async move { peer.hand_over(request).await },
-                );
-                match asked.await {
-                    Ok(answer) => Ok((leader, NodeId(answer.to))),
-                    Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Conflict => {
-                        Err(MetaError::NoTransferTarget { wanted: to })
-                    }
-                    Err(_) => Err(MetaError::OutcomeUnknown(propose::PROPOSE_TIMEOUT)),
-                }
+        };
+
+        // The caller may be retrying a transfer that timed out but succeeded.
+        if to == Some(leader) {
+            return Ok((leader, leader));
+        }
+        if leader == self.node {
+            return self.hand_over(to).await.map(|to| (leader, to));
+        }
+
+        let order = v1::HandOverRequest { to: to.map(|to| to.0) };
+        let asked = self.peers.call(
+            leader,
+            propose::PROPOSE_TIMEOUT,
+            order,
+            |mut peer, request| async move { peer.hand_over(request).await },
+        );
+        match asked.await {
+            Ok(answer) => Ok((leader, NodeId(answer.to))),
+            Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Conflict => {
+                Err(MetaError::NoTransferTarget { wanted: to })
             }
+            Err(_) => Err(MetaError::OutcomeUnknown(propose::PROPOSE_TIMEOUT)),
         }
     }
 }
