@@ -207,3 +207,34 @@ fn an_export_that_is_stale_or_incomplete_neither_opens_a_video_nor_succeeds() {
     assert_eq!(new.admin().show("diary")["viewers"], json!([]));
     new.admin().shell(&from_inside).exits(9).says(&["is not complete"]);
 }
+
+#[test]
+fn an_export_that_lacked_ffmpeg_or_was_killed_is_incomplete_until_it_is_run_again() {
+    let old = Node::start(&[]);
+    let tools = old.tools();
+    upload(tools, &["talk.mp4"]);
+    let tracks_only = tools.home().join("tracks-only.mp4").display().to_string();
+    ffmpeg(&["-f", "lavfi", "-i", "testsrc=s=64x96:d=1", "-pix_fmt", "yuv420p", &tracks_only]);
+    must(tools, "upload tracks-only.mp4 --keep-original=false");
+    must(tools, "backup create backup");
+
+    let extract = "backup extract backup --to extracted --export";
+    let without_ffmpeg = format!("vsctl=$(command -v vsctl); PATH=/nowhere $vsctl {extract}");
+    tools.shell(&without_ffmpeg).exits(9).says(&["needs ffmpeg"]);
+
+    // Only the second video needs ffmpeg, so this one kills the export after the first.
+    let killer = "mkdir killer && printf '#!/bin/sh\\nkill -9 $PPID' > killer/ffmpeg";
+    tools.shell(&format!("{killer} && chmod +x killer/ffmpeg")).ok();
+    tools.shell("PATH=$PWD/killer:$PATH vsctl export killed; exit $?").exits(137);
+
+    for (name, command) in [("extracted", extract), ("killed", "export killed")] {
+        let new = Node::start(&[]);
+        let read_back = format!("upload -r {}", tools.home().join(name).display());
+        vsctl(new.tools(), &read_back).exits(9).says(&["is not complete"]);
+        assert_eq!(titles(new.tools(), &[]), ["talk"], "{name}");
+
+        must(tools, command);
+        must(new.tools(), &read_back);
+        assert_eq!(titles(new.tools(), &["--sort", "title"]), ["talk", "tracks-only"], "{name}");
+    }
+}

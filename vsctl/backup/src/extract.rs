@@ -18,11 +18,7 @@ use vsctl_base::context::Context;
 use vsctl_transfer::download::{names::paths_by_title, salvage::salvaged_name, sink::file_error};
 
 use crate::{
-    export::{
-        describe::WrittenVideo,
-        folder::{ExportFolder, LibraryTables},
-        index::ExportOrigin,
-    },
+    export::{describe::WrittenVideo, folder::ExportFolder, index::ExportOrigin},
     format::contents::{Backup, Record, SalvagedTrack, TrackFile},
     joined::join_tracks_of,
     medium::{scratch::Scratch, source::Content},
@@ -61,15 +57,7 @@ pub async fn run(
     let selected = selection.of(backup)?;
     let records = selected.records(context)?;
 
-    let mut folders = Vec::new();
-    let mut export = None;
-    if as_export {
-        folders = SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default();
-        let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
-        let opened = export.insert(ExportFolder::open(to, origin, &folders, context)?);
-        opened.update_viewers(records.iter().map(|record| (record.id, record.viewers.as_ref())))?;
-    }
-
+    let export = as_export.then(|| open_export(backup, &records, to, context)).transpose()?;
     let mut extractor =
         Extractor { backup, to, context, export, taken: TakenPaths::default(), written_bytes: 0 };
     for record in records {
@@ -90,14 +78,24 @@ pub async fn run(
         report.add_unreadable(&backup.unreadable);
     }
     if let Some(export) = extractor.export {
-        let tables = LibraryTables {
-            folders,
-            playlists: playlists::read(backup)?,
-            removed_sources: sources::read(backup)?,
-        };
-        export.finish(tables, report)?;
+        export.finish(playlists::read(backup)?, sources::read(backup)?, report)?;
     }
     Ok(selected.incompleteness(context))
+}
+
+/// Opens `to` as an export of the backup's library, with the viewers that the backup has.
+fn open_export<'a>(
+    backup: &Backup,
+    records: &[Record],
+    to: &'a Path,
+    context: &'a Context,
+) -> Result<ExportFolder<'a>, Failure> {
+    let folders = SavedAccess::read(backup)?.map(|access| access.folders).unwrap_or_default();
+    let origin = ExportOrigin { cluster: backup.header.cluster.clone(), account: None };
+
+    let mut export = ExportFolder::open(to, origin, &folders, context)?;
+    export.update_viewers(records.iter().map(|record| (record.id, record.viewers.as_ref())))?;
+    Ok(export)
 }
 
 impl Extractor<'_> {

@@ -44,18 +44,11 @@ const PLAYLISTS: &str = "Playlists";
 const NOT_CARRIED: &str = "note: an export has no accounts, links, comments, positions, history of others, \
     channels, settings, renditions or trash";
 
-/// What belongs to the library as a whole.
-#[derive(Debug)]
-pub(crate) struct LibraryTables {
-    pub(crate) folders: Vec<FolderViewers>,
-    pub(crate) playlists: Vec<SavedPlaylist>,
-    pub(crate) removed_sources: Vec<RemovedSource>,
-}
-
 /// An export while it is written.
 pub(crate) struct ExportFolder<'a> {
     root: &'a Path,
     context: &'a Context,
+    /// The index as `open` has written it: the videos of earlier runs, with the origin and the folders of this one.
     earlier: Index,
     videos: Vec<ListedVideo>,
     titles: HashMap<VideoId, String>,
@@ -188,10 +181,10 @@ impl<'a> ExportFolder<'a> {
     /// Writes the playlists, the archive file, the index and the checksums.
     pub(crate) fn finish(
         mut self,
-        tables: LibraryTables,
+        playlists: Vec<SavedPlaylist>,
+        removed_sources: Vec<RemovedSource>,
         report: &Report<'_>,
     ) -> Result<(), Failure> {
-        let LibraryTables { folders, playlists, removed_sources } = tables;
         self.context.ui.message(NOT_CARRIED);
         if self.context.dry_run {
             return Ok(());
@@ -216,7 +209,7 @@ impl<'a> ExportFolder<'a> {
             is_complete: !report.has_failures(),
             videos: std::mem::take(&mut self.videos),
             outdated,
-            folders,
+            folders: std::mem::take(&mut self.earlier.folders),
             playlists,
             removed_sources,
         };

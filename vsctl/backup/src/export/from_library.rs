@@ -30,11 +30,7 @@ use vsctl_transfer::download::{
     sink::file_error,
 };
 
-use super::{
-    describe::WrittenVideo,
-    folder::{ExportFolder, LibraryTables},
-    index::ExportOrigin,
-};
+use super::{describe::WrittenVideo, folder::ExportFolder, index::ExportOrigin};
 use crate::{
     added_tracks::AddedTracks,
     format::of_manifest::{describe_without_original, needed_tracks, record_of, track_file},
@@ -44,7 +40,7 @@ use crate::{
         access::is_admin,
         folders::FolderViewers,
         playlists::{self, SavedPlaylist},
-        sources,
+        sources::{self, RemovedSource},
     },
     written_files::{Destination, TakenPaths, content_of},
 };
@@ -113,7 +109,10 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
             outcome => report.add(id, &video.title, outcome),
         }
     }
-    exporter.folder.finish(tables, report).map_err(with_hint_for_full_disk)
+    exporter
+        .folder
+        .finish(tables.playlists, tables.removed_sources, report)
+        .map_err(with_hint_for_full_disk)
 }
 
 impl Exporter<'_> {
@@ -302,6 +301,14 @@ fn shown_facts(video: &v1::Video, detail: &v1::VideoDetail) -> VideoFacts {
             .filter(|marks| !marks.is_empty()),
         ..VideoFacts::default()
     }
+}
+
+/// What belongs to the library as a whole.
+#[derive(Debug)]
+struct LibraryTables {
+    folders: Vec<FolderViewers>,
+    playlists: Vec<SavedPlaylist>,
+    removed_sources: Vec<RemovedSource>,
 }
 
 async fn read_tables(context: &Context) -> Result<LibraryTables, Failure> {
