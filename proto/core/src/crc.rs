@@ -12,29 +12,23 @@ pub struct Crc(pub u32);
 impl Crc {
     #[must_use]
     pub fn of(bytes: &[u8]) -> Self {
-        Self(crc32c(bytes))
+        Self(crc_fast::crc32_iscsi(bytes))
     }
 
     /// Makes it the checksum of the bytes so far and then these.
+    #[allow(clippy::cast_possible_truncation, reason = "this algorithm has 32 bits")]
     pub fn append(&mut self, bytes: &[u8]) {
-        self.0 = crc32c_append(self.0, bytes);
+        // A finished checksum is the inverse of the algorithm's state.
+        let mut digest = Digest::new_with_init_state(CrcAlgorithm::Crc32Iscsi, (!self.0).into());
+        digest.update(bytes);
+        self.0 = digest.finalize() as u32;
     }
-}
 
-/// Returns the CRC-32C of these bytes, as the number that stored formats hold.
-#[must_use]
-pub fn crc32c(bytes: &[u8]) -> u32 {
-    crc_fast::crc32_iscsi(bytes)
-}
-
-/// Returns the CRC-32C of the bytes that have the checksum `crc`, followed by `bytes`.
-#[must_use]
-#[allow(clippy::cast_possible_truncation, reason = "this algorithm has 32 bits")]
-pub fn crc32c_append(crc: u32, bytes: &[u8]) -> u32 {
-    // A finished checksum is the inverse of the algorithm's state.
-    let mut digest = Digest::new_with_init_state(CrcAlgorithm::Crc32Iscsi, (!crc).into());
-    digest.update(bytes);
-    digest.finalize() as u32
+    /// The checksum as stored formats hold it.
+    #[must_use]
+    pub fn to_le_bytes(self) -> [u8; 4] {
+        self.0.to_le_bytes()
+    }
 }
 
 #[cfg(test)]

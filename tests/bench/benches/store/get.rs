@@ -4,7 +4,7 @@ use std::{fs::File, os::unix::fs::FileExt, path::Path, sync::Arc};
 
 use bytes::Bytes;
 use tokio::runtime::Runtime;
-use vs_core::{crc::crc32c, hash::Hash, id::AssetId, pool::BufferPool};
+use vs_core::{crc::Crc, hash::Hash, id::AssetId, pool::BufferPool};
 use vsd_core_engine::storage::{ChunkKey, Location, Put, VerifiedChunk};
 use vsd_store::bench::{BenchDir, config};
 
@@ -59,7 +59,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
                     0,
                     |sum, (file, place)| {
                         file.read_exact_at(buffer.as_mut(), place.offset + HEADER_BYTES)?;
-                        std::io::Result::Ok(sum ^ crc32c(buffer.as_ref()))
+                        std::io::Result::Ok(sum ^ Crc::of(buffer.as_ref()).0)
                     },
                 )
             });

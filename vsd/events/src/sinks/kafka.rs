@@ -14,7 +14,7 @@ use rskafka::{
 };
 use vs_client::outbound::tls::client_config;
 use vs_core::{
-    crc::crc32c,
+    crc::Crc,
     error::{ErrorCode, Failure},
 };
 use vsd_base::system::wall_ms;
@@ -80,7 +80,7 @@ impl Producer {
         let mut batches: BTreeMap<usize, Vec<Record>> = BTreeMap::new();
         let mut bytes = 0;
         for message in messages {
-            let partition = crc32c(message.subject.as_bytes()) as usize % self.partitions.len();
+            let partition = Crc::of(message.subject.as_bytes()).0 as usize % self.partitions.len();
             batches.entry(partition).or_default().push(record_of(message));
             bytes += message.json.len();
             if bytes > BATCH_BYTES_MAX {

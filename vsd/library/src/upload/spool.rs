@@ -22,7 +22,7 @@ use bytes::Bytes;
 use nix::sys::statvfs::statvfs;
 use vs_core::{
     codec,
-    crc::crc32c,
+    crc::Crc,
     error::{ErrorCode, Failure},
     id::UploadId,
     limit::CHUNK_BYTES_MAX,
@@ -289,7 +289,7 @@ impl SpoolFile {
 
         // The marker comes last: it must never name bytes that a power cut could take back.
         let length = self.written.to_le_bytes();
-        let marker = [&length[..], &crc32c(&length).to_le_bytes()].concat();
+        let marker = [&length[..], &Crc::of(&length).to_le_bytes()].concat();
         self.marker.write_all_at(&marker, 0)?;
         self.marker.sync_data()?;
         self.synced = self.written;
@@ -348,7 +348,7 @@ fn read_marker(path: &Path) -> io::Result<Option<u64>> {
     let (length, crc) = bytes.split_at(8);
     let mut value = [0; 8];
     value.copy_from_slice(length);
-    Ok((crc32c(length).to_le_bytes() == crc).then(|| u64::from_le_bytes(value)))
+    Ok((Crc::of(length).to_le_bytes() == crc).then(|| u64::from_le_bytes(value)))
 }
 
 fn for_each_block(

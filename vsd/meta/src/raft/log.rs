@@ -36,7 +36,7 @@ use openraft::{
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch};
 use serde::de::DeserializeOwned;
 use tokio::sync::oneshot;
-use vs_core::{codec, crc::crc32c, id::NodeId};
+use vs_core::{codec, crc::Crc, id::NodeId};
 use vsd_base::steps;
 use vsd_core_state::meta::Command;
 
@@ -510,7 +510,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 term,
                 leader,
                 index,
-                crc = crc32c(&bytes),
+                crc = Crc::of(&bytes).0,
                 "append"
             );
             if let openraft::EntryPayload::Normal(normal) = &entry.payload {

@@ -27,7 +27,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 use vs_core::{
     codec,
-    crc::{crc32c, crc32c_append},
+    crc::Crc,
     id::{ClusterId, NodeId},
 };
 
@@ -70,7 +70,7 @@ pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()
     out.write_all(MAGIC)?;
     out.write_all(&u32::try_from(header.len()).map_err(io::Error::other)?.to_le_bytes())?;
     out.write_all(&header)?;
-    out.write_all(&crc32c(&header).to_le_bytes())?;
+    out.write_all(&Crc::of(&header).to_le_bytes())?;
 
     let mut files: u32 = 0;
     for name in names(folder)? {
@@ -80,7 +80,7 @@ pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()
         out.write_all(&[length])?;
         out.write_all(name.as_bytes())?;
         out.write_all(&bytes.to_le_bytes())?;
-        let crc = copy(&mut file, &mut out, bytes, crc32c(name.as_bytes()))?;
+        let crc = copy(&mut file, &mut out, bytes, Crc::of(name.as_bytes()))?;
         out.write_all(&crc.to_le_bytes())?;
         files += 1;
     }
@@ -125,7 +125,7 @@ pub(crate) fn header(from: &mut impl Read) -> io::Result<Header> {
 
     let mut header = vec![0; length];
     from.read_exact(&mut header)?;
-    if u32::from_le_bytes(array(from)?) != crc32c(&header) {
+    if array(from)? != Crc::of(&header).to_le_bytes() {
         return Err(invalid_archive("its header is damaged"));
     }
     codec::decode(&header).map_err(io::Error::other)
@@ -189,22 +189,22 @@ fn read_file<W: Write>(
 
     let bytes = u64::from_le_bytes(array(from)?);
     let mut file = open(&name)?;
-    let crc = copy(from, &mut file, bytes, crc32c(name.as_bytes()))?;
-    if u32::from_le_bytes(array(from)?) != crc {
+    let crc = copy(from, &mut file, bytes, Crc::of(name.as_bytes()))?;
+    if array(from)? != crc.to_le_bytes() {
         return Err(invalid_archive(&format!("{name} is damaged")));
     }
     Ok(file)
 }
 
 /// Copies exactly `bytes` bytes and returns `crc` continued over them.
-fn copy(from: &mut impl Read, to: &mut impl Write, bytes: u64, mut crc: u32) -> io::Result<u32> {
+fn copy(from: &mut impl Read, to: &mut impl Write, bytes: u64, mut crc: Crc) -> io::Result<Crc> {
     let mut buffer = vec![0; COPY_BYTES];
     let mut left = bytes;
     while left > 0 {
         let most = usize::try_from(left).unwrap_or(usize::MAX).min(buffer.len());
         from.read_exact(&mut buffer[..most])?;
         to.write_all(&buffer[..most])?;
-        crc = crc32c_append(crc, &buffer[..most]);
+        crc.append(&buffer[..most]);
         left -= u64::try_from(most).map_err(io::Error::other)?;
     }
     Ok(crc)

@@ -5,7 +5,7 @@ use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
 };
 
-use vs_core::crc::crc32c;
+use vs_core::crc::Crc;
 
 use super::{
     chunk::ChunkKey,
@@ -166,7 +166,7 @@ impl<F> ActiveSuperblock<F> {
                 bytes.as_mut().copy_from_slice(record.payload);
                 header.tag =
                     key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
-                header.payload_crc = crc32c(bytes.as_ref());
+                header.payload_crc = Crc::of(bytes.as_ref()).0;
                 Some(bytes)
             }
             _ => None,

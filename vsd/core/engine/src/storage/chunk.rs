@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use vs_core::{
-    crc::{Crc, crc32c},
+    crc::Crc,
     hash::{ChunkHash, Hash},
     id::AssetId,
     limit::CHUNK_BYTES_MAX,
@@ -91,7 +91,7 @@ impl VerifiedChunk {
         if actual != name {
             return Err(InvalidChunk::Mismatch { actual });
         }
-        Ok(Self { hash: name, crc: crc32c(&bytes), bytes })
+        Ok(Self { hash: name, crc: Crc::of(&bytes).0, bytes })
     }
 
     /// Compares `bytes` with the CRC-32C that their sender took before it hashed them to `name`.

@@ -13,7 +13,7 @@
 
 use std::{collections::BTreeSet, io, sync::Arc};
 
-use vs_core::crc::crc32c;
+use vs_core::crc::Crc;
 
 use super::{
     chunk::ChunkKey,
@@ -197,7 +197,7 @@ impl<D: Disk> Compaction<D> {
             batch.read_bytes += bytes;
             match reader.0.read(&entry.key, entry.location, &self.superblock) {
                 Ok((payload, payload_crc)) => {
-                    let payload_crc = payload_crc.unwrap_or_else(|| crc32c(&payload));
+                    let payload_crc = payload_crc.unwrap_or_else(|| Crc::of(&payload).0);
                     batch.moves.push(WriteOp::Move(Move { entry, payload, payload_crc }));
                 }
                 Err(error) if is_live() => {

@@ -76,7 +76,7 @@
 //! | 60 | 4 | CRC-32C of salt, offset of the trailer and the bytes before |
 
 use vs_core::{
-    crc::{crc32c, crc32c_append},
+    crc::Crc,
     hash::Hash,
     id::{AssetId, DirId},
     limit::CHUNK_BYTES_MAX,
@@ -135,8 +135,10 @@ impl Salt {
 
     /// The CRC of a record header or trailer. It matches only at this offset of this file.
     pub(crate) fn crc(self, offset: u64, bytes: &[u8]) -> u32 {
-        let seed = crc32c_append(crc32c(&self.0), &offset.to_le_bytes());
-        crc32c_append(seed, bytes)
+        let mut crc = Crc::of(&self.0);
+        crc.append(&offset.to_le_bytes());
+        crc.append(bytes);
+        crc.0
     }
 }
 
@@ -198,13 +200,13 @@ impl FileHeader {
         out[24..40].copy_from_slice(&self.salt.0);
         out[40..48].copy_from_slice(&self.key.map_or([0; 8], |key| key.0));
 
-        let crc = crc32c(&out[..FILE_HEADER_BYTES - CRC_BYTES]);
+        let crc = Crc::of(&out[..FILE_HEADER_BYTES - CRC_BYTES]).0;
         out[FILE_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
     }
 
     pub(crate) fn decode(bytes: &[u8; FILE_HEADER_BYTES]) -> FileHeaderCheck {
-        let crc = crc32c(&bytes[..FILE_HEADER_BYTES - CRC_BYTES]);
+        let crc = Crc::of(&bytes[..FILE_HEADER_BYTES - CRC_BYTES]).0;
         if bytes[..8] != FILE_MAGIC || crc != u32_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
             return FileHeaderCheck::Damaged;
         }
@@ -418,7 +420,7 @@ pub(crate) fn encode_footer(
 
     let trailer = Trailer {
         entries: u32::try_from(entries.len()).expect("a superblock has at most 2^18 records"),
-        entries_crc: crc32c(&out),
+        entries_crc: Crc::of(&out).0,
         records_end,
         quarantined_bytes: damage.quarantined_bytes,
         durable_to: damage.durable_to,
@@ -433,7 +435,7 @@ pub(crate) fn encode_footer(
 
 /// The entries of a footer, if they match the trailer.
 pub(crate) fn decode_entries(bytes: &[u8], trailer: &Trailer) -> Option<Vec<FooterEntry>> {
-    if crc32c(bytes) != trailer.entries_crc {
+    if Crc::of(bytes).0 != trailer.entries_crc {
         return None;
     }
 
@@ -513,7 +515,7 @@ mod tests {
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Valid(header));
         bytes[8] = 3;
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Damaged);
-        let crc = crc32c(&bytes[..4092]);
+        let crc = Crc::of(&bytes[..4092]).0;
         bytes[4092..].copy_from_slice(&crc.to_le_bytes());
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Newer(3));
     }

@@ -5,7 +5,7 @@
 
 use std::{io, ops::Range};
 
-use vs_core::{crc::crc32c, hash::Hash, id::DirId};
+use vs_core::{crc::Crc, hash::Hash, id::DirId};
 
 use super::{
     chunk::ChunkKey,
@@ -292,7 +292,7 @@ impl<F: Send + Sync> OpenSuperblock<F> {
         let mut payload = vec![0; header.payload_bytes as usize];
         let seen = match disk.read_at(&self.file, &mut payload, offset + RECORD_HEADER_BYTES as u64)
         {
-            Ok(()) if crc32c(&payload) == header.payload_crc => {
+            Ok(()) if Crc::of(&payload).0 == header.payload_crc => {
                 ScannedBlock::Record(&header, &payload)
             }
             Ok(()) => ScannedBlock::BadPayload(&header, Some(&payload)),

@@ -12,7 +12,7 @@ use std::{
 
 use bytes::Bytes;
 use vs_core::{
-    crc::crc32c,
+    crc::Crc,
     hash::Hash,
     id::AssetId,
     pool::BufferPool,
@@ -278,7 +278,7 @@ fn checked_header(
     let header = RecordHeader::decode(header, salt, place.offset())?;
     let is_valid = header.key == *key
         && header.payload_bytes == place.payload_bytes()
-        && header.payload_crc == crc32c(payload);
+        && header.payload_crc == Crc::of(payload).0;
     is_valid.then_some(header)
 }
 

@@ -8,7 +8,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use vs_core::{crc::crc32c, id::DirId};
+use vs_core::{crc::Crc, id::DirId};
 
 use super::{
     chunk::{ChunkKey, InvalidChunk, VerifiedChunk},
@@ -278,7 +278,7 @@ fn foreign_directory_is_rejected() {
 
     let mut newer = disk.files()[&file_name(1)].clone();
     newer[8] = 3;
-    let crc = crc32c(&newer[..4092]).to_le_bytes();
+    let crc = Crc::of(&newer[..4092]).to_le_bytes();
     newer[4092..4096].copy_from_slice(&crc);
     disk.insert_file(&file_name(2), &newer);
     let refused = Engine::open(disk, EngineConfig::new(DIR, [5; 32])).map(drop);
@@ -296,7 +296,7 @@ fn forge(number: u32, records: &[(ChunkKey, u64, Option<&[u8]>)]) -> Vec<u8> {
             kind: if payload.is_some() { StoredKind::Chunk } else { StoredKind::Tombstone },
             key,
             payload_bytes: u32::try_from(bytes.len()).expect("small"),
-            payload_crc: crc32c(bytes),
+            payload_crc: Crc::of(bytes).0,
             sequence,
             durable_to: file.len() as u64,
         };
@@ -431,7 +431,7 @@ fn an_encrypted_payload_is_refused_when_it_is_changed_together_with_its_crcs() {
     let (header, payload) = file[record(0)..].split_first_chunk_mut().expect("a record");
     payload[5] ^= 1;
     let known = RecordHeader::decode(header, salt, RECORDS_START).expect("valid");
-    *header = RecordHeader { payload_crc: crc32c(&payload[..10_000]), ..known }
+    *header = RecordHeader { payload_crc: Crc::of(&payload[..10_000]).0, ..known }
         .encode(salt, RECORDS_START);
     disk.insert_file(&file_name(1), &file);
     let deep =

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use vs_core::{
-    crc::crc32c,
+    crc::Crc,
     hash::Hash,
     id::{AssetId, DirId},
 };
@@ -214,7 +214,7 @@ fn fix_last(bytes: &mut [u8], salt: Salt, position: u64) {
 
 fn fix_file_header(bytes: &mut [u8]) {
     if let Some((content, crc)) = bytes.split_last_chunk_mut() {
-        *crc = crc32c(content).to_le_bytes();
+        *crc = Crc::of(content).to_le_bytes();
     }
 }
 
@@ -230,7 +230,7 @@ fn fix_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
         .checked_mul(ENTRY_BYTES)
         .and_then(|length| before.get(first..first.checked_add(length)?));
     if let Some(listed) = listed {
-        trailer[24..28].copy_from_slice(&crc32c(listed).to_le_bytes());
+        trailer[24..28].copy_from_slice(&Crc::of(listed).to_le_bytes());
     }
     fix_last(trailer, salt, file_bytes.wrapping_sub(TRAILER_BYTES as u64));
 }

@@ -1,7 +1,7 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use vs_core::crc::crc32c;
+use vs_core::crc::Crc;
 
 use super::*;
 use crate::{
@@ -277,7 +277,7 @@ fn misnamed_files_are_reported() {
     let with_header = |number, dir, version: u8| {
         let mut header = FileHeader { number, dir, salt: config().salt(1), key: None }.encode();
         header[8] = version;
-        let crc = crc32c(&header[..4092]).to_le_bytes();
+        let crc = Crc::of(&header[..4092]).to_le_bytes();
         header[4092..].copy_from_slice(&crc);
         [&header[..], &header, &file[8192..]].concat()
     };

@@ -2,7 +2,7 @@
 
 use std::{cell::RefCell, collections::BTreeMap};
 
-use vs_core::crc::crc32c;
+use vs_core::crc::Crc;
 
 use super::{
     case::{ChunkChange, NAMES, blocks, key, name_of, put},
@@ -198,7 +198,7 @@ impl Model {
         for (file, bytes) in self.disk.files() {
             for DiskRecord { header, payload, offset } in records(&bytes) {
                 let punched = payload.iter().all(|byte| *byte == 0);
-                let intact = crc32c(&payload) == header.payload_crc;
+                let intact = Crc::of(&payload).0 == header.payload_crc;
                 let (key, kind, bytes) = known
                     .entry(header.sequence)
                     .or_insert_with(|| (header.key, header.kind, payload.clone()));
