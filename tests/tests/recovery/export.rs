@@ -225,7 +225,8 @@ fn an_export_that_lacked_ffmpeg_or_was_killed_is_incomplete_until_it_is_run_agai
     // Only the second video needs ffmpeg, so this one kills the export after the first.
     let killer = "mkdir killer && printf '#!/bin/sh\\nkill -9 $PPID' > killer/ffmpeg";
     tools.shell(&format!("{killer} && chmod +x killer/ffmpeg")).ok();
-    tools.shell("PATH=$PWD/killer:$PATH vsctl export killed; exit $?").exits(137);
+    let export = format!("vsctl export killed --endpoint {}", tools.endpoint());
+    tools.shell(&format!("PATH=$PWD/killer:$PATH {export}; exit $?")).exits(137);
 
     for (name, command) in [("extracted", extract), ("killed", "export killed")] {
         let new = Node::start(&[]);
