@@ -55,6 +55,8 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const IDLE_DELAY_FACTOR: u32 = 20;
 /// The pause after a pass that was blocked, as a multiple of the pass's duration.
 const RETRY_DELAY_FACTOR: u32 = 4;
+/// How often the progress of a job is written to the log.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a lost chunk has to stay lost before its asset is marked as damaged.
 const LOSS_CONFIRM_DELAY: Duration = Duration::from_secs(2);
 /// Assets that one pass marks as damaged.
@@ -294,7 +296,11 @@ impl<S: NodeHost> Repairer<S> {
         with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
         self.confirm_losses(&with_losses).boxed().await?;
 
-        if !survey.tasks.is_empty() || !survey.ready_to_place.is_empty() {
+        let has_tasks = !survey.tasks.is_empty();
+        if has_tasks {
+            term.forget_failures();
+        }
+        if has_tasks || !survey.ready_to_place.is_empty() {
             let has_advanced =
                 self.execute(term, &context, &survey, survey_time, early_results).boxed().await?;
             pass = if has_advanced { PassOutcome::MoreWork } else { PassOutcome::Blocked };
@@ -426,6 +432,18 @@ impl<S: NodeHost> Repairer<S> {
                 .unwrap_or(context.bytes_per_s)
         };
         self.throttle.acquire(&self.host, bytes, rate).await;
+    }
+
+    pub(super) async fn publish_progress_if_due(
+        &self,
+        term: &mut TermState,
+        context: &PassContext,
+        survey: &Survey,
+    ) -> Result<(), Unavailable> {
+        if term.since_last_report(self.host.now()) < PROGRESS_INTERVAL {
+            return Ok(());
+        }
+        self.publish_progress(term, context, survey).await
     }
 
     /// Writes the progress to the status and to the log.

@@ -23,8 +23,6 @@ use crate::cluster::io::{NodeHost, RepairEvent, Unavailable};
 
 /// How long a pass works through its tasks before it reacts to changes in the cluster.
 const RESURVEY_AFTER_MIN: Duration = Duration::from_secs(1);
-/// How often the progress of a job is written to the log.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A copy task or a commit that has ended.
 enum Completion<'a> {
@@ -78,6 +76,30 @@ impl<'a> CommitQueue<'a> {
     }
 }
 
+/// How fast a pass copies, compared with the time of its survey.
+#[derive(Default)]
+struct Pace {
+    survey_time: Duration,
+    /// The time from the start of the list to the end of the latest task.
+    copy_time: Duration,
+    /// The number of tasks that have succeeded.
+    succeeded: usize,
+    /// The number of tasks that ran during the survey, and so took none of `copy_time`.
+    ran_early: usize,
+}
+
+impl Pace {
+    /// Whether the pass has copied for so long that another survey would not starve the copies.
+    fn can_afford_survey(&self) -> bool {
+        self.copy_time > RESURVEY_AFTER_MIN.max(self.survey_time)
+    }
+
+    fn next_task_limit(&self) -> TaskLimit {
+        let copied = self.succeeded.saturating_sub(self.ran_early);
+        TaskLimit::after(self.survey_time, copied, self.copy_time)
+    }
+}
+
 impl<S: NodeHost> Repairer<S> {
     /// Runs the tasks that are not paused, and commits each asset as soon as it is complete. Returns whether anything was
     /// copied or committed. What it leaves undone, the next survey finds again.
@@ -94,9 +116,6 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<bool, Unavailable> {
         let started_at = self.host.now();
         let seen = cluster_fingerprint(&self.host);
-        if !survey.tasks.is_empty() {
-            term.forget_failures();
-        }
 
         let allowed = survey.tasks.iter().filter(|task| term.is_allowed(task.kind));
         let mut task_queue = VecDeque::from_iter(allowed);
@@ -104,19 +123,20 @@ impl<S: NodeHost> Repairer<S> {
         let mut tasks = FuturesUnordered::new();
         let mut commits = FuturesUnordered::new();
 
-        let early_count = early_results.len();
-        let mut succeeded = 0_usize;
-        let mut copy_time = Duration::ZERO;
+        let mut pace = Pace { survey_time, ..Pace::default() };
         let mut has_advanced = false;
         loop {
             while tasks.len() < context.concurrency
                 && let Some(task) = task_queue.pop_front()
             {
                 let early_result = early_results.remove(&task.key());
+                pace.ran_early += usize::from(early_result.is_some());
                 tasks.push(self.run_unless_done(task, early_result, context).boxed());
             }
+
+            let is_copying = !tasks.is_empty();
             while commits.len() < context.concurrency
-                && let Some((asset, epoch)) = commit_queue.pop(!tasks.is_empty())
+                && let Some((asset, epoch)) = commit_queue.pop(is_copying)
             {
                 let commit = self.commit_placement(term.verified.clone(), context, asset, epoch);
                 commits.push(commit.map(Completion::Commit).boxed());
@@ -130,27 +150,21 @@ impl<S: NodeHost> Repairer<S> {
                     self.publish_progress_if_due(term, context, survey).await?;
 
                     // New damage must not wait for a long queue of commits.
-                    let is_copying = !tasks.is_empty() || !task_queue.is_empty();
                     if !is_copying && cluster_fingerprint(&self.host) != seen {
                         break;
                     }
                 }
                 Completion::Task(task, result) => {
                     has_advanced |= !result.written.is_empty();
-                    copy_time = self.since(started_at);
+                    pace.copy_time = self.since(started_at);
                     if result.error.is_none() {
-                        succeeded += 1;
+                        pace.succeeded += 1;
                         commit_queue.task_succeeded(task.asset);
                     }
                     self.record_result(term, task, result);
                     self.publish_progress_if_due(term, context, survey).await?;
 
-                    // A pause, a repair that is due again and a change in the cluster matter more than the rest of the list.
-                    if !term.is_allowed(task.kind)
-                        || term.yields_to_repair(task, survey_time, self.host.now())
-                        || (copy_time > RESURVEY_AFTER_MIN.max(survey_time)
-                            && !context.is_up_to_date(&self.host.cluster_view()))
-                    {
+                    if self.should_resurvey(term, context, task, &pace) {
                         break;
                     }
                 }
@@ -158,24 +172,24 @@ impl<S: NodeHost> Repairer<S> {
         }
 
         if !survey.tasks.is_empty() {
-            // Copies that were made during the survey have taken none of `copy_time`.
-            let copied_early = early_count - early_results.len();
-            let copied = succeeded.saturating_sub(copied_early);
-            term.task_limit = TaskLimit::after(survey_time, copied, copy_time);
+            term.task_limit = pace.next_task_limit();
         }
         Ok(has_advanced)
     }
 
-    async fn publish_progress_if_due(
+    /// Whether something matters more than the rest of the list, now that this task has ended.
+    fn should_resurvey(
         &self,
-        term: &mut TermState,
+        term: &TermState,
         context: &PassContext,
-        survey: &Survey,
-    ) -> Result<(), Unavailable> {
-        if term.since_last_report(self.host.now()) < PROGRESS_INTERVAL {
-            return Ok(());
-        }
-        self.publish_progress(term, context, survey).await
+        task: &CopyTask,
+        pace: &Pace,
+    ) -> bool {
+        let is_paused = !term.is_allowed(task.kind);
+        let is_repair_due = term.yields_to_repair(task, pace.survey_time, self.host.now());
+        let is_outdated =
+            pace.can_afford_survey() && !context.is_up_to_date(&self.host.cluster_view());
+        is_paused || is_repair_due || is_outdated
     }
 
     fn record_result(&self, term: &mut TermState, task: &CopyTask, result: TaskResult) {
