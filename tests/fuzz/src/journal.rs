@@ -48,10 +48,10 @@ pub(crate) fn fix_checksums(file: &mut [u8]) {
             continue;
         };
 
-        header[PAYLOAD_CRC_AT..][..4].copy_from_slice(&Crc::of(payload).0.to_le_bytes());
+        header[PAYLOAD_CRC_AT..][..4].copy_from_slice(&Crc::of(payload).to_le_bytes());
         let covered =
             [&SALT[..], &(offset as u64).to_le_bytes(), &header[..HEADER_CRC_AT]].concat();
-        header[HEADER_CRC_AT..].copy_from_slice(&Crc::of(&covered).0.to_le_bytes());
+        header[HEADER_CRC_AT..].copy_from_slice(&Crc::of(&covered).to_le_bytes());
     }
 }
 

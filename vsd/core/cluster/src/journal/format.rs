@@ -247,6 +247,6 @@ impl FrameCodec {
     }
 
     fn header_crc(&self, fields: &[u8], offset: u64) -> [u8; 4] {
-        Crc::of(&[&self.salt[..], &offset.to_le_bytes(), fields].concat()).0.to_le_bytes()
+        Crc::of(&[&self.salt[..], &offset.to_le_bytes(), fields].concat()).to_le_bytes()
     }
 }

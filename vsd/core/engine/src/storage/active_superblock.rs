@@ -36,7 +36,7 @@ pub(crate) struct PendingRecord<'a> {
     key: ChunkKey,
     payload: &'a [u8],
     payload_bytes: u32,
-    payload_crc: u32,
+    payload_crc: Crc,
     /// `None` for a new record, which gets its sequence from the file.
     sequence: Option<u64>,
 }
@@ -60,7 +60,7 @@ impl<'a> PendingRecord<'a> {
                 key,
                 payload: &[],
                 payload_bytes: 0,
-                payload_crc: 0,
+                payload_crc: Crc::default(),
                 sequence: None,
             },
             WriteOp::Move(Move { entry, payload, payload_crc }) => {
@@ -166,7 +166,7 @@ impl<F> ActiveSuperblock<F> {
                 bytes.as_mut().copy_from_slice(record.payload);
                 header.tag =
                     key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
-                header.payload_crc = Crc::of(bytes.as_ref()).0;
+                header.payload_crc = Crc::of(bytes.as_ref());
                 Some(bytes)
             }
             _ => None,

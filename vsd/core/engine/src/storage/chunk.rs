@@ -62,7 +62,7 @@ impl<'a> FromIterator<&'a ChunkHash> for ChunkTally {
 #[derive(Clone, Debug)]
 pub struct VerifiedChunk {
     hash: ChunkHash,
-    crc: u32,
+    crc: Crc,
     bytes: Bytes,
 }
 
@@ -91,7 +91,7 @@ impl VerifiedChunk {
         if actual != name {
             return Err(InvalidChunk::Mismatch { actual });
         }
-        Ok(Self { hash: name, crc: Crc::of(&bytes).0, bytes })
+        Ok(Self { hash: name, crc: Crc::of(&bytes), bytes })
     }
 
     /// Compares `bytes` with the CRC-32C that their sender took before it hashed them to `name`.
@@ -105,7 +105,7 @@ impl VerifiedChunk {
         if actual != crc {
             return Err(InvalidChunk::WrongCrc);
         }
-        Ok(Self { hash: name, crc: actual.0, bytes })
+        Ok(Self { hash: name, crc: actual, bytes })
     }
 
     /// Checks a chunk that was sent to this node: by its CRC-32C if one came with it.
@@ -130,7 +130,7 @@ impl VerifiedChunk {
     }
 
     /// CRC-32C of the bytes.
-    pub(crate) fn crc(&self) -> u32 {
+    pub(crate) fn crc(&self) -> Crc {
         self.crc
     }
 

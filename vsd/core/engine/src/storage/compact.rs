@@ -183,7 +183,7 @@ impl<D: Disk> Compaction<D> {
                 batch.moves.push(WriteOp::Move(Move {
                     entry,
                     payload: bytes::Bytes::new(),
-                    payload_crc: 0,
+                    payload_crc: Crc::default(),
                 }));
                 continue;
             }
@@ -197,7 +197,7 @@ impl<D: Disk> Compaction<D> {
             batch.read_bytes += bytes;
             match reader.0.read(&entry.key, entry.location, &self.superblock) {
                 Ok((payload, payload_crc)) => {
-                    let payload_crc = payload_crc.unwrap_or_else(|| Crc::of(&payload).0);
+                    let payload_crc = payload_crc.unwrap_or_else(|| Crc::of(&payload));
                     batch.moves.push(WriteOp::Move(Move { entry, payload, payload_crc }));
                 }
                 Err(error) if is_live() => {

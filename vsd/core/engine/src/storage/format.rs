@@ -134,11 +134,11 @@ impl Salt {
     }
 
     /// The CRC of a record header or trailer. It matches only at this offset of this file.
-    pub(crate) fn crc(self, offset: u64, bytes: &[u8]) -> u32 {
+    pub(crate) fn crc(self, offset: u64, bytes: &[u8]) -> Crc {
         let mut crc = Crc::of(&self.0);
         crc.append(&offset.to_le_bytes());
         crc.append(bytes);
-        crc.0
+        crc
     }
 }
 
@@ -200,14 +200,14 @@ impl FileHeader {
         out[24..40].copy_from_slice(&self.salt.0);
         out[40..48].copy_from_slice(&self.key.map_or([0; 8], |key| key.0));
 
-        let crc = Crc::of(&out[..FILE_HEADER_BYTES - CRC_BYTES]).0;
+        let crc = Crc::of(&out[..FILE_HEADER_BYTES - CRC_BYTES]);
         out[FILE_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
     }
 
     pub(crate) fn decode(bytes: &[u8; FILE_HEADER_BYTES]) -> FileHeaderCheck {
-        let crc = Crc::of(&bytes[..FILE_HEADER_BYTES - CRC_BYTES]).0;
-        if bytes[..8] != FILE_MAGIC || crc != u32_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
+        let crc = Crc::of(&bytes[..FILE_HEADER_BYTES - CRC_BYTES]);
+        if bytes[..8] != FILE_MAGIC || crc != crc_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
             return FileHeaderCheck::Damaged;
         }
 
@@ -248,7 +248,7 @@ pub(crate) struct RecordHeader {
     pub(crate) kind: StoredKind,
     pub(crate) key: ChunkKey,
     pub(crate) payload_bytes: u32,
-    pub(crate) payload_crc: u32,
+    pub(crate) payload_crc: Crc,
     pub(crate) sequence: u64,
     pub(crate) durable_to: u64,
     /// Zeros in a plain file.
@@ -279,7 +279,7 @@ impl RecordHeader {
         salt: Salt,
         offset: u64,
     ) -> Option<Self> {
-        let crc = u32_at(bytes, RECORD_HEADER_BYTES - CRC_BYTES);
+        let crc = crc_at(bytes, RECORD_HEADER_BYTES - CRC_BYTES);
         if bytes[..4] != RECORD_MAGIC
             || crc != salt.crc(offset, &bytes[..RECORD_HEADER_BYTES - CRC_BYTES])
         {
@@ -291,7 +291,7 @@ impl RecordHeader {
             kind: StoredKind::decode(bytes[4], payload_bytes)?,
             key: ChunkKey { hash: Hash(array_at(bytes, 24)), asset: AssetId(u64_at(bytes, 16)) },
             payload_bytes,
-            payload_crc: u32_at(bytes, 12),
+            payload_crc: crc_at(bytes, 12),
             sequence: u64_at(bytes, 56),
             durable_to: u64_at(bytes, 64),
             tag: array_at(bytes, 72),
@@ -349,7 +349,7 @@ impl FooterEntry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Trailer {
     pub(crate) entries: u32,
-    pub(crate) entries_crc: u32,
+    pub(crate) entries_crc: Crc,
     pub(crate) records_end: u64,
     pub(crate) quarantined_bytes: u64,
     pub(crate) durable_to: u64,
@@ -373,7 +373,7 @@ impl Trailer {
     /// The trailer, if these are the last bytes of a sealed file with this length.
     pub(crate) fn decode(bytes: &[u8; TRAILER_BYTES], salt: Salt, file_bytes: u64) -> Option<Self> {
         let offset = file_bytes.checked_sub(TRAILER_BYTES as u64)?;
-        let crc = u32_at(bytes, TRAILER_BYTES - CRC_BYTES);
+        let crc = crc_at(bytes, TRAILER_BYTES - CRC_BYTES);
         if bytes[..4] != TRAILER_MAGIC
             || crc != salt.crc(offset, &bytes[..TRAILER_BYTES - CRC_BYTES])
         {
@@ -396,7 +396,7 @@ impl Trailer {
             entries: u32_at(bytes, 4),
             records_end: u64_at(bytes, 8),
             quarantined_bytes: u64_at(bytes, 16),
-            entries_crc: u32_at(bytes, 24),
+            entries_crc: crc_at(bytes, 24),
             durable_to: u64_at(bytes, 28),
         }
     }
@@ -420,7 +420,7 @@ pub(crate) fn encode_footer(
 
     let trailer = Trailer {
         entries: u32::try_from(entries.len()).expect("a superblock has at most 2^18 records"),
-        entries_crc: Crc::of(&out).0,
+        entries_crc: Crc::of(&out),
         records_end,
         quarantined_bytes: damage.quarantined_bytes,
         durable_to: damage.durable_to,
@@ -435,7 +435,7 @@ pub(crate) fn encode_footer(
 
 /// The entries of a footer, if they match the trailer.
 pub(crate) fn decode_entries(bytes: &[u8], trailer: &Trailer) -> Option<Vec<FooterEntry>> {
-    if Crc::of(bytes).0 != trailer.entries_crc {
+    if Crc::of(bytes) != trailer.entries_crc {
         return None;
     }
 
@@ -453,6 +453,10 @@ fn array_at<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
 
 fn u32_at(bytes: &[u8], at: usize) -> u32 {
     u32::from_le_bytes(array_at(bytes, at))
+}
+
+fn crc_at(bytes: &[u8], at: usize) -> Crc {
+    Crc(u32_at(bytes, at))
 }
 
 fn u64_at(bytes: &[u8], at: usize) -> u64 {
@@ -481,7 +485,7 @@ mod tests {
             kind,
             key,
             payload_bytes,
-            payload_crc: 5,
+            payload_crc: Crc(5),
             sequence: 9,
             durable_to: 8192,
             tag: Default::default(),
@@ -515,7 +519,7 @@ mod tests {
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Valid(header));
         bytes[8] = 3;
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Damaged);
-        let crc = Crc::of(&bytes[..4092]).0;
+        let crc = Crc::of(&bytes[..4092]);
         bytes[4092..].copy_from_slice(&crc.to_le_bytes());
         assert_eq!(FileHeader::decode(&bytes), FileHeaderCheck::Newer(3));
     }

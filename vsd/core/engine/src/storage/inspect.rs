@@ -292,7 +292,7 @@ impl<F: Send + Sync> OpenSuperblock<F> {
         let mut payload = vec![0; header.payload_bytes as usize];
         let seen = match disk.read_at(&self.file, &mut payload, offset + RECORD_HEADER_BYTES as u64)
         {
-            Ok(()) if Crc::of(&payload).0 == header.payload_crc => {
+            Ok(()) if Crc::of(&payload) == header.payload_crc => {
                 ScannedBlock::Record(&header, &payload)
             }
             Ok(()) => ScannedBlock::BadPayload(&header, Some(&payload)),

@@ -3,7 +3,7 @@
 use std::{fmt, io, sync::Arc};
 
 use bytes::Bytes;
-use vs_core::id::AssetId;
+use vs_core::{crc::Crc, id::AssetId};
 
 use super::{
     chunk::{ChunkKey, VerifiedChunk},
@@ -91,7 +91,7 @@ pub struct Move {
     /// The original record. A chunk is moved only while the index points to it.
     pub entry: IndexEntry,
     pub payload: Bytes,
-    pub(crate) payload_crc: u32,
+    pub(crate) payload_crc: Crc,
 }
 
 /// The result of a change. All of these are durable.

@@ -242,7 +242,7 @@ impl<D: Disk> EngineShared<D> {
         key: &ChunkKey,
         place: PackedLocation,
         superblock: &Superblock<D::File>,
-    ) -> Result<(Bytes, Option<u32>), ChunkReadError> {
+    ) -> Result<(Bytes, Option<Crc>), ChunkReadError> {
         let corrupt =
             || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
         let mut record = self.pool.take(RECORD_HEADER_BYTES + place.payload_bytes() as usize);
@@ -278,7 +278,7 @@ fn checked_header(
     let header = RecordHeader::decode(header, salt, place.offset())?;
     let is_valid = header.key == *key
         && header.payload_bytes == place.payload_bytes()
-        && header.payload_crc == Crc::of(payload).0;
+        && header.payload_crc == Crc::of(payload);
     is_valid.then_some(header)
 }
 

@@ -154,7 +154,7 @@ pub(crate) fn walk_records<D: Disk>(
 
         payload.resize(header.payload_bytes as usize, 0);
         let read = was_read(disk.read_at(file, &mut payload, offset + RECORD_HEADER_BYTES as u64));
-        if read && Crc::of(&payload).0 == header.payload_crc {
+        if read && Crc::of(&payload) == header.payload_crc {
             visit(offset, ScannedBlock::Record(&header, &payload));
             offset += record_bytes(header.payload_bytes);
         } else {

@@ -296,7 +296,7 @@ fn forge(number: u32, records: &[(ChunkKey, u64, Option<&[u8]>)]) -> Vec<u8> {
             kind: if payload.is_some() { StoredKind::Chunk } else { StoredKind::Tombstone },
             key,
             payload_bytes: u32::try_from(bytes.len()).expect("small"),
-            payload_crc: Crc::of(bytes).0,
+            payload_crc: Crc::of(bytes),
             sequence,
             durable_to: file.len() as u64,
         };
@@ -431,7 +431,7 @@ fn an_encrypted_payload_is_refused_when_it_is_changed_together_with_its_crcs() {
     let (header, payload) = file[record(0)..].split_first_chunk_mut().expect("a record");
     payload[5] ^= 1;
     let known = RecordHeader::decode(header, salt, RECORDS_START).expect("valid");
-    *header = RecordHeader { payload_crc: Crc::of(&payload[..10_000]).0, ..known }
+    *header = RecordHeader { payload_crc: Crc::of(&payload[..10_000]), ..known }
         .encode(salt, RECORDS_START);
     disk.insert_file(&file_name(1), &file);
     let deep =

@@ -133,7 +133,7 @@ fn record(kind: StoredKind, name: u8, payload_bytes: u32) -> RecordHeader {
         kind,
         key,
         payload_bytes,
-        payload_crc: 5,
+        payload_crc: Crc(5),
         sequence: 1 << 32 | u64::from(name),
         durable_to: 8192,
         tag: Default::default(),

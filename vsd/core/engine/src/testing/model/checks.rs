@@ -198,7 +198,7 @@ impl Model {
         for (file, bytes) in self.disk.files() {
             for DiskRecord { header, payload, offset } in records(&bytes) {
                 let punched = payload.iter().all(|byte| *byte == 0);
-                let intact = Crc::of(&payload).0 == header.payload_crc;
+                let intact = Crc::of(&payload) == header.payload_crc;
                 let (key, kind, bytes) = known
                     .entry(header.sequence)
                     .or_insert_with(|| (header.key, header.kind, payload.clone()));
