@@ -1,6 +1,6 @@
 // Films and series on a TV, which has only a remote, and clips on a phone.
 import assert from 'node:assert/strict';
-import { PHONE, TV, accept, copyVideo, press, subtitles, write } from './household.js';
+import { PHONE, TV, accept, awaitReload, copyVideo, press, subtitles, write } from './household.js';
 import { inspect } from './inspect.js';
 import { Node, clock, remux, until } from './nodes.js';
 import { scenario, visit } from './players.js';
@@ -9,11 +9,21 @@ import { scenario, visit } from './players.js';
 
 const SECONDS = 200;
 const PRESSES_MAX = 12;
+const PLAY_KEY_CODE = 415;
+const BACK_KEY_CODE = 461;
 const FILM_NFO = `<movie><title>Slate Coast</title><year>2012</year><plot>Rock &amp; &lt;b&gt;water.</plot><genre>Family</genre>
   <actor><name>Actor One</name><role>Ferryman</role></actor></movie>`;
 
 /** @param {Page} page */
 const focusedName = (page) => page.evaluate(() => (document.activeElement.ariaLabel ?? document.activeElement.innerText).trim());
+
+/**
+ * A browser applies `autofocus` when it first draws a page, which may be after that has loaded.
+ *
+ * @param {Page} page
+ * @param {string} name The beginning of the name.
+ */
+const awaitFocus = (page, name) => until(`the focus on ${name}`, async () => (await focusedName(page)).startsWith(name));
 
 /**
  * Presses an arrow until the focus is on something whose name begins with this.
@@ -112,6 +122,7 @@ async function findFilm(tv) {
 
 /** @param {Page} tv */
 async function watchWithSubtitles(tv) {
+  await awaitFocus(tv, 'Play');
   await open(tv);
   await awaitPlaying(tv);
   const screen = { x: 0, y: 0, ...TV.viewport };
@@ -127,20 +138,18 @@ async function watchWithSubtitles(tv) {
   await goTo(tv, 'Right', 'Subtitles');
   await tv.keyboard.press('Enter');
   await goTo(tv, 'Down', 'German');
-  await pressCode(tv, 415);
+  await pressCode(tv, PLAY_KEY_CODE);
   await awaitPlaying(tv);
   await tv.keyboard.press('Enter');
   await tv.waitForFunction(() => [...document.querySelector('video').textTracks].some((it) => it.activeCues?.[0]?.text === 'Ebbe'));
 
   for (let step = 0; step < 6; step++) await tv.keyboard.press('ArrowRight');
   await Promise.all([tv.waitForResponse(/position$/), tv.keyboard.press('Enter')]);
-  await pressCode(tv, 461);
-  await tv.waitForFunction(() => performance.getEntriesByType('navigation')[0]?.type === 'reload');
+  await pressCode(tv, BACK_KEY_CODE);
+  await awaitReload(tv);
   await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
 
-  // A browser applies `autofocus` when it first draws the page, which may be after that has loaded.
-  await tv.waitForLoadState();
-  await until('the focus on Resume', async () => (await focusedName(tv)).startsWith('Resume at'));
+  await awaitFocus(tv, 'Resume at');
   await goTo(tv, 'Right', 'Mark as watched');
   await open(tv);
   await tv.getByText('forgets where you have stopped').waitFor();
@@ -160,15 +169,16 @@ async function goOnWithSeries(tv, node) {
   const poster = await tv.locator('.cover').evaluate((image) => image.decode().then(() => image.naturalHeight));
   assert.equal(poster, 90);
 
-  assert.equal(await focusedName(tv), 'Play Episode 1');
+  await awaitFocus(tv, 'Play Episode 1');
   await open(tv);
   await awaitPlaying(tv);
   await tv.evaluate(() => (document.querySelector('video').currentTime = document.querySelector('video').duration - 2));
   await tv.getByRole('heading', { name: 'Episode 2' }).waitFor();
   await awaitPlaying(tv);
 
-  await pressCode(tv, 461);
-  await until('the focus on the next episode', async () => await focusedName(tv).catch(() => '') === 'Play Episode 2');
+  await pressCode(tv, BACK_KEY_CODE);
+  await awaitReload(tv);
+  await awaitFocus(tv, 'Play Episode 2');
 }
 
 /**

@@ -78,6 +78,17 @@ export async function press(page, name) {
 }
 
 /**
+ * After Back from a video that has played, a list reloads itself to show what was watched. Waits for that reload, which would
+ * otherwise interrupt the next step.
+ *
+ * @param {Page} page
+ */
+export const awaitReload = (page) => page.waitForFunction(() => {
+  const [navigation] = performance.getEntriesByType('navigation');
+  return navigation?.type === 'reload' && navigation.loadEventEnd > 0;
+});
+
+/**
  * @param {Page} page
  * @param {string} name
  */

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
-import { PHONE, accept, press } from './household.js';
+import { PHONE, accept, awaitReload, press } from './household.js';
 import { Node, clip, until } from './nodes.js';
 import { scenario, visit } from './players.js';
 
@@ -25,7 +25,10 @@ async function scrollAndComeBack(page) {
   assert((await page.getByLabel('Select', { exact: true }).boundingBox()).y >= 0, 'Select stays in reach');
   const { y } = await tile.boundingBox();
   await Promise.all([page.waitForEvent('load'), tile.tap()]);
-  await page.goBack();
+  await page.waitForFunction(() => document.querySelector('video').played.length);
+
+  await page.keyboard.press('Backspace');
+  await awaitReload(page);
   await until('the same place', async () => Math.abs((await tile.boundingBox()).y - y) < 3);
 }
 
