@@ -7,6 +7,7 @@ use vs_tests::{
     Node, Tools,
     line::{must, text, vsctl},
     media::ffmpeg::ffmpeg,
+    program::{self, Output},
     random::Rng,
     secured::{Issued, Library},
 };
@@ -208,6 +209,11 @@ fn an_export_that_is_stale_or_incomplete_neither_opens_a_video_nor_succeeds() {
     new.admin().shell(&from_inside).exits(9).says(&["is not complete"]);
 }
 
+/// Runs `vsctl` so that it finds only the programs in this folder.
+fn vsctl_with_path(tools: &Tools, programs: &Path, line: &str) -> Output {
+    program::run(tools.command("vsctl").args(line.split(' ')).env("PATH", programs))
+}
+
 #[test]
 fn an_export_that_lacked_ffmpeg_or_was_killed_is_incomplete_until_it_is_run_again() {
     let old = Node::start(&[]);
@@ -219,14 +225,15 @@ fn an_export_that_lacked_ffmpeg_or_was_killed_is_incomplete_until_it_is_run_agai
     must(tools, "backup create backup");
 
     let extract = "backup extract backup --to extracted --export";
-    let without_ffmpeg = format!("vsctl=$(command -v vsctl); PATH=/nowhere $vsctl {extract}");
-    tools.shell(&without_ffmpeg).exits(9).says(&["needs ffmpeg"]);
+    let programs = tools.home().join("bin");
+    fs::create_dir(&programs).expect("the folder is created");
+    vsctl_with_path(tools, &programs, extract).exits(9).says(&["needs ffmpeg"]);
 
-    // Only the second video needs ffmpeg, so this one kills the export after the first.
-    let killer = "mkdir killer && printf '#!/bin/sh\\nkill -9 $PPID' > killer/ffmpeg";
-    tools.shell(&format!("{killer} && chmod +x killer/ffmpeg")).ok();
-    let export = format!("vsctl export killed --endpoint {}", tools.endpoint());
-    tools.shell(&format!("PATH=$PWD/killer:$PATH {export}; exit $?")).exits(137);
+    // Only the second video needs ffmpeg, so the fake ffmpeg kills the export after the first.
+    let fake_ffmpeg = programs.join("ffmpeg");
+    fs::write(&fake_ffmpeg, "#!/bin/sh\nkill -9 $PPID\n").expect("the script is written");
+    fs::set_permissions(&fake_ffmpeg, fs::Permissions::from_mode(0o755)).expect("the mode is set");
+    vsctl_with_path(tools, &programs, "export killed").exits(137);
 
     for (name, command) in [("extracted", extract), ("killed", "export killed")] {
         let new = Node::start(&[]);

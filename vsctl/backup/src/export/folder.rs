@@ -48,8 +48,11 @@ const NOT_CARRIED: &str = "note: an export has no accounts, links, comments, pos
 pub(crate) struct ExportFolder<'a> {
     root: &'a Path,
     context: &'a Context,
-    /// The index as `open` has written it: the videos of earlier runs, with the origin and the folders of this one.
-    earlier: Index,
+    origin: ExportOrigin,
+    folders: Vec<FolderViewers>,
+    earlier_videos: Vec<ListedVideo>,
+    /// The files that earlier runs have listed as outdated.
+    already_outdated: BTreeSet<PathBuf>,
     videos: Vec<ListedVideo>,
     titles: HashMap<VideoId, String>,
     contents: HashSet<String>,
@@ -84,18 +87,21 @@ impl<'a> ExportFolder<'a> {
             interrupted.add_unlisted(root)?;
         }
 
-        let earlier = Index {
+        let incomplete = Index {
             format: EXPORT_FORMAT,
             origin,
             is_complete: false,
             folders: folders.to_vec(),
             ..earlier.unwrap_or_default()
         };
-        let marker = to_json(&earlier)?;
+        let marker = to_json(&incomplete)?;
         let mut folder = Self {
             root,
             context,
-            earlier,
+            origin: incomplete.origin,
+            folders: incomplete.folders,
+            earlier_videos: incomplete.videos,
+            already_outdated: incomplete.outdated,
             videos: Vec::new(),
             titles: HashMap::new(),
             contents: HashSet::new(),
@@ -121,7 +127,7 @@ impl<'a> ExportFolder<'a> {
         }
 
         let viewers_by_id = HashMap::<_, _>::from_iter(videos);
-        for ListedVideo { id, path } in self.earlier.videos.clone() {
+        for ListedVideo { id, path } in self.earlier_videos.clone() {
             let file = self.root.join(path);
             let is_stale = match viewers_by_id.get(&id) {
                 None => true,
@@ -205,11 +211,11 @@ impl<'a> ExportFolder<'a> {
         }
         let index = Index {
             format: EXPORT_FORMAT,
-            origin: self.earlier.origin.clone(),
+            origin: self.origin.clone(),
             is_complete: !report.has_failures(),
             videos: std::mem::take(&mut self.videos),
             outdated,
-            folders: std::mem::take(&mut self.earlier.folders),
+            folders: std::mem::take(&mut self.folders),
             playlists,
             removed_sources,
         };
@@ -233,7 +239,7 @@ impl<'a> ExportFolder<'a> {
             .filter(|video| video.status == Status::Failed && !self.titles.contains_key(&video.id));
         let failed = HashSet::<VideoId>::from_iter(failed.map(|video| video.id));
 
-        for listed in self.earlier.videos.iter().filter(|video| failed.contains(&video.id)) {
+        for listed in self.earlier_videos.iter().filter(|video| failed.contains(&video.id)) {
             let Ok(Some(video)) = ExportedVideo::beside(&self.root.join(&listed.path)) else {
                 continue;
             };
@@ -251,7 +257,7 @@ impl<'a> ExportFolder<'a> {
 
     fn outdated_files(&self) -> BTreeSet<PathBuf> {
         let earlier =
-            self.earlier.videos.iter().map(|video| &video.path).chain(&self.earlier.outdated);
+            self.earlier_videos.iter().map(|video| &video.path).chain(&self.already_outdated);
         earlier
             .filter(|path| !self.sums.contains_key(*path) && self.root.join(path).exists())
             .cloned()
