@@ -4,6 +4,7 @@ mod dates;
 mod discs;
 mod journal;
 pub mod manifests;
+mod mp4;
 mod rtmp;
 mod texts;
 
@@ -27,6 +28,7 @@ impl Parser {
             "disc-image" => discs::accepts,
             "manifest-head" => manifests::accepts_head,
             "manifest-part" => manifests::accepts_part,
+            "mp4" => mp4::accepts,
             "object-key" => texts::accepts_object_key,
             "recipe" => manifests::accepts_recipe,
             "rtmp" => rtmp::accepts,

@@ -122,6 +122,12 @@ fn rtmp_connections() {
     target("rtmp", Vec::new(), |_| false).run();
 }
 
+/// The corpus is what ffmpeg writes for H.264 that starts late, for HEVC with HDR, and for AAC.
+#[test]
+fn fragmented_mp4() {
+    Target { runs: 2_000, ..target("mp4", Vec::new(), |_| false) }.run();
+}
+
 #[test]
 fn journal_files() {
     Target { runs: 1_000, ..target("journal", Vec::new(), |_| false) }.run();

@@ -79,4 +79,18 @@ mod tests {
         assert_eq!(parse(b"\x1b[6~q"), Some((Token::Key(KeyCode::PageDown.into()), 4)));
         assert_eq!(parse(b"\x1b[15~"), Some((Token::Unknown, 5)));
     }
+
+    /// The reader would hang on an empty token, and panic on one that is too long.
+    #[test]
+    fn every_token_has_a_length_within_the_input() {
+        let prefixes: [&[u8]; 5] = [b"", b"\x1b", b"\x1b[", b"\x1b[?62;", b"\xf0\x9f"];
+        for prefix in prefixes {
+            for suffix in 0..=u16::MAX {
+                let input = [prefix, &suffix.to_be_bytes()].concat();
+                if let Some((_, length)) = parse(&input) {
+                    assert!((1..=input.len()).contains(&length), "{input:?}");
+                }
+            }
+        }
+    }
 }
