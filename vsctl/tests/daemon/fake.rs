@@ -53,6 +53,9 @@ pub(crate) struct FakeState {
     pub(crate) refuse: Option<(Vec<u8>, ErrorCode)>,
     /// Refuse new uploads, except duplicates of stored videos.
     pub(crate) is_full: bool,
+    /// Let the files of a batch be sent in advance, and finish none until this many have begun.
+    pub(crate) overlapping_uploads: usize,
+    pub(crate) fails_aborts: bool,
     /// Id and address of the node that holds the spools. Other nodes refuse appends.
     pub(crate) spool_node: Option<(u64, String)>,
     /// The node that received each stream.
@@ -493,7 +496,7 @@ impl upload_server::Upload for FakeDaemon {
         spool.session.durable_offset = spool.bytes.len() as u64;
         Ok(Response::new(v1::BeginResponse {
             session: Some(spool.session.clone()),
-            knows_in_advance: false,
+            knows_in_advance: state.overlapping_uploads > 1,
         }))
     }
 
@@ -559,6 +562,11 @@ impl upload_server::Upload for FakeDaemon {
     }
 
     async fn finish(&self, request: Request<v1::FinishRequest>) -> Answer<v1::Session> {
+        let overlapping_uploads = self.state().overlapping_uploads;
+        while self.state().spools.len() < overlapping_uploads {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+
         let request = request.into_inner();
         let stored = self
             .state()
@@ -597,6 +605,10 @@ impl upload_server::Upload for FakeDaemon {
     async fn abort(&self, request: Request<v1::SessionRef>) -> Answer<v1::Session> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let mut state = self.state();
+        if state.fails_aborts {
+            return Err(status_from_failure(&Failure::new(ErrorCode::Internal, "cannot abort")));
+        }
+
         let found =
             state.spools.iter_mut().find(|(id, _)| id.starts_with(&request.get_ref().upload));
         let Some((_, spool)) = found else {

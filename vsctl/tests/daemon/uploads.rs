@@ -181,6 +181,24 @@ async fn rejected_files_fail_with_the_server_code() {
 }
 
 #[tokio::test]
+async fn a_session_that_a_stopped_batch_cannot_abort_is_resumed_by_the_next_upload() {
+    let fake = FakeDaemon::start().await;
+    fake.state().refuse = Some((b"bad".to_vec(), ErrorCode::MediaRejected));
+    fake.state().overlapping_uploads = 2;
+    fake.state().fails_aborts = true;
+    let bad = file(&fake, "bad.mp4", b"bad film");
+    let good = file(&fake, "good.mp4", &test_bytes(100));
+    let good = good.to_str().unwrap();
+
+    let stopped = fake.run(&["upload", bad.to_str().unwrap(), good]).await;
+    assert_eq!(stopped.exit, Some(1), "{stopped:?}");
+
+    let resumed = fake.run(&["upload", good]).await;
+    assert_eq!(resumed.exit, Some(0), "{resumed:?}");
+    assert_eq!(fake.state().spools.len(), 2, "no third session has begun");
+}
+
+#[tokio::test]
 async fn full_cluster_accepts_a_large_duplicate() {
     let fake = FakeDaemon::start().await;
     let bytes = test_bytes(70 * MIB);

@@ -63,6 +63,7 @@ struct TestClusterInner {
     queried_chunks: usize,
     chunks_of: BTreeMap<AssetId, [ChunkHash; 2]>,
     gives_tallies: bool,
+    fails_puts: bool,
     /// The assets for which a tally is awaited.
     tallying: BTreeSet<AssetId>,
     /// The largest size that `tallying` has had.
@@ -93,6 +94,7 @@ impl TestCluster {
             queried_chunks: 0,
             chunks_of: BTreeMap::new(),
             gives_tallies: true,
+            fails_puts: false,
             tallying: BTreeSet::new(),
             max_assets_tallying: 0,
         };
@@ -168,6 +170,11 @@ impl TestCluster {
     /// From now on the nodes behave like those of a release without tallies.
     pub(crate) fn refuse_tallies(&self) {
         self.inner().gives_tallies = false;
+    }
+
+    /// From now on no node stores a chunk.
+    pub(crate) fn fail_puts(&self) {
+        self.inner().fails_puts = true;
     }
 
     /// Leaves only the replicas that the current layout places.
@@ -396,6 +403,9 @@ impl NodeHost for TestCluster {
         _: PutOptions,
         _: Duration,
     ) -> Result<(), PutError> {
+        if self.inner().fails_puts {
+            return Err(PutError::Failed("the disk has failed".to_owned()));
+        }
         self.inner().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);
         Ok(())
     }

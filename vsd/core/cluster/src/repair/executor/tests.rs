@@ -87,6 +87,26 @@ fn repairs_begin_during_a_long_survey_unless_they_are_paused() {
     }
 }
 
+#[test]
+fn no_repair_begins_during_a_survey_after_one_has_failed() {
+    let cluster = TestCluster::of(3);
+    for n in 1..=64 {
+        cluster.add_video(n);
+        cluster.lose_video(n, NodeId(3));
+    }
+    cluster.allow_sleeps(600);
+    cluster.fail_puts();
+
+    let repairer = Repairer::new(cluster);
+    let (context, state) = block_on(repairer.load_context()).expect("readable").expect("it leads");
+    let mut term = TermState::new(&context);
+    let (_, early_results) =
+        block_on(repairer.survey_while_copying(&mut term, &context, &state)).expect("readable");
+
+    let attempts = early_results.len();
+    assert!((1..=context.concurrency).contains(&attempts), "{attempts} copies were tried");
+}
+
 /// Moves 99 videos to a new layout in one pass. Returns how many of them were verified at the same time.
 fn max_concurrent_commits(needs_copies: bool) -> usize {
     let cluster = TestCluster::of(3);
