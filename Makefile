@@ -34,7 +34,7 @@
 #   make nightly [MINUTES=60]   simulator, model, histories, lives and fuzzers for so long each, and one summary of it
 #   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams, encoding and a large library are, beside peers measured in the same run
 #   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
-#   make bench BENCH=headline [AGAINST=DIR]      the figures that people wait for, in 15 minutes; fails if the programs in DIR are faster
+#   make bench BENCH=headline [AGAINST=DIR]      the figures that people wait for, in about a quarter of an hour; fails if the programs in DIR are faster
 #   make bench NO_SHA=1         the same with a build whose hashes do without the processor's SHA instructions
 
 SHELL := /bin/bash
