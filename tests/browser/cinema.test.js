@@ -18,7 +18,7 @@ const FILM_NFO = `<movie><title>Slate Coast</title><year>2012</year><plot>Rock &
 const focusedName = (page) => page.evaluate(() => (document.activeElement.ariaLabel ?? document.activeElement.innerText).trim());
 
 /**
- * A browser applies `autofocus` when it first draws a page, which may be after that has loaded.
+ * A browser applies `autofocus` when it first draws a page, which may be after the page has loaded.
  *
  * @param {Page} page
  * @param {string} name The beginning of the name.
@@ -147,7 +147,6 @@ async function watchWithSubtitles(tv) {
   await Promise.all([tv.waitForResponse(/position$/), tv.keyboard.press('Enter')]);
   await pressCode(tv, BACK_KEY_CODE);
   await awaitReload(tv);
-  await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
 
   await awaitFocus(tv, 'Resume at');
   await goTo(tv, 'Right', 'Mark as watched');

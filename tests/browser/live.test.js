@@ -105,6 +105,8 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.getByText('cannot go on').waitFor();
     await press(page, 'End the stream');
 
+    // Until the recording is ready, its page reloads itself, which would interrupt the next navigation.
+    await page.locator('#player.ready').waitFor();
     await page.goto((await live(node, 'show', 'Lecture')).watch_url);
     await page.locator('#player.ready video').evaluate((video) => Object.assign(video, { loop: true }).play());
     await seePictures(page, 'HLS', 1280);

@@ -196,6 +196,7 @@ async fn a_session_that_a_stopped_batch_cannot_abort_is_resumed_by_the_next_uplo
     let resumed = fake.run(&["upload", good]).await;
     assert_eq!(resumed.exit, Some(0), "{resumed:?}");
     assert_eq!(fake.state().spools.len(), 2, "no third session has begun");
+    assert_eq!(fake.state().videos.len(), 1, "the good file has become a video");
 }
 
 #[tokio::test]

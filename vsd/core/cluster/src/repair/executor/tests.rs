@@ -94,8 +94,10 @@ fn no_repair_begins_during_a_survey_after_one_has_failed() {
         cluster.add_video(n);
         cluster.lose_video(n, NodeId(3));
     }
-    cluster.allow_sleeps(600);
     cluster.fail_puts();
+
+    // The rate limit must not be what holds the copies back.
+    cluster.allow_sleeps(600);
 
     let repairer = Repairer::new(cluster);
     let (context, state) = block_on(repairer.load_context()).expect("readable").expect("it leads");
