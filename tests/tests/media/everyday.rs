@@ -9,13 +9,14 @@ use std::{
 
 use serde_json::Value;
 use vs_tests::{
-    Node, Tools,
+    Node, Tools, http,
     media::{
         Clip, collection, everyday,
         ffmpeg::{assert_indexed, frame_times, streams},
     },
     program::{bare, run},
     sha256,
+    wait::wait_for,
 };
 
 fn start_node() -> Node {
@@ -296,14 +297,16 @@ fn ffmpeg_runs_once_and_a_stream_that_stops_it_costs_only_itself() {
     fs::write(&wrapper, script).expect("the script is written");
     fs::set_permissions(&wrapper, fs::Permissions::from_mode(0o755)).expect("the mode is set");
     let node = Node::start(&[&format!("media.ffmpeg={}", wrapper.display())]);
-    for file in [everyday::folder().join("many-tracks.mkv"), Clip::Short.path()] {
-        let _ = node.tools().upload(&file, &[]);
-    }
-    assert_eq!(
-        fs::read_dir(&scratch).expect("the folder is readable").count() - 1,
-        3,
-        "for its version, and for each file"
-    );
+    let runs = || fs::read_dir(&scratch).expect("the folder is readable").count() - 1;
+
+    let _ = node.tools().upload(&everyday::folder().join("many-tracks.mkv"), &[]);
+    let short = node.tools().upload(&Clip::Short.path(), &[]).id;
+    assert_eq!(runs(), 3, "for its version, and for each file");
+
+    let path = format!("/videos/{short}/thumbnail");
+    assert_eq!(wait_for("an answer", || http::get(node.addr(), &path)).status, 200);
+    assert_eq!(runs(), 4, "and once for a thumbnail");
+
     let video = node.tools().show(&node.tools().upload(&Clip::Bilingual.path(), &[]).id);
     assert_eq!(track_words(&video), "h264 aac text*2");
     assert_eq!(video["source"]["streams"][2]["note"], "kept in the original only: no good");

@@ -77,6 +77,33 @@ impl FfmpegRunner {
         self.run(args, 1, input, Stdio::null()).await
     }
 
+    /// Starts ffmpeg, which reads `input` from a pipe, and has an output for each of `output_args`.
+    pub(crate) async fn start_piped(
+        &self,
+        input_args: &str,
+        mut input: mpsc::Receiver<Bytes>,
+        output_args: &[&str],
+    ) -> Result<Ffmpeg, Failure> {
+        let piped =
+            pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
+        let (mut sender, stdin) =
+            piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
+
+        // The task ends with the input or with the process.
+        tokio::spawn(async move {
+            while let Some(bytes) = input.next().await
+                && sender.write_all(&bytes).await.is_ok()
+            {}
+        });
+
+        let mut line = format!("{input_args} -i {STDIN}");
+        for (fd, args) in (FIRST_OUTPUT_FD..).zip(output_args) {
+            line += &format!(" -map_metadata -1 {args} pipe:{fd}");
+        }
+        let args = line.split_whitespace().map(str::to_owned).collect();
+        self.run(args, output_args.len(), STDIN, stdin.into()).await
+    }
+
     /// Starts ffmpeg with `args` after the common arguments, and with `outputs` pipes to read from.
     async fn run(
         &self,
@@ -126,25 +153,10 @@ impl Encoder for FfmpegRunner {
     async fn start(
         &self,
         input_args: &str,
-        mut input: mpsc::Receiver<Bytes>,
+        input: mpsc::Receiver<Bytes>,
         output_args: &str,
     ) -> Result<Ffmpeg, Failure> {
-        let piped =
-            pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
-        let (mut sender, stdin) =
-            piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
-
-        // The task ends with the input or with the process.
-        tokio::spawn(async move {
-            while let Some(bytes) = input.next().await
-                && sender.write_all(&bytes).await.is_ok()
-            {}
-        });
-
-        let args = format!(
-            "{input_args} -i {STDIN} -map_metadata -1 {output_args} pipe:{FIRST_OUTPUT_FD}"
-        );
-        self.run(args.split_whitespace().map(str::to_owned).collect(), 1, STDIN, stdin.into()).await
+        self.start_piped(input_args, input, &[output_args]).await
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::{
-    SinkExt, StreamExt, TryStreamExt,
+    SinkExt, StreamExt, TryFutureExt, TryStreamExt,
     channel::mpsc,
     future::{BoxFuture, try_join},
     stream,
@@ -18,7 +18,6 @@ use vs_core::{
 };
 use vsd_base::boxed;
 use vsd_core_media::{
-    encode::encoder::Encoder,
     packaging::{
         presentation::Stream,
         retime::Retimer,
@@ -66,9 +65,9 @@ impl Pictures {
         let make = async {
             if source.kind == TrackKind::Poster {
                 let (input_args, output_args) = thumbnails::small_poster_args(side_max);
-                return self
-                    .convert(input_args, media.read(source, 0..source.bytes), &output_args)
-                    .await;
+                let input = media.read(source, 0..source.bytes);
+                let [image] = self.convert(input_args, input, [output_args]).await?;
+                return Ok(image);
             }
             self.best_frame(media, media.playable()?.picture().ok_or_else(no_picture)?).await
         };
@@ -82,9 +81,10 @@ impl Pictures {
         media: &Arc<Media>,
         track: &Track,
         name: String,
-        recipe: Recipe,
+        recipe: Recipe<1>,
     ) -> Result<Bytes, Failure> {
-        self.once((track.sha256, name), Box::pin(self.of_fragments(media, track, recipe))).await
+        let make = self.of_fragments(media, track, recipe).map_ok(|[strip]| strip);
+        self.once((track.sha256, name), Box::pin(make)).await
     }
 
     /// A JPEG as the pixels that a terminal draws: `width` wide at 16 to 9, or else in its own shape.
@@ -94,7 +94,8 @@ impl Pictures {
         let (input_args, output_args) =
             width.map_or_else(thumbnails::terminal_picture_args, thumbnails::terminal_poster_args);
         let input = stream::iter([Ok(jpeg)]).boxed();
-        self.once(key, Box::pin(self.convert(input_args, input, &output_args))).await
+        let make = self.convert(input_args, input, [output_args]).map_ok(|[pixels]| pixels);
+        self.once(key, Box::pin(make)).await
     }
 
     /// Callers that ask for the same picture share the work.
@@ -110,17 +111,14 @@ impl Pictures {
     async fn best_frame(&self, media: &Arc<Media>, stream: &Stream) -> Result<Bytes, Failure> {
         let mut best: Option<(u8, Bytes)> = None;
         for recipe in thumbnails::poster_candidates(stream) {
-            let image = match self.of_fragments(media, &stream.track, recipe).await {
-                Ok(image) => image,
+            let [image, brightness] = match self.of_fragments(media, &stream.track, recipe).await {
+                Ok(outputs) => outputs,
                 // A blank poster is better than none.
                 Err(_) if best.is_some() => break,
                 Err(failure) => return Err(failure),
             };
 
-            let (input_args, output_args) = thumbnails::brightness_args();
-            let input = stream::iter([Ok(image.clone())]).boxed();
-            let contrast =
-                thumbnails::contrast(&self.convert(input_args, input, output_args).await?);
+            let contrast = thumbnails::contrast(&brightness);
             if best.as_ref().is_none_or(|(best, _)| contrast > *best) {
                 best = Some((contrast, image));
             }
@@ -131,29 +129,31 @@ impl Pictures {
         best.map(|(_, image)| image).ok_or_else(no_picture)
     }
 
-    async fn of_fragments(
+    async fn of_fragments<const OUTPUTS: usize>(
         &self,
         media: &Arc<Media>,
         track: &Track,
-        recipe: Recipe,
-    ) -> Result<Bytes, Failure> {
+        recipe: Recipe<OUTPUTS>,
+    ) -> Result<[Bytes; OUTPUTS], Failure> {
         let fragments: Vec<_> =
             recipe.ranges.into_iter().map(|range| media.read_fragments(track, range)).collect();
         let input = stream::iter([Ok(Retimer::new(&track.init).1)])
             .chain(stream::iter(fragments).flatten())
             .boxed();
-        self.convert(recipe.input_args, input, &recipe.output_args).await
+        self.convert(recipe.input_args, input, recipe.output_args).await
     }
 
-    async fn convert(
+    /// Runs ffmpeg once, and returns a picture for each of `output_args`.
+    async fn convert<const OUTPUTS: usize>(
         &self,
         input_args: &str,
         mut input: ByteStream,
-        output_args: &str,
-    ) -> Result<Bytes, Failure> {
+        output_args: [String; OUTPUTS],
+    ) -> Result<[Bytes; OUTPUTS], Failure> {
         let _slot = self.slots.acquire().await;
         let (mut sender, received) = mpsc::channel(0);
-        let mut process = self.ffmpeg.start(input_args, received, output_args).await?;
+        let output_args = output_args.each_ref().map(String::as_str);
+        let mut process = self.ffmpeg.start_piped(input_args, received, &output_args).await?;
 
         // ffmpeg stops reading once it has the frames that it needs.
         let feeding = async move {
@@ -163,15 +163,19 @@ impl Pictures {
             Ok(())
         };
         let reading = async {
-            let mut image = Vec::new();
-            while let Some((_, bytes)) = process.read().await? {
-                image.extend_from_slice(&bytes);
+            let mut images = [const { Vec::new() }; OUTPUTS];
+            while let Some((output, bytes)) = process.read().await? {
+                images[output].extend_from_slice(&bytes);
             }
             process.wait().await?;
-            if image.is_empty() { Err(no_picture()) } else { Ok(image.into()) }
+
+            if images.iter().any(Vec::is_empty) {
+                return Err(no_picture());
+            }
+            Ok(images.map(Bytes::from))
         };
 
-        try_join(feeding, reading).await.map(|((), image)| image)
+        try_join(feeding, reading).await.map(|((), images)| images)
     }
 }
 

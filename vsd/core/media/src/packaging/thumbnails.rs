@@ -27,20 +27,26 @@ const TILES_MAX: usize = 300;
 const IMAGE_INPUT: &str = "-format_whitelist jpeg_pipe,png_pipe,webp_pipe,mjpeg";
 const JPEG: &str = "-frames:v 1 -c:v mjpeg -q:v 4 -f image2pipe";
 const PPM: &str = "-frames:v 1 -c:v ppm -f image2pipe";
+const RAW: &str = "-frames:v 1 -c:v rawvideo -f rawvideo";
+/// The filters that turn a poster into the input of [`contrast`].
+const BRIGHTNESS: &str = "scale=32:18:flags=area,format=gray";
 
-/// One run of ffmpeg. Its arguments are separated by spaces.
+/// One run of ffmpeg with this many outputs. Its arguments are separated by spaces.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Recipe {
+pub struct Recipe<const OUTPUTS: usize> {
     /// The byte ranges that ffmpeg reads after the init segment.
     pub ranges: Vec<Range<u64>>,
     pub input_args: &'static str,
-    pub output_args: String,
+    pub output_args: [String; OUTPUTS],
 }
 
 /// The pictures that may become the poster, the best first: the one that is shown a second after
 /// the first, and later ones in case that is blank.
+///
+/// The outputs of each are the JPEG and its brightness for [`contrast`]. One run makes both, because
+/// ffmpeg takes longer to start than to make either.
 #[must_use]
-pub fn poster_candidates(stream: &Stream) -> Vec<Recipe> {
+pub fn poster_candidates(stream: &Stream) -> Vec<Recipe<2>> {
     let first_us = stream.boundaries[0].time_us;
     let length_us = stream.track.duration_us.saturating_sub(first_us);
     let early_us = if POSTER_AT_US < length_us { POSTER_AT_US } else { 0 };
@@ -48,12 +54,6 @@ pub fn poster_candidates(stream: &Stream) -> Vec<Recipe> {
     let later = LATER_POSTER_PERCENTS.map(|percent| length_us / 100 * percent);
     let times = std::iter::once(early_us).chain(later.into_iter().filter(|us| *us > early_us));
     times.map(|us| picture_at(stream, first_us + us)).collect()
-}
-
-/// The input and output arguments of ffmpeg that turn a poster into the input of [`contrast`].
-#[must_use]
-pub fn brightness_args() -> (&'static str, &'static str) {
-    (IMAGE_INPUT, "-vf scale=32:18:flags=area,format=gray -frames:v 1 -c:v rawvideo -f rawvideo")
 }
 
 /// How much a picture shows, from 0 for a blank one to [`CONTRAST_ENOUGH`]. The brightest and the
@@ -70,7 +70,7 @@ pub fn contrast(brightness: &[u8]) -> u8 {
     }
 }
 
-fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
+fn picture_at(stream: &Stream, at_us: u64) -> Recipe<2> {
     let (bytes, key_us) = stream.bytes_for(at_us);
 
     // `tpad` repeats a frame that stands still until the wanted time.
@@ -78,7 +78,13 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
         "setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=25,trim=start={}us",
         at_us - key_us
     );
-    let output_args = format!("-vf {select},{} {JPEG}", scale(&stream.track, POSTER_SIDE_MAX));
+    let scale = scale(&stream.track, POSTER_SIDE_MAX);
+    let graph = format!("[0:v]{select},{scale},split[poster][copy];[copy]{BRIGHTNESS}[brightness]");
+
+    let output_args = [
+        format!("-filter_complex {graph} -map [poster] {JPEG}"),
+        format!("-map [brightness] {RAW}"),
+    ];
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }
 
@@ -112,7 +118,7 @@ pub fn terminal_poster_args(width: u32) -> (&'static str, String) {
 
 /// Strip `no` of the storyboard, a row of tiles in one JPEG; none beyond the last strip.
 #[must_use]
-pub fn strip(stream: &Stream, no: usize) -> Option<Recipe> {
+pub fn strip(stream: &Stream, no: usize) -> Option<Recipe<1>> {
     let times = tile_times_us(stream);
     let times = times.chunks(STRIP_TILES).nth(no)?;
 
@@ -125,10 +131,10 @@ pub fn strip(stream: &Stream, no: usize) -> Option<Recipe> {
     Some(Recipe {
         ranges: times.iter().map(|us| stream.bytes_for(*us).0).collect(),
         input_args: "-copyts -skip_frame nokey -f mp4",
-        output_args: format!(
+        output_args: [format!(
             "-vf {select},{},tile={STRIP_TILES}x1,setpts=0 {JPEG}",
             scale(&stream.track, TILE_SIDE_MAX)
-        ),
+        )],
     })
 }
 
