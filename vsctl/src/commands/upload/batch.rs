@@ -387,9 +387,10 @@ impl Batch {
             return Ok(first.code.exit_status());
         }
 
+        let outcome = if result.known > 0 { "uploaded or already stored" } else { "uploaded" };
         let mut failure = Failure::new(
             ErrorCode::Partial,
-            format!("{} of {total} files were uploaded", result.done),
+            format!("{} of {total} files were {outcome}", result.done),
         );
         let skipped = total - result.done - result.failed;
         if skipped > 0 {

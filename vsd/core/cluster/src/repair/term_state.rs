@@ -443,7 +443,7 @@ fn node_wait_reason(context: &PassContext, node: NodeId, chunks: u64) -> String 
         state if state.is_up() => format!("{node} did not report its chunks: {chunks}"),
         NodeState::Out => format!("{node} was removed: {chunks}"),
         _ if grace_left.is_zero() => {
-            format!("{node} is down and no other node can replace it: {chunks}")
+            format!("{node} is down, and no other node has replaced it: {chunks}")
         }
         _ => format!(
             "{node} is down: {chunks}; it will be replaced in {} if it stays down",
