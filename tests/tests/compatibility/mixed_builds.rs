@@ -269,7 +269,11 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
             .vsctl(&["cluster", "upgrade", "finish", "--yes"])
             .fails(6, "VS-E0601")
             .says(&["older vsd"]);
-        upgraded.vsctl(&["doctor"]).ok().says(&["upgrade the older nodes"]);
+        // The leader's last survey may be from while n1 was down.
+        let doctor = poll_slowly("a doctor that finds no failure", || {
+            Some(upgraded.vsctl(&["doctor"])).filter(|output| output.code == 0)
+        });
+        doctor.ok().says(&["upgrade the older nodes"]);
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));

@@ -260,7 +260,7 @@ fn the_oldest_stored_cluster_can_be_opened_and_extended() {
 }
 
 #[test]
-#[ignore = "takes a minute; run by `make long`"]
+#[ignore = "takes a minute; run by `make mixed`"]
 fn every_stored_cluster_can_be_opened_and_extended() {
     assert_clusters_can_be_extended(&fixtures());
 }
