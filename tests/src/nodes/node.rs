@@ -293,7 +293,11 @@ impl Node {
     }
 
     pub fn await_ready(&mut self) {
-        assert!(self.becomes_ready(), "the node ended instead of becoming ready");
+        if !self.becomes_ready() {
+            // A signal leaves nothing in the log.
+            let status = self.child.as_mut().and_then(|child| child.wait().ok());
+            panic!("the node at {} ended with {status:?} instead of becoming ready", self.addr());
+        }
     }
 
     /// Starts it after it was killed or stopped, and waits until it is ready.
