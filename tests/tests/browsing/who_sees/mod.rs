@@ -35,7 +35,7 @@ fn no_routine_upload_widens_a_narrowed_audience_silently() {
 }
 
 #[test]
-#[ignore = "takes minutes; run by `make long`"]
+#[ignore = "takes half an hour or more; run by `make long`"]
 fn the_same_holds_in_many_histories() {
     let seeds = std::env::var("VS_WHO_SEES_SEEDS").unwrap_or_else(|_| "1..20".to_owned());
     let (first, end) = seeds.split_once("..").expect("the seeds are a range");
