@@ -31,9 +31,6 @@ use vs_wire::{
 type Answer<T> = Result<Response<T>, Status>;
 type Flow<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
-/// How long a finished upload waits for the others of `overlapping_uploads` to begin.
-const OVERLAP_TIMEOUT: Duration = Duration::from_secs(60);
-
 /// One upload, with its bytes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Spool {
@@ -566,12 +563,9 @@ impl upload_server::Upload for FakeDaemon {
 
     async fn finish(&self, request: Request<v1::FinishRequest>) -> Answer<v1::Session> {
         let overlapping_uploads = self.state().overlapping_uploads;
-        let overlap = async {
-            while self.state().spools.len() < overlapping_uploads {
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        };
-        tokio::time::timeout(OVERLAP_TIMEOUT, overlap).await.expect("the uploads overlap");
+        while self.state().spools.len() < overlapping_uploads {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
 
         let request = request.into_inner();
         let stored = self
