@@ -147,6 +147,7 @@ async function watchWithSubtitles(tv) {
   await Promise.all([tv.waitForResponse(/position$/), tv.keyboard.press('Enter')]);
   await pressCode(tv, BACK_KEY_CODE);
   await awaitReload(tv);
+  await tv.getByRole('link', { name: /^Resume at/ }).waitFor();
 
   await awaitFocus(tv, 'Resume at');
   await goTo(tv, 'Right', 'Mark as watched');
