@@ -1,9 +1,7 @@
 //! Builds the tests of the workspace and runs them from one pool, each in a process of its own, the
 //! longest first.
 
-mod budget;
 mod build;
-mod calibration;
 mod catalog;
 mod environment;
 mod outcome;
@@ -12,6 +10,7 @@ mod process;
 mod report;
 mod schedule;
 mod selection;
+mod times;
 mod workspace;
 
 use std::{
@@ -27,14 +26,13 @@ use anyhow::{Context, Result, ensure};
 use clap::Parser;
 
 use crate::{
-    budget::{Cost, Costs},
     build::Build,
-    calibration::Calibration,
     catalog::Test,
     pool::Slots,
     report::Report,
     schedule::{Planned, Schedule},
     selection::{Needs, Word},
+    times::SavedTimes,
     workspace::{Workspace, repository_root},
 };
 
@@ -42,8 +40,8 @@ use crate::{
 const TESTS_PER_TWO_CORES: usize = 5;
 /// Each folder in it is a subject of the black-box tests.
 const SUBJECTS_FOLDER: &str = "tests/tests";
-/// A quick test that takes less processor time is left out of `times.toml`.
-const SAVED_COST_MIN_S: f64 = 3.0;
+/// A quick test that takes less time is left out of `times.toml`.
+const SAVED_TIME_MIN_S: u64 = 3;
 
 /// Runs the tests that the words select, or else the quick tests and the main stories.
 #[derive(Debug, Parser)]
@@ -114,11 +112,11 @@ fn run(args: &Args) -> Result<bool> {
         install_packages_of_all_tests(&root)?;
     }
 
-    let mut costs = Costs::load(&root)?;
+    let mut times = SavedTimes::load(&root)?;
     let mut notes = Vec::new();
     if args.is_whole_run() {
         schedule.check_names(&catalog.tests)?;
-        costs.0.retain(|name, _| catalog.tests.iter().any(|test| test.name == *name));
+        times.0.retain(|name, _| catalog.tests.iter().any(|test| test.name == *name));
         notes.push(format!(
             "{} more tests are left to `make long` and other targets: see `make help`",
             catalog.ignored
@@ -130,30 +128,13 @@ fn run(args: &Args) -> Result<bool> {
         ));
     }
 
-    // A whole run fails before its tests, so that nobody waits half an hour for this.
-    let stories = tests.iter().map(|test| &*test.name).filter(|name| !schedule.is_quick(name));
-    if !args.save_times {
-        let missing = costs.unmeasured(stories);
-        ensure!(missing.is_empty() || !args.is_whole_run(), missing.join("\n"));
-        notes.extend(missing);
-    }
-
-    let calibration = args.save_times.then(Calibration::start);
-    let mut report = run_tests(&root, schedule.order(tests, &costs), args.jobs)?;
+    let mut report = run_tests(&root, schedule.order(tests, &times), args.jobs)?;
     report.write_times(&workspace.target_directory.join("test-times.tsv"))?;
 
-    if let Some(calibration) = calibration {
-        let speed = calibration.finish()?;
-        update_costs(&mut costs, report.costs(speed), &schedule);
-        costs.save(&root)?;
-        report.add_errors(costs.overruns(&schedule.allowances_s));
-        notes.push(format!(
-            "the times are saved; this machine has {speed:.2} of the reference speed"
-        ));
-    }
-
-    if args.all && !args.save_times {
-        notes.extend(costs.outgrown(report.costs(1.0)));
+    if args.save_times {
+        times.0.extend(report.seconds_of_passed_tests());
+        times.0.retain(|name, seconds| !schedule.is_quick(name) || *seconds >= SAVED_TIME_MIN_S);
+        times.save(&root)?;
     }
     if args.forbid_skips {
         report.forbid_skips(&schedule);
@@ -183,15 +164,6 @@ fn install_packages_of_all_tests(root: &Path) -> Result<()> {
     let status = Command::new(root.join(".dev/need.sh")).arg("tests").status();
     ensure!(status.context("cannot start .dev/need.sh")?.success(), "packages are missing");
     Ok(())
-}
-
-fn update_costs<'a>(
-    costs: &mut Costs,
-    measured: impl Iterator<Item = (&'a str, Cost)>,
-    schedule: &Schedule,
-) {
-    costs.0.extend(measured.map(|(name, cost)| (name.to_owned(), cost)));
-    costs.0.retain(|name, cost| !schedule.is_quick(name) || cost.processor_s >= SAVED_COST_MIN_S);
 }
 
 fn subjects(root: &Path) -> Result<BTreeSet<String>> {

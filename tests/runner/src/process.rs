@@ -89,9 +89,9 @@ impl Running {
 
         // The kernel adds a child's time to the total when the child is reaped, and only this
         // thread reaps.
-        let total_before = processor_time(UsageWho::RUSAGE_CHILDREN)?;
+        let total_before = processor_time_of_children()?;
         let Some(status) = self.child.try_wait()? else { return Ok(None) };
-        let processor = processor_time(UsageWho::RUSAGE_CHILDREN)?.saturating_sub(total_before);
+        let processor = processor_time_of_children()?.saturating_sub(total_before);
 
         let mut bytes = Vec::new();
         self.output.rewind()?;
@@ -126,8 +126,8 @@ impl Drop for Running {
     }
 }
 
-pub(crate) fn processor_time(who: UsageWho) -> Result<Duration> {
-    let usage = getrusage(who)?;
+fn processor_time_of_children() -> Result<Duration> {
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
     let micros = (usage.user_time() + usage.system_time()).num_microseconds();
     Ok(Duration::from_micros(micros.unsigned_abs()))
 }

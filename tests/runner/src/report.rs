@@ -4,6 +4,7 @@
 
 use std::{
     cmp::Reverse,
+    collections::BTreeMap,
     fs,
     path::Path,
     time::{Duration, Instant},
@@ -12,10 +13,10 @@ use std::{
 use anyhow::{Context, Result};
 
 use crate::{
-    budget::Cost,
     build::Build,
     process::Ended,
     schedule::{Lane, Schedule},
+    selection::BLACK_BOX_PACKAGE,
 };
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
@@ -29,6 +30,13 @@ pub(crate) struct Report {
     errors: Vec<String>,
     began: Instant,
     progress_printed: Instant,
+}
+
+/// What the tests of one subject have taken together.
+#[derive(Debug, Default, PartialEq)]
+struct SubjectTime {
+    tests: usize,
+    processor: Duration,
 }
 
 impl Report {
@@ -62,10 +70,6 @@ impl Report {
         }
     }
 
-    pub(crate) fn add_errors(&mut self, errors: Vec<String>) {
-        self.errors.extend(errors);
-    }
-
     /// Fails the run for each test that was skipped for a reason that the schedule does not allow.
     pub(crate) fn forbid_skips(&mut self, schedule: &Schedule) {
         for test in &self.ended {
@@ -79,12 +83,9 @@ impl Report {
         self.errors.is_empty() && self.ended.iter().all(|test| test.outcome.failed == 0)
     }
 
-    /// Returns the cost of each test that has not failed, given this machine's relative `speed`.
-    pub(crate) fn costs(&self, speed: f64) -> impl Iterator<Item = (&str, Cost)> {
-        self.ended.iter().filter(|test| test.outcome.failed == 0).map(move |test| {
-            let processor_s = test.processor.as_secs_f64() * speed;
-            (test.name.as_str(), Cost { wall_s: own_time(test).as_secs(), processor_s })
-        })
+    pub(crate) fn seconds_of_passed_tests(&self) -> impl Iterator<Item = (String, u64)> {
+        let passed = self.ended.iter().filter(|test| test.outcome.failed == 0);
+        passed.map(|test| (test.name.clone(), own_time(test).as_secs()))
     }
 
     pub(crate) fn write_times(&self, path: &Path) -> Result<()> {
@@ -100,8 +101,14 @@ impl Report {
         fs::write(path, table).with_context(|| format!("cannot write {}", path.display()))
     }
 
-    /// Prints the slowest tests, what went wrong, each of the `notes`, and the totals.
+    /// Prints the time of each subject, the slowest tests, what went wrong, each of the `notes`, and
+    /// the totals.
     pub(crate) fn print_summary(&self, build: Build, notes: &[String]) {
+        println!("\n tests  processor  subject");
+        for (subject, time) in self.subjects() {
+            println!("{:6}  {:7} s  {subject}", time.tests, time.processor.as_secs());
+        }
+
         println!("\n  wall  processor  slowest tests");
         for test in self.slowest_first().into_iter().take(SLOWEST_SHOWN) {
             println!(
@@ -144,11 +151,30 @@ impl Report {
         format!("{passed} passed, {failed} failed, {skipped} skipped")
     }
 
+    /// Sums up the tests of each subject. The subject with the most processor time comes first.
+    fn subjects(&self) -> Vec<(&str, SubjectTime)> {
+        let mut sums = BTreeMap::<&str, SubjectTime>::new();
+        for test in &self.ended {
+            let sum = sums.entry(subject_of(&test.name)).or_default();
+            sum.tests += 1;
+            sum.processor += test.processor;
+        }
+
+        let mut subjects = Vec::from_iter(sums);
+        subjects.sort_by_key(|(_, sum)| Reverse(sum.processor));
+        subjects
+    }
+
     fn slowest_first(&self) -> Vec<&Ended> {
         let mut tests: Vec<_> = self.ended.iter().collect();
         tests.sort_by_key(|test| Reverse(own_time(test)));
         tests
     }
+}
+
+/// The subject of a black-box test is its folder, and that of any other test its package.
+fn subject_of(test_name: &str) -> &str {
+    test_name.split("::").find(|part| *part != BLACK_BOX_PACKAGE).unwrap_or(test_name)
 }
 
 /// The wall time of a background test says how busy the other lanes were, so its processor time
@@ -179,6 +205,26 @@ mod tests {
         let root = repository_root().expect("tests run in the repository");
         report.forbid_skips(&Schedule::load(&root).expect("the schedule is readable"));
         report.is_success()
+    }
+
+    #[test]
+    fn times_are_summed_by_subject() {
+        let mut report = Report::begin(3);
+        let tests = [("browser::play", 8), ("vs-tests::moves::a", 5), ("vs-tests::moves::b", 4)];
+        for (name, seconds) in tests {
+            report.add(Ended {
+                name: name.to_owned(),
+                lane: Lane::Shared,
+                outcome: Outcome::default(),
+                output: String::new(),
+                wall: Duration::ZERO,
+                processor: Duration::from_secs(seconds),
+            });
+        }
+
+        let moves = SubjectTime { tests: 2, processor: Duration::from_secs(9) };
+        let browser = SubjectTime { tests: 1, processor: Duration::from_secs(8) };
+        assert_eq!(report.subjects(), [("moves", moves), ("browser", browser)]);
     }
 
     #[test]

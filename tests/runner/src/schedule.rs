@@ -1,12 +1,12 @@
 //! Decides which tests a command runs, in which order they start, and what may run beside each.
 //! `schedule.toml` has the rules.
 
-use std::{cmp::Reverse, collections::BTreeMap, path::Path};
+use std::{cmp::Reverse, path::Path};
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
 
-use crate::{budget::Costs, catalog::Test, workspace::read_toml};
+use crate::{catalog::Test, times::SavedTimes, workspace::read_toml};
 
 const RULES_FILE: &str = "tests/runner/schedule.toml";
 
@@ -39,7 +39,6 @@ pub(crate) struct Schedule {
     need_more_packages: Vec<String>,
     slow_unoptimised: Vec<String>,
     allowed_skips: Vec<String>,
-    pub(crate) allowances_s: BTreeMap<String, f64>,
 }
 
 impl Schedule {
@@ -91,11 +90,11 @@ impl Schedule {
     /// The longest tests come first, so that no core waits for one at the end. Those that run alone
     /// come before all, while the background lane still has work for the cores that they leave
     /// idle.
-    pub(crate) fn order(&self, tests: Vec<Test>, costs: &Costs) -> Vec<Planned> {
+    pub(crate) fn order(&self, tests: Vec<Test>, times: &SavedTimes) -> Vec<Planned> {
         let mut planned: Vec<_> =
             tests.into_iter().map(|test| Planned { lane: self.lane(&test.name), test }).collect();
         planned.sort_by_key(|Planned { test, lane }| {
-            (*lane != Lane::Alone, Reverse(costs.0.get(&test.name).map(|cost| cost.wall_s)))
+            (*lane != Lane::Alone, Reverse(times.0.get(&test.name).copied()))
         });
         planned
     }
@@ -118,7 +117,7 @@ fn begins_with_any(name: &str, prefixes: &[String]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{budget::Cost, catalog::Harness};
+    use crate::catalog::Harness;
 
     fn tests(names: &[&str]) -> Vec<Test> {
         let test = |name: &&str| Test {
@@ -155,10 +154,10 @@ mod tests {
 
     #[test]
     fn tests_that_run_alone_come_first_and_then_the_longest() {
-        let costs = [("a::long", 60), ("a::short", 3), ("core::long", 20)]
-            .map(|(name, wall_s)| (name.to_owned(), Cost { wall_s, processor_s: 1.0 }));
+        let times = [("a::long", 60), ("a::short", 3), ("core::long", 20)]
+            .map(|(name, seconds)| (name.to_owned(), seconds));
         let tests = tests(&["a::new", "a::short", "core::long", "a::timed", "a::long"]);
-        let planned = schedule().order(tests, &Costs(costs.into()));
+        let planned = schedule().order(tests, &SavedTimes(times.into()));
 
         let order: Vec<_> =
             planned.iter().map(|planned| (planned.test.name.as_str(), planned.lane)).collect();
