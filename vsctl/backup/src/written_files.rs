@@ -11,6 +11,7 @@ use std::{
 };
 
 use tempfile::NamedTempFile;
+use vs_client::cli::rename::rename_no_replace;
 use vs_core::error::Failure;
 use vsctl_transfer::{
     download::sink::file_error,
@@ -39,9 +40,7 @@ pub(crate) fn publish(file: NamedTempFile, path: &Path, modified_ms: u64) -> Res
             .set_modified(SystemTime::UNIX_EPOCH + Duration::from_millis(modified_ms));
     }
     file.as_file().sync_all().map_err(|error| file_error(path, "write", &error))?;
-    file.persist_noclobber(path)
-        .map(drop)
-        .map_err(|refused| file_error(path, "write", &refused.error))
+    rename_no_replace(file.path(), path).map_err(|error| file_error(path, "write", &error))
 }
 
 pub(crate) async fn content_of(path: &Path) -> Result<Content, Failure> {

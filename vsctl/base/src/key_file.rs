@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_client::s3::key_file::read_key;
+use vs_client::{cli::rename::rename_no_replace, s3::key_file::read_key};
 use vs_core::{
     cipher::StorageKey,
     error::{ErrorCode, Failure},
@@ -80,6 +80,6 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
     file.write_all(text.as_bytes())?;
     file.as_file().sync_all()?;
 
-    file.persist_noclobber(&path)?;
+    rename_no_replace(file.path(), &path)?;
     File::open(folder)?.sync_all()
 }

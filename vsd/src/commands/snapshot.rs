@@ -13,12 +13,8 @@ use std::{
 };
 
 use clap::{Args, Subcommand};
-use nix::{
-    errno::Errno,
-    fcntl::{AT_FDCWD, RenameFlags, renameat2},
-};
 use serde::Serialize;
-use vs_client::cli::complete_hint;
+use vs_client::cli::{complete_hint, rename::rename_no_replace};
 use vs_core::{
     error::{ErrorCode, Failure},
     text::sanitize,
@@ -152,15 +148,11 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
 
 /// Gives a durable file its name, unless another file has it.
 fn publish_file(partial: &Path, file: &Path) -> Result<(), Failure> {
-    let renamed = match renameat2(AT_FDCWD, partial, AT_FDCWD, file, RenameFlags::RENAME_NOREPLACE)
-    {
-        // the file system does not support that flag
-        Err(Errno::EINVAL | Errno::ENOSYS) if file.symlink_metadata().is_err() => {
-            fs::rename(partial, file)
-        }
-        Err(Errno::EEXIST | Errno::EINVAL | Errno::ENOSYS) => return Err(already_exists(file)),
-        renamed => renamed.map_err(io::Error::from),
-    };
+    let renamed = rename_no_replace(partial, file);
+    if renamed.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
+        return Err(already_exists(file));
+    }
+
     let folder =
         file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let named = renamed.and_then(|()| File::open(folder)?.sync_all());

@@ -12,6 +12,7 @@ pub mod flags;
 pub(crate) mod hints;
 pub mod man;
 pub mod marker;
+pub mod rename;
 pub(crate) mod resolve;
 pub mod secret_file;
 pub mod secret_output;

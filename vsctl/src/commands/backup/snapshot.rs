@@ -2,7 +2,7 @@
 
 use std::{io::Write, path::Path};
 
-use vs_client::connect::Client;
+use vs_client::{cli::rename::rename_no_replace, connect::Client};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -55,6 +55,6 @@ async fn download(client: &Client, file: &Path, app: &App) -> Result<u64, Failur
     }
 
     partial.as_file().sync_all().map_err(failed)?;
-    partial.persist_noclobber(file).map_err(|refused| failed(refused.error))?;
+    rename_no_replace(partial.path(), file).map_err(failed)?;
     Ok(bytes)
 }

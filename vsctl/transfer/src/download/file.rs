@@ -18,6 +18,7 @@ use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
 use tracing::debug;
 use vs_client::{
+    cli::rename::rename_no_replace,
     connect::{
         Connector,
         chunk::{ChunkCheck, ChunkClient},
@@ -142,20 +143,11 @@ pub async fn to_file(
 
 /// Renames the finished file, without `force` only if DEST still does not exist.
 pub fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
-    if !force {
-        // Unlike a rename, a link fails if DEST exists.
-        match fs::hard_link(part, dest) {
-            Ok(()) => {
-                let _ = fs::remove_file(part);
-                return Ok(());
-            }
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(exists(dest)),
-            // The file system may have no hard links.
-            Err(_) if dest.exists() => return Err(exists(dest)),
-            Err(_) => {}
-        }
-    }
-    fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
+    let renamed = if force { fs::rename(part, dest) } else { rename_no_replace(part, dest) };
+    renamed.map_err(|error| match error.kind() {
+        io::ErrorKind::AlreadyExists => exists(dest),
+        _ => file_error(dest, "write", &error),
+    })
 }
 
 impl TrackSource<'_> {
