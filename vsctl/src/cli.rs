@@ -10,7 +10,7 @@ use vs_core::error::Exit;
 use vsctl_lab::{bench, command as lab};
 use vsctl_terminal::{
     app::{App, GLOBAL_ENV_VARS, GlobalArgs},
-    output,
+    output::{self, OutputKind},
 };
 
 use crate::{
@@ -236,6 +236,22 @@ impl Commands {
             | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
             Self::Video(command) => command.waits(),
             _ => false,
+        }
+    }
+
+    /// Names the commands that may stop when nobody reads their output: those whose output is long
+    /// or endless, and which do nothing else. All others finish.
+    pub(crate) fn output_kind(&self) -> OutputKind {
+        match self {
+            Self::Ls(_)
+            | Self::Find(_)
+            | Self::Search(_)
+            | Self::Top(_)
+            | Self::Logs(_)
+            | Self::Events(_)
+            | Self::Video(video::VideoCommand::Ls(_))
+            | Self::Cluster(cluster::ClusterCommand::Watch(_)) => OutputKind::Listing,
+            _ => OutputKind::Report,
         }
     }
 

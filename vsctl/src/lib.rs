@@ -26,7 +26,7 @@ use vs_client::{
     trace::CommandTrace,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
-use vsctl_terminal::app::App;
+use vsctl_terminal::{app::App, output::ReaderGone};
 
 use crate::{
     cli::{Cli, Commands, command},
@@ -60,6 +60,8 @@ pub fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return report_error(&error.into(), ColorWhen::Auto),
     };
+
+    cli.command.output_kind().install();
 
     let connection = match cli.common.resolve(&matches, Program::Vsctl) {
         Ok(connection) => connection,
@@ -103,6 +105,7 @@ pub fn main() -> ExitCode {
 
     match result {
         Ok(exit) => exit_code(exit),
+        Err(error) if error.is::<ReaderGone>() => ExitCode::SUCCESS,
         Err(mut error) => {
             if let Some(failure) = error.downcast_mut() {
                 guess::advise_on_missing_video(
@@ -155,6 +158,8 @@ fn log_to_stderr(verbose: u8, color: ColorWhen) {
     };
     let _ = tracing_subscriber::fmt()
         .with_writer(std::io::stderr)
+        // Reporting that standard error is closed would panic.
+        .log_internal_errors(false)
         .with_ansi(color.applies_to(&std::io::stderr()))
         .with_env_filter(tracing_subscriber::EnvFilter::new(level))
         .try_init();

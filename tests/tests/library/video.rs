@@ -878,7 +878,6 @@ fn a_pipe_that_is_closed_early_is_no_error() {
     let cases: &[(&str, &[&str])] = &[
         ("vsctl", &["ls"]),
         ("vsctl", &["show", id, "-o", "json"]),
-        ("vsctl", &["download", id, "-"]),
         ("vsctl", &["status"]),
         ("vsctl", &["completions", "bash"]),
         ("vsctl", &["--help"]),

@@ -18,7 +18,7 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Part, Track},
 };
 use vs_wire::v1;
-use vsctl_terminal::app::App;
+use vsctl_terminal::{app::App, output};
 use vsctl_transfer::upload::options::WaitUntil;
 
 use crate::{
@@ -112,7 +112,7 @@ impl LoadGenerator {
                 && failure.code == ErrorCode::LocalFile
                 && !has_warned
             {
-                eprintln!("! {failure}");
+                output::warn(&format!("! {failure}"));
                 has_warned = true;
             }
             tokio::time::sleep(UPLOAD_PAUSE).await;

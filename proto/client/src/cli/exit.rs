@@ -68,14 +68,13 @@ pub fn exit_code(exit: Exit) -> ExitCode {
 }
 
 /// The first [`Failure`] among an error and its causes, or an internal one that lists them all.
-/// None when the reader of our output has closed the pipe.
 #[must_use]
 pub fn failure_from_chain<'a>(
     chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
-) -> Option<Failure> {
+) -> Failure {
     let chain: Vec<_> = chain.collect();
     if let Some(failure) = chain.iter().find_map(|error| error.downcast_ref::<Failure>()) {
-        return Some(failure.clone());
+        return failure.clone();
     }
 
     let io_kinds: Vec<io::ErrorKind> = chain
@@ -83,17 +82,13 @@ pub fn failure_from_chain<'a>(
         .filter_map(|error| error.downcast_ref::<io::Error>())
         .map(io::Error::kind)
         .collect();
-    if io_kinds.contains(&io::ErrorKind::BrokenPipe) {
-        return None;
-    }
-
     let is_full = io_kinds.contains(&io::ErrorKind::StorageFull)
         || io_kinds.contains(&io::ErrorKind::QuotaExceeded);
     let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::Internal };
     let mut texts = chain.iter().map(ToString::to_string);
     let mut failure = Failure::new(code, texts.next().unwrap_or_default());
     failure.why.extend(texts);
-    Some(failure)
+    failure
 }
 
 /// Prints the error that ended the program, and returns its exit status.
@@ -102,13 +97,9 @@ pub fn report_error<'a>(
     chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
     color: ColorWhen,
 ) -> ExitCode {
-    match failure_from_chain(chain) {
-        Some(failure) => {
-            print_failure(&failure, color);
-            exit_code(failure.code.exit_status())
-        }
-        None => ExitCode::SUCCESS,
-    }
+    let failure = failure_from_chain(chain);
+    print_failure(&failure, color);
+    exit_code(failure.code.exit_status())
 }
 
 /// Parses the command line. Prints help, the version and usage errors itself.
@@ -268,12 +259,10 @@ mod tests {
     }
 
     #[test]
-    fn failures_are_found_in_error_chains_and_closed_pipes_are_silent() {
+    fn failures_are_found_in_error_chains() {
         let failure = Failure::new(ErrorCode::Conflict, "x");
         let chain: [&(dyn Error + 'static); 2] = [&io::Error::other("outer"), &failure];
-        assert_eq!(failure_from_chain(chain.into_iter()), Some(failure.clone()));
-        let closed = io::Error::from(io::ErrorKind::BrokenPipe);
-        assert_eq!(failure_from_chain([&closed as &(dyn Error + 'static)].into_iter()), None);
+        assert_eq!(failure_from_chain(chain.into_iter()), failure);
     }
 
     #[test]

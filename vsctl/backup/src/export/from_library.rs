@@ -262,10 +262,7 @@ impl Exporter<'_> {
         let written =
             file::to_file(source, path, WriteMode { resume: true, force: false, part_suffix })
                 .await;
-        written.map_err(|error| {
-            failure_from_chain(error.chain())
-                .unwrap_or_else(|| Failure::new(ErrorCode::Internal, error.to_string()))
-        })
+        written.map_err(|error| failure_from_chain(error.chain()))
     }
 }
 

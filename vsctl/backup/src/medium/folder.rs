@@ -106,10 +106,7 @@ pub(crate) async fn store_track(
 
     let part_suffix = format!(".{}.part", source.track.sha256.short());
     let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
-    to_file(source, dest, mode).await.map_err(|error| {
-        failure_from_chain(error.chain())
-            .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
-    })?;
+    to_file(source, dest, mode).await.map_err(|error| failure_from_chain(error.chain()))?;
     sync_names(root, dest)
 }
 

@@ -39,8 +39,11 @@ pub(super) fn outcome(failures: Vec<Failure>) -> anyhow::Result<Exit> {
 
 /// Tells the daemon why the run has failed, if it has.
 pub(super) fn report(ended: &anyhow::Result<Exit>) {
-    let failure = ended.as_ref().err().and_then(|error| failure_from_chain(error.chain()));
-    if let Some(failure) = failure.filter(|_| is_supervised()) {
+    if let Err(error) = ended
+        && is_supervised()
+    {
+        let failure = failure_from_chain(error.chain());
+
         // A daemon that does not read this any more has no use for it.
         drop(output::write(&encode_failure(&failure)));
     }

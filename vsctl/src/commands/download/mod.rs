@@ -422,13 +422,11 @@ async fn download_into_folder(
             Ok(row) => rows.push(row),
             Err(error) => {
                 let error = with_salvage_hint(error, id, &args.track);
-                match failure_from_chain(error.chain())
-                    .filter(|failure| failure.code != ErrorCode::NoSpace)
-                {
-                    Some(failure) => failures
-                        .push(Failure { what: format!("{id}: {}", failure.what), ..failure }),
-                    None => return Err(error),
+                let failure = failure_from_chain(error.chain());
+                if failure.code == ErrorCode::NoSpace {
+                    return Err(error);
                 }
+                failures.push(Failure { what: format!("{id}: {}", failure.what), ..failure });
             }
         }
     }

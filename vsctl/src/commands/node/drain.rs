@@ -236,14 +236,14 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 /// Prints the warnings and the videos that would be lost, in every format and also with `--quiet`.
 fn print_losses(node: NodeId, answer: &v1::RemoveNodeResponse) {
     for warning in &answer.warnings {
-        eprintln!("! {}", sanitize(warning));
+        output::warn(&format!("! {}", sanitize(warning)));
     }
     if answer.lost_videos_total > 0 {
         let videos = counted(answer.lost_videos_total, "video");
-        eprintln!("! without {node} and the other nodes that are down, {videos} would be lost:");
+        output::warn(&format!("! without {node} and the other nodes that are down, {videos} would be lost:"));
     }
     for video in &answer.lost_videos {
-        eprintln!("  {}  {}", short_id(&video.id), sanitize(&video.title));
+        output::warn(&format!("  {}  {}", short_id(&video.id), sanitize(&video.title)));
     }
 }
 

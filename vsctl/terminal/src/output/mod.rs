@@ -3,7 +3,7 @@
 //! Invariants:
 //! - JSON, YAML and CSV have exact values; only tables round.
 //! - Control characters in titles, names and messages never reach the terminal.
-//! - A closed pipe is an [`io::Error`] of that kind, which ends the program silently.
+//! - A closed pipe stops only a command that does nothing but print. See [`OutputKind`].
 
 mod fit;
 pub(crate) mod formats;
@@ -11,6 +11,7 @@ pub mod human;
 pub mod progress;
 pub mod qr;
 pub mod schema;
+mod stdout;
 pub mod style;
 pub mod table;
 
@@ -22,6 +23,8 @@ use vs_client::cli::{OutputFormat, wrap::wrap};
 
 use formats::escape_json;
 use schema::Schema;
+use stdout::write_bytes;
+pub use stdout::{OutputKind, ReaderGone};
 use style::Style;
 
 /// Writes a list; `next` is the token of its next page.
@@ -84,7 +87,7 @@ pub fn data<T: Serialize>(style: &Style, schema: &Schema, row: &T) -> anyhow::Re
 /// A table inside a longer text.
 pub fn table<T: Serialize>(style: &Style, schema: &Schema, rows: &[T]) -> String {
     let rows = to_values(rows).unwrap_or_else(|error| {
-        eprintln!("! cannot show the rows of a table: {error}");
+        warn(&format!("! cannot show the rows of a table: {error}"));
         Vec::new()
     });
     table::render(style, schema, &rows, style.headers)
@@ -124,10 +127,8 @@ pub fn write(text: &str) -> anyhow::Result<()> {
     write_bytes(text.as_bytes())
 }
 
-/// Writes bytes to standard output and flushes them.
-pub(crate) fn write_bytes(bytes: &[u8]) -> anyhow::Result<()> {
-    let mut stdout = io::stdout().lock();
-    stdout.write_all(bytes)?;
-    stdout.flush()?;
-    Ok(())
+/// Writes a line to standard error, even with `--quiet`. Unlike `eprintln!`, it does not panic if
+/// that is closed.
+pub fn warn(line: &str) {
+    let _ = writeln!(io::stderr().lock(), "{line}");
 }

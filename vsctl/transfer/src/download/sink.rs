@@ -25,8 +25,6 @@ pub(crate) enum Sink<'a> {
 }
 
 impl Sink<'_> {
-    /// Appends bytes. The error of a closed pipe is passed on unchanged, because it is not
-    /// reported.
     pub(crate) fn write(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
         match self {
             Self::File(file) => Ok(file.write(bytes)?),
@@ -152,10 +150,16 @@ pub fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
     }
 }
 
+/// Writes bytes of a video. A closed pipe is an error here, because the download cannot be finished.
 pub(crate) fn write_to_stdout(bytes: &[u8]) -> anyhow::Result<()> {
     let mut stdout = io::stdout().lock();
-    stdout.write_all(bytes)?;
-    Ok(stdout.flush()?)
+    match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => {
+            let failure = Failure::new(ErrorCode::LocalFile, "the download is incomplete");
+            Err(failure.because("the reader of standard output has closed the pipe").into())
+        }
+        written => Ok(written?),
+    }
 }
 
 #[cfg(test)]
