@@ -630,9 +630,10 @@ fn tus_checks_terminates_and_resumes_after_a_kill() {
 }
 
 #[test]
-fn a_tiny_form_is_received() {
+fn a_form_with_a_rejected_file_gets_422_with_its_session() {
     let answer =
-        expect(202, &Node::start(&[]), "POST", "/upload", &[FORM], &form("Tiny", b"hello"));
+        expect(422, &Node::start(&[]), "POST", "/upload", &[FORM], &form("Tiny", b"hello"));
+    assert_eq!(parsed(&answer)["state"], "rejected");
     assert_eq!(parsed(&answer)["durable_bytes"], 5);
 }
 

@@ -26,6 +26,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, json};
 use vs_core::{error::Failure, limit::APPEND_BYTES_MAX};
 use vs_json::video::SessionRow;
+use vs_wire::v1;
 use vsd_base::{
     call::Call,
     http::{
@@ -125,8 +126,20 @@ pub(crate) async fn upload(
 
     upload.await_outcome(OUTCOME_WAIT_MAX).await;
     let session = response::json(&SessionRow::new(&upload.session));
-    Ok((StatusCode::ACCEPTED, [(header::LOCATION, url_of(&upload.session))], session)
-        .into_response())
+    let location = [(header::LOCATION, url_of(&upload.session))];
+    Ok((status_of(&upload.session), location, session).into_response())
+}
+
+/// Returns 202 unless it is known that the file is not stored. A failed video has its original.
+fn status_of(session: &v1::Session) -> StatusCode {
+    if !matches!(session.state(), v1::SessionState::Rejected | v1::SessionState::Aborted) {
+        return StatusCode::ACCEPTED;
+    }
+    match &session.failure {
+        Some(failure) => Problem::from(vs_wire::failure_from_wire(failure.clone())).0,
+        // Somebody has cancelled it.
+        None => StatusCode::CONFLICT,
+    }
 }
 
 /// Reads the file and the fields behind it, and finishes the upload.
