@@ -49,6 +49,8 @@ codes! {
     TargetMissed = "0104", Failed, false;
     /// yt-dlp could not fetch a video.
     NotFetched = "0105", Failed, false;
+    /// ffmpeg was killed, usually for lack of memory. The file is not the reason.
+    Killed = "0106", Failed, false;
     /// The request is invalid.
     Invalid = "0201", Usage, false;
     /// The configuration is wrong.

@@ -24,6 +24,7 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         ErrorCode::LocalFile
         | ErrorCode::TargetMissed
         | ErrorCode::NotFetched
+        | ErrorCode::Killed
         | ErrorCode::DataDir => Grpc::FailedPrecondition,
         ErrorCode::Denied => Grpc::PermissionDenied,
         ErrorCode::Unauthenticated | ErrorCode::Untrusted => Grpc::Unauthenticated,

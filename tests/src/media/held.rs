@@ -13,6 +13,7 @@ const SCRIPT: &str = r#"#!/bin/sh
 case "$*" in *' -i '*)
   while [ -e "$0.hold" ]; do : >"$0.waits"; sleep 0.1; done
   [ -e "$0.dies" ] && kill -KILL $$
+  [ -e "$0.dies-once" ] && rm "$0.dies-once" && kill -KILL $$
 esac
 if [ -e "$0.other" ]; then
   for argument; do
@@ -74,6 +75,11 @@ impl HeldFfmpeg {
         let marker = self.file("ffmpeg.dies");
         let changed = if is_dying { fs::write(marker, "") } else { fs::remove_file(marker) };
         changed.expect("the file is written or removed");
+    }
+
+    /// Its next run is killed.
+    pub fn die_once(&self) {
+        fs::write(self.file("ffmpeg.dies-once"), "").expect("the file is written");
     }
 
     fn file(&self, name: &str) -> PathBuf {

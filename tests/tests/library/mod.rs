@@ -6,5 +6,6 @@ mod errors;
 mod everyday_use;
 mod home_videos;
 mod import;
+mod machine_faults;
 mod names;
 mod video;

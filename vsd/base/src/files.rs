@@ -7,7 +7,13 @@ use std::{
     path::Path,
 };
 
+use nix::sys::statvfs::statvfs;
 use vs_core::error::{ErrorCode, Failure};
+
+/// What to say and to advise when [`is_out_of_inodes`] holds.
+pub const NO_INODES: &str = "the disk has free space, but no free inodes";
+pub const NO_INODES_HINT: &str =
+    "delete small files from that disk, but no file of vsd; `df -i` shows the free inodes";
 
 /// Replaces a file atomically and durably.
 pub fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result<()> {
@@ -50,10 +56,26 @@ pub fn remove_file_if_exists(dir: &Path, file: &str) -> io::Result<()> {
 
 /// Returns the failure for a path of the node that cannot be read or written.
 pub fn data_dir_error(path: &Path, error: &io::Error) -> Failure {
-    let code = if error.kind() == ErrorKind::StorageFull {
-        ErrorCode::NoSpace
-    } else {
-        ErrorCode::DataDir
-    };
-    Failure::new(code, format!("cannot use {}", path.display())).because(error)
+    let what = format!("cannot use {}", path.display());
+    if error.kind() != ErrorKind::StorageFull {
+        return Failure::new(ErrorCode::DataDir, what).because(error);
+    }
+
+    let failure = Failure::new(ErrorCode::NoSpace, what).because(error);
+    if is_out_of_inodes(path) { failure.because(NO_INODES).hint(NO_INODES_HINT) } else { failure }
+}
+
+/// Whether an `ENOSPC` at this path means that inodes have run out, and not bytes. The path need not
+/// exist.
+#[must_use]
+pub fn is_out_of_inodes(path: &Path) -> bool {
+    // A failed operation may have given its temporary files back.
+    const FEW_INODES: u64 = 16;
+    // XFS and ZFS make inodes from free space, and so report none when that is used up.
+    const SOME_BYTES: u64 = 4 << 20;
+
+    let Some(disk) = path.ancestors().find_map(|folder| statvfs(folder).ok()) else { return false };
+    let counts_inodes = disk.files() > 0;
+    let has_bytes = disk.blocks_available().saturating_mul(disk.fragment_size()) >= SOME_BYTES;
+    counts_inodes && has_bytes && disk.files_available() < FEW_INODES
 }

@@ -1,6 +1,10 @@
 //! Processes uploads with the daemon's code. The spool, ffmpeg and time are simulated.
 
-use std::{collections::VecDeque, sync::Arc, time::Duration};
+use std::{
+    collections::VecDeque,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
 
 use bytes::{Bytes, BytesMut};
 use futures::channel::oneshot;
@@ -21,7 +25,7 @@ use vsd_core_media::upload::{
     process::{self, UploadOutcome},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan, plan_media},
-    upload_host::UploadHost,
+    upload_host::{Sharing, UploadHost},
 };
 
 use super::Node;
@@ -31,7 +35,7 @@ use crate::{kernel::Watched, media_file::MediaFile, random::Stream};
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// No original is fetched to a spool whose disk is fuller than this.
 const SPOOL_FULL_PERCENT: u64 = 85;
-/// How often ffmpeg is killed.
+/// How often ffmpeg crashes or is killed.
 const KILLED_PERMILLE: u64 = 15;
 /// How often the spool is read with a flipped bit, and how often it has one from then on. Only
 /// what was taken of the file when it arrived shows the second.
@@ -64,8 +68,7 @@ impl Node {
 
     /// Begins to make the tracks of some files before they are handed in.
     pub(super) fn try_head_start(self: &Arc<Self>, upload: UploadId, bytes: u64) {
-        let host =
-            SimUploadHost { node: Arc::clone(self), upload, is_stopped: Watched::new(false) };
+        let host = SimUploadHost::new(Arc::clone(self), upload);
         if !host.has_trait("head start", HEAD_START_PERMILLE)
             || lock(&self.head_starts).contains_key(&upload)
         {
@@ -101,8 +104,7 @@ impl Node {
     }
 
     async fn finish(self: Arc<Self>, upload: UploadId) {
-        let upload_host =
-            SimUploadHost { node: Arc::clone(&self), upload, is_stopped: Watched::new(false) };
+        let upload_host = SimUploadHost::new(Arc::clone(&self), upload);
         match Box::pin(process::process_upload(&upload_host, upload)).await {
             UploadOutcome::Finished => drop(self.machine.kept().spool.remove(&upload)),
             UploadOutcome::Declined => {
@@ -120,9 +122,25 @@ struct SimUploadHost {
     node: Arc<Node>,
     upload: UploadId,
     is_stopped: Watched<bool>,
+    sharing: Mutex<Sharing>,
 }
 
 impl SimUploadHost {
+    fn new(node: Arc<Node>, upload: UploadId) -> Self {
+        Self { node, upload, is_stopped: Watched::new(false), sharing: Mutex::default() }
+    }
+
+    /// Returns why a process has died. Memory runs out only beside other uploads, since the
+    /// simulation expects every video to become ready.
+    fn death(&self) -> ProcessError {
+        let is_shared = *lock(&self.sharing) == Sharing::Shared;
+        if is_shared && self.has_trait("needs much memory", 500) {
+            ProcessError::Killed("it was killed".to_owned())
+        } else {
+            ProcessError::Crashed("it has crashed".to_owned())
+        }
+    }
+
     fn file(&self) -> Result<MediaFile, Failure> {
         let kept = self.node.machine.kept();
         let file = kept.spool.get(&self.upload).and_then(|bytes| MediaFile::of(bytes));
@@ -140,15 +158,13 @@ impl SimUploadHost {
     }
 }
 
-fn killed() -> ProcessError {
-    ProcessError::Killed("it was killed".to_owned())
-}
-
 impl UploadHost for SimUploadHost {
     type UploadSlot = ();
     type SpoolWriter = BytesMut;
 
-    async fn acquire_slot(&self) {}
+    async fn acquire_slot(&self, sharing: Sharing) {
+        *lock(&self.sharing) = sharing;
+    }
 
     /// The simulation has no accounts.
     async fn review_audience(&self) -> Result<(), Failure> {
@@ -242,7 +258,7 @@ impl MediaHost for SimUploadHost {
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
         if self.rng("probe").permille(KILLED_PERMILLE) {
-            return Err(killed());
+            return Err(self.death());
         }
         let output = self.file().map_err(ProcessError::NotRunnable)?.probe();
         plan_media(output.as_bytes()).map_err(|why| ProcessError::Failed(why.to_string()))
@@ -265,7 +281,7 @@ impl MediaHost for SimUploadHost {
             pieces.push_back((*at, output.split_to(bytes.min(output.len()))));
             outputs.retain(|(_, output)| !output.is_empty());
         }
-        let ended = if rng.permille(KILLED_PERMILLE) { Err(killed()) } else { Ok(false) };
+        let ended = if rng.permille(KILLED_PERMILLE) { Err(self.death()) } else { Ok(false) };
         if ended.is_err() {
             pieces.truncate(rng.below(pieces.len()));
         }

@@ -81,6 +81,7 @@ pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) ->
         .chain(data(health))
         .chain(resumable)
         .chain(production(health))
+        .chain([health.killed.check()])
         .chain(precautions(health))
         .chain([snapshot(health), sink_check::run(&health.sinks.items, wall_ms())])
         .chain(tiers(health))

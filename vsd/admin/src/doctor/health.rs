@@ -17,7 +17,7 @@ use vsd_core_state::{
 };
 use vsd_events::sinks;
 
-use super::check::Check;
+use super::{check::Check, killed_check::KilledVideos};
 use crate::{
     node::Node,
     status::{
@@ -51,6 +51,7 @@ pub struct Health {
     pub version: u32,
     /// The newest ones.
     pub jobs: Vec<JobRecord>,
+    pub(crate) killed: KilledVideos,
     pub(crate) sinks: v1::Sinks,
     pub(crate) nightly_backup: v1::BackupSchedule,
     events: u64,
@@ -96,6 +97,7 @@ impl Health {
             shrunk_ms: notes.shrunk_ms,
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
+            killed: KilledVideos::find(&view, &catalog, caller)?,
             sinks: sinks::status::describe_all(&view)?,
             nightly_backup: backup_schedule::describe(&view)?,
             events: view.journal_bounds()?.last.number,

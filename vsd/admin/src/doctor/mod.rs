@@ -7,6 +7,7 @@ pub mod cluster_checks;
 pub(crate) mod disk_checks;
 pub mod health;
 mod journal_checks;
+mod killed_check;
 pub(crate) mod node_checks;
 pub mod probes;
 pub(crate) mod read_check;

@@ -65,6 +65,7 @@ fn status_of(code: ErrorCode) -> StatusCode {
         | ErrorCode::LocalFile
         | ErrorCode::TargetMissed
         | ErrorCode::NotFetched
+        | ErrorCode::Killed
         | ErrorCode::Config
         | ErrorCode::DataDir
         | ErrorCode::Integrity

@@ -103,9 +103,11 @@ impl Clipper {
             Ok(plan) => Ok(Some(plan)),
             Err(ProcessError::Failed(_)) => Ok(None),
             Err(ProcessError::NotRunnable(failure)) => Err(failure),
-            Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => {
-                Err(Failure::new(ErrorCode::Internal, why))
-            }
+            Err(
+                ProcessError::Crashed(why)
+                | ProcessError::Killed(why)
+                | ProcessError::TimedOut(why),
+            ) => Err(Failure::new(ErrorCode::Internal, why)),
         }
     }
 

@@ -6,6 +6,7 @@
 
 use std::{
     io::ErrorKind,
+    os::unix::process::ExitStatusExt,
     path::Path,
     process::{ExitStatus, Stdio},
     time::Duration,
@@ -164,9 +165,9 @@ impl ChildProcess {
         source: &str,
         ffmpeg: Option<FfmpegVersion>,
     ) -> Result<bool, ProcessError> {
-        let ended = match timeout(END_GRACE, self.child.wait()).await {
-            Ok(ended) => ended,
-            Err(_) => self.end().await,
+        let (ended, has_hung) = match timeout(END_GRACE, self.child.wait()).await {
+            Ok(ended) => (ended, false),
+            Err(_) => (self.end().await, true),
         };
         let status =
             ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
@@ -200,7 +201,11 @@ impl ChildProcess {
                 if !errors.is_empty() {
                     why += &format!(", after it said: {}", summarize_stderr(&errors, source));
                 }
-                Err(ProcessError::Killed(why))
+                if was_killed(status) && !has_hung {
+                    Err(ProcessError::Killed(why))
+                } else {
+                    Err(ProcessError::Crashed(why))
+                }
             }
         }
     }
@@ -236,6 +241,13 @@ impl Drop for ChildProcess {
             self.signal(Signal::SIGKILL);
         }
     }
+}
+
+/// Whether a signal from outside has ended a child. The kernel sends SIGKILL when memory runs out,
+/// and earlyoom sends SIGTERM first, which ffmpeg catches.
+fn was_killed(status: ExitStatus) -> bool {
+    let signal = status.signal().and_then(|number| Signal::try_from(number).ok());
+    matches!(signal, Some(Signal::SIGKILL | Signal::SIGTERM)) || status.code() == Some(INTERRUPTED)
 }
 
 /// Reads all of a child's messages, or it would block, and keeps the first, which name the cause.
@@ -281,7 +293,7 @@ impl ChildReadError {
     pub(crate) fn to_process_error(&self, work: &str) -> ProcessError {
         let why = format!("{work} was stopped: {self}");
         match self {
-            Self::Stalled(_) | Self::Pipe(_) => ProcessError::Killed(why),
+            Self::Stalled(_) | Self::Pipe(_) => ProcessError::Crashed(why),
             Self::TooLong(_) => ProcessError::TimedOut(why),
         }
     }
@@ -420,9 +432,9 @@ pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion,
         Ok(output) => Ok(FfmpegVersion::parse(&String::from_utf8_lossy(&output))),
         // a wrapper may not know the option
         Err(ProcessError::Failed(_)) => Ok(FfmpegVersion::parse("")),
-        Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => {
-            Err(Failure::new(ErrorCode::Internal, why))
-        }
+        Err(
+            ProcessError::Crashed(why) | ProcessError::Killed(why) | ProcessError::TimedOut(why),
+        ) => Err(Failure::new(ErrorCode::Internal, why)),
         Err(ProcessError::NotRunnable(failure)) => Err(failure),
     }
 }
@@ -593,7 +605,7 @@ mod tests {
         .expect("started");
         let ended = child.finish(Path::new("bash"), "x", None).await;
         assert!(
-            matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))),
+            matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Crashed(_))),
             "{ended:?}"
         );
         assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);

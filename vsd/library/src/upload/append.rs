@@ -13,11 +13,11 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::UploadId,
     limit::APPEND_BYTES_MAX,
     sync::lock,
 };
 use vs_wire::v1;
+use vsd_base::files::{NO_INODES, NO_INODES_HINT};
 use vsd_core_state::{
     access::caller::Caller,
     meta::{
@@ -129,16 +129,39 @@ impl Uploader {
     pub(super) async fn open_spool_file<'a>(
         &self,
         file: &'a mut Option<SpoolFile>,
-        upload: UploadId,
+        record: &UploadRecord,
     ) -> Result<&'a mut SpoolFile, Failure> {
         let opened = match file.take() {
             Some(opened) => opened,
             None => {
                 let spool = self.spool().clone();
-                blocking(move || spool.open(upload)).await?
+                let upload = record.id;
+                match blocking(move || spool.open(upload)).await {
+                    Ok(opened) => opened,
+                    Err(failure) => return Err(self.on_file_not_created(record, failure).await),
+                }
             }
         };
         Ok(file.insert(opened))
+    }
+
+    /// Explains why a file of the spool could not be created. Without inodes, a session that has no
+    /// bytes is ended, or each attempt would leave one behind. One with bytes can be resumed.
+    pub(super) async fn on_file_not_created(
+        &self,
+        record: &UploadRecord,
+        failure: Failure,
+    ) -> Failure {
+        if !self.spool().is_out_of_inodes(&failure) {
+            return failure;
+        }
+
+        if self.spool().has_no_bytes(record.id) {
+            self.refuse(record, ErrorCode::NoSpace, NO_INODES).await;
+        }
+        Failure::new(ErrorCode::NoSpace, "the server cannot create a file for the upload")
+            .because(NO_INODES)
+            .hint(NO_INODES_HINT)
     }
 }
 
@@ -160,7 +183,7 @@ impl SpoolWriter {
         let mut slot = self.live.file.clone().lock_owned().await;
         // This is read under the lock, since another call may have finished the upload.
         self.uploader.receiving(self.record.id).await?;
-        let synced = self.uploader.open_spool_file(&mut slot, self.record.id).await?.synced;
+        let synced = self.uploader.open_spool_file(&mut slot, &self.record).await?.synced;
 
         // The spool has lost bytes that a head start may have read.
         if synced < *self.live.offset.borrow() {

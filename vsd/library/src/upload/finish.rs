@@ -48,7 +48,7 @@ impl Uploader {
             record => record?,
         };
 
-        let spooled = self.open_spool_file(&mut file, upload).await?;
+        let spooled = self.open_spool_file(&mut file, &record).await?;
         let bytes = spooled.synced;
         let received = spooled.received();
         let sha256 = received.sha256();
@@ -83,7 +83,9 @@ impl Uploader {
         }
         sidecar_tracks(&sidecars, 0)?;
         let spool = self.spool().clone();
-        blocking(move || spool.write_sidecars(upload, &sidecars)).await?;
+        if let Err(failure) = blocking(move || spool.write_sidecars(upload, &sidecars)).await {
+            return Err(self.on_file_not_created(&record, failure).await);
+        }
         *lock(&live.received) = Some(received);
         *file = None;
         drop(file);
@@ -110,7 +112,12 @@ impl Uploader {
     }
 
     /// Fails an upload whose bytes cannot be used. Returns what its client is told.
-    async fn refuse(&self, record: &UploadRecord, code: ErrorCode, reason: &str) -> Failure {
+    pub(super) async fn refuse(
+        &self,
+        record: &UploadRecord,
+        code: ErrorCode,
+        reason: &str,
+    ) -> Failure {
         let fail = Command::UploadFail {
             upload: record.id,
             ballot: record.ballot,

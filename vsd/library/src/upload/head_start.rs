@@ -52,7 +52,7 @@ impl Uploader {
         if !self.has_room_for_head_start(bytes) {
             return;
         }
-        let Some(slot) = self.try_spare_slot() else { return };
+        let Some(slot) = self.slots().try_spare() else { return };
 
         let (sender, result) = oneshot::channel();
         let given_up = live.ended.child_token();

@@ -20,13 +20,14 @@ use vsd_core_media::upload::{
     host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
-    upload_host::UploadHost,
+    upload_host::{Sharing, UploadHost},
 };
 
 use super::{
     arriving::ArrivingFile,
     listing::confine_again,
     sessions::{BUDGET_UNIT, HeadStartState, LiveSession, UploadProgress, Uploader},
+    slots::Slot,
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
 };
@@ -104,11 +105,11 @@ impl DaemonUploadHost {
 }
 
 impl UploadHost for DaemonUploadHost {
-    type UploadSlot = Option<OwnedSemaphorePermit>;
+    type UploadSlot = Slot;
     type SpoolWriter = SpoolFile;
 
-    async fn acquire_slot(&self) -> Self::UploadSlot {
-        self.uploader.acquire_slot().await
+    async fn acquire_slot(&self, sharing: Sharing) -> Slot {
+        self.uploader.slots().acquire(sharing).await
     }
 
     fn cancel(&self) {

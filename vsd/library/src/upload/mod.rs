@@ -27,6 +27,7 @@ mod running_proofs;
 mod service;
 pub mod sessions;
 pub(crate) mod sidecar;
+mod slots;
 pub mod spool;
 mod spool_cipher;
 mod spool_input;

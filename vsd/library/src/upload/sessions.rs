@@ -9,14 +9,14 @@ use std::{
     },
 };
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
+use tokio::sync::{Semaphore, oneshot, watch};
 use tokio_util::{
     sync::{CancellationToken, DropGuard},
     task::TaskTracker,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{NodeId, UploadId},
+    id::{NodeId, UploadId, VideoId},
     manifest::TrackKind,
     state::NodeState,
     sync::lock,
@@ -26,6 +26,7 @@ use vs_wire::v1::{self, SessionState};
 use vsd_base::{
     boxed,
     config::MediaConfig,
+    files::{NO_INODES, NO_INODES_HINT},
     metrics::{Histogram, Metrics, Value},
     rpc::to_wall_ms,
 };
@@ -59,6 +60,7 @@ use vsd_meta::Meta;
 use super::{
     listing,
     running_proofs::DuplicateProofs,
+    slots::Slots,
     spool::{Spool, SpoolFile},
 };
 use crate::ffmpeg::runner::FfmpegRunner;
@@ -175,7 +177,7 @@ pub(super) struct Inner {
     pub(super) duplicate_proofs: Mutex<DuplicateProofs>,
     pub(super) ffmpeg: FfmpegRunner,
     pub(super) processing_times: Mutex<Histogram>,
-    upload_slots: Arc<Semaphore>,
+    upload_slots: Slots,
     /// Uploads whose tracks were made while they arrived.
     pub(super) head_starts_used: AtomicU64,
     memory_budget: Arc<Semaphore>,
@@ -187,7 +189,7 @@ impl Uploader {
     pub(super) fn new(options: UploaderOptions, meta: Meta) -> Self {
         let inner = Inner {
             spool: Spool::new(options.spool.clone(), options.keys.clone()),
-            upload_slots: Arc::new(Semaphore::new(options.concurrency)),
+            upload_slots: Slots::new(options.concurrency),
             head_starts_used: 0.into(),
             memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
             live: Mutex::default(),
@@ -349,15 +351,8 @@ impl Uploader {
         })
     }
 
-    /// Waits until this node may process one more upload.
-    pub(crate) async fn acquire_slot(&self) -> Option<OwnedSemaphorePermit> {
-        self.inner.upload_slots.clone().acquire_owned().await.ok()
-    }
-
-    /// A slot, if another one stays free. A head start lasts as long as its client likes, and must
-    /// not keep a complete file waiting for that long.
-    pub(super) fn try_spare_slot(&self) -> Option<OwnedSemaphorePermit> {
-        self.inner.upload_slots.clone().try_acquire_many_owned(2).ok()?.split(1)
+    pub(super) fn slots(&self) -> &Slots {
+        &self.inner.upload_slots
     }
 
     pub fn meta(&self) -> &Meta {
@@ -440,15 +435,20 @@ fn fill_outcome(
     let failure = match end {
         UploadEnd::Ready | UploadEnd::Duplicate { .. } | UploadEnd::Aborted => None,
         UploadEnd::Unplayable { reason } => {
-            let code = if UnplayableCause::of(reason) == UnplayableCause::NoSpace {
-                ErrorCode::NoSpace
-            } else {
-                ErrorCode::MediaRejected
+            let code = match UnplayableCause::of(reason) {
+                UnplayableCause::NoSpace => ErrorCode::NoSpace,
+                UnplayableCause::Killed => ErrorCode::Killed,
+                UnplayableCause::NoIndex | UnplayableCause::Unreadable => ErrorCode::MediaRejected,
             };
             Some((code, reason.clone()))
         }
         UploadEnd::Failed { code, reason } => {
-            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string()))
+            let reason = reason.to_string();
+            let code = match UnplayableCause::of(&reason) {
+                UnplayableCause::Killed => ErrorCode::Killed,
+                _ => code.parse().unwrap_or(ErrorCode::Internal),
+            };
+            Some((code, reason))
         }
         UploadEnd::Expired => {
             Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned()))
@@ -457,25 +457,7 @@ fn fill_outcome(
 
     session.done = session.total;
     session.failure = failure.map(|(code, reason)| {
-        let what = match code {
-            _ if state == SessionState::Failed => {
-                "the video has no playable tracks; its original is stored"
-            }
-            ErrorCode::Conflict => "the library has this file already",
-            ErrorCode::NotFound => "the upload has expired",
-            ErrorCode::NoSpace => "no room for the upload",
-            _ => "the file cannot be used",
-        };
-
-        let mut failure = Failure::new(code, what).because(reason);
-        if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
-            failure = failure.hint(
-                "keep your file; `vsctl upload --keep-unplayable` stores its bytes all the same",
-            );
-        } else if code == ErrorCode::NoSpace {
-            failure = failure.hint("free some space, and upload it again; see `vsctl df`");
-        }
-        vs_wire::failure_to_wire(&failure)
+        vs_wire::failure_to_wire(&failure_of_session(state, code, &reason, record.video))
     });
 
     session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });
@@ -522,6 +504,40 @@ fn fill_outcome(
     }
     session.durable_offset = session.size;
     Ok(())
+}
+
+/// Says what has become of an upload that has not made a playable video, and what to do.
+fn failure_of_session(
+    state: SessionState,
+    code: ErrorCode,
+    reason: &str,
+    video: VideoId,
+) -> Failure {
+    let has_original = state == SessionState::Failed;
+    let what = match code {
+        _ if has_original => "the video has no playable tracks; its original is stored",
+        ErrorCode::Conflict => "the library has this file already",
+        ErrorCode::NotFound => "the upload has expired",
+        ErrorCode::NoSpace => "no room for the upload",
+        ErrorCode::Killed => "the file was not stored",
+        _ => "the file cannot be used",
+    };
+
+    let failure = Failure::new(code, what).because(reason);
+    match code {
+        ErrorCode::MediaRejected if state == SessionState::Rejected => failure
+            .hint("keep your file; `vsctl upload --keep-unplayable` stores its bytes all the same"),
+        ErrorCode::NoSpace if reason == NO_INODES => failure.hint(NO_INODES_HINT),
+        ErrorCode::NoSpace => failure.hint("free some space, and upload it again; see `vsctl df`"),
+        ErrorCode::Killed if has_original => failure.hint(format!(
+            "free memory on the server, then run `vsctl video reprocess {}`",
+            video.short()
+        )),
+        ErrorCode::Killed => {
+            failure.hint("keep your file, free memory on the server, and upload it again")
+        }
+        _ => failure,
+    }
 }
 
 /// Only clips are found by their dates.

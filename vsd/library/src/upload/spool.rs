@@ -29,6 +29,7 @@ use vs_core::{
     pool::transfer_buffer,
     sync::lock,
 };
+use vsd_base::files::is_out_of_inodes;
 use vsd_core_cluster::derive::received::{ArrivalHasher, ReceivedFile};
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::upload::sidecar::Sidecar;
@@ -86,6 +87,19 @@ impl Spool {
 
     fn cipher(&self, upload: UploadId) -> io::Result<Option<SpoolCipher>> {
         SpoolCipher::open(&self.tags(upload), &self.keys, upload)
+    }
+
+    /// Whether a failure of the spool has come from a lack of inodes.
+    pub(crate) fn is_out_of_inodes(&self, failure: &Failure) -> bool {
+        failure.code == ErrorCode::NoSpace && is_out_of_inodes(&self.dir)
+    }
+
+    /// Whether it is certain that no byte of an upload is here.
+    pub(crate) fn has_no_bytes(&self, upload: UploadId) -> bool {
+        match fs::metadata(self.path(upload)) {
+            Ok(file) => file.len() == 0,
+            Err(error) => error.kind() == ErrorKind::NotFound,
+        }
     }
 
     pub(crate) fn is_encrypted(&self, upload: UploadId) -> bool {

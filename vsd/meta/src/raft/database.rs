@@ -8,6 +8,7 @@ use std::{
 
 use rocksdb::{BlockBasedOptions, Cache, DB, DBCompressionType, DBRecoveryMode, LogLevel, Options};
 use vs_core::error::{ErrorCode, Failure};
+use vsd_base::files::{NO_INODES, NO_INODES_HINT, is_out_of_inodes};
 
 use super::types::LogId;
 
@@ -81,6 +82,9 @@ impl From<OpenError> for Failure {
             _ if error.needs_recovery() => failure.hint(
                 "on the only voter, run `vsd recover --from-disks`; on any other node, `vsd rejoin`",
             ),
+            OpenError::Io { path, .. } if code == ErrorCode::NoSpace && is_out_of_inodes(&path) => {
+                failure.because(NO_INODES).hint(NO_INODES_HINT)
+            }
             _ if code == ErrorCode::NoSpace => failure.hint(
                 "free a few megabytes on that disk, but delete no file of vsd; nothing is lost",
             ),

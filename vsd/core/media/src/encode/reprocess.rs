@@ -39,6 +39,7 @@ use crate::upload::{
     index::index_commands,
     original::{Derivation, ExpectedFile, OriginalFile, ProofMethod},
     truncation::check_end,
+    unplayable::UnplayableCause,
     writer::{ReplicaCheck, TrackWriter},
 };
 
@@ -119,6 +120,9 @@ async fn make_tracks<W: MediaHost>(
 
     ended.map_err(|stopped| match stopped {
         Interruption::Failed(failure) => failure,
+        Interruption::Killed(why) => {
+            Failure::new(ErrorCode::Busy, UnplayableCause::Killed.reason(&why))
+        }
         Interruption::NewBallot => {
             Failure::new(ErrorCode::Busy, "a track has failed after a part of it was stored")
         }

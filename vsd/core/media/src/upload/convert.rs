@@ -2,6 +2,9 @@
 //!
 //! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails,
 //! the tracks of its pass are halved until the one that causes it is alone.
+//!
+//! A kill says nothing about the file, so it costs no single track. The first kill interrupts the
+//! conversion, and the second abandons it as a whole.
 
 use std::{sync::Arc, time::Duration};
 
@@ -19,10 +22,11 @@ use super::{
     host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     pass::{FinishedTrack, PassError, run_pass},
     track_plan::{MediaPlan, TrackPlan},
+    unplayable::UnplayableCause,
     writer::TrackWriter,
 };
 
-/// How often a killed ffmpeg is started again, and after which pause. After that the file counts as
+/// How often a crashed ffmpeg is started again, and after which pause. After that the file counts as
 /// the reason.
 const RESTARTS_MAX: u32 = 2;
 const RESTART_DELAY: Duration = Duration::from_secs(1);
@@ -34,6 +38,8 @@ pub(crate) enum Interruption {
     Failed(Failure),
     /// A track that is made again has committed parts under this ballot.
     NewBallot,
+    /// ffmpeg was killed for the first time. The conversion may be run again with more memory.
+    Killed(String),
 }
 
 /// How far a conversion runs.
@@ -52,13 +58,16 @@ pub(crate) struct Conversion {
     /// The tracks of each pass that is left. The last one is next.
     passes: Vec<Vec<TrackPlan>>,
     restarts: u32,
+    was_killed: bool,
+    /// Why no track is made, after ffmpeg was killed twice.
+    abandoned: Option<String>,
     pub(crate) made: Vec<FinishedTrack>,
     /// Streams that did not become a track, and why.
     pub(crate) lost: Vec<(TrackPlan, String)>,
     /// Streams of which an edit list hides frames.
     pub(crate) cut_streams: Vec<usize>,
     pub(crate) had_read_errors: bool,
-    /// ffmpeg was killed, or took too long, in some pass.
+    /// ffmpeg has crashed, or took too long, in some pass.
     pub(crate) was_stopped: bool,
 }
 
@@ -73,6 +82,8 @@ impl Conversion {
             passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
             media,
             restarts: 0,
+            was_killed: false,
+            abandoned: None,
             made: Vec::new(),
             lost: Vec::new(),
             cut_streams: Vec::new(),
@@ -115,7 +126,10 @@ impl Conversion {
             }
 
             if let Some(at) = tracks.iter().position(TrackPlan::needs_trim) {
-                tracks[at] = self.with_trim(host, tracks[at].clone()).boxed().await?;
+                tracks[at] = match self.with_trim(host, tracks[at].clone()).boxed().await {
+                    Err(Interruption::Killed(why)) => return self.on_killed(why),
+                    trimmed => trimmed?,
+                };
                 self.passes.pop();
                 self.passes.push(tracks);
                 continue;
@@ -135,7 +149,8 @@ impl Conversion {
                     self.restarts = 0;
                     return Err(Interruption::Failed(failure));
                 }
-                Err(PassError::Process(ProcessError::Killed(why)))
+                Err(PassError::Process(ProcessError::Killed(why))) => return self.on_killed(why),
+                Err(PassError::Process(ProcessError::Crashed(why)))
                     if self.restarts < RESTARTS_MAX =>
                 {
                     self.restarts += 1;
@@ -168,7 +183,7 @@ impl Conversion {
                 Err(PassError::Process(_)) if tracks.len() > 1 => {
                     vec![tracks.split_off(tracks.len() / 2), tracks]
                 }
-                Err(PassError::Process(ProcessError::Failed(why) | ProcessError::Killed(why))) => {
+                Err(PassError::Process(ProcessError::Failed(why) | ProcessError::Crashed(why))) => {
                     let failed = tracks.pop().map(|plan| (plan, TrackError::Failed(why)));
                     vec![self.fall_back(host, failed)]
                 }
@@ -180,6 +195,20 @@ impl Conversion {
         }
 
         self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
+        Ok(())
+    }
+
+    fn on_killed(&mut self, why: String) -> Result<(), Interruption> {
+        if !self.was_killed {
+            self.was_killed = true;
+            return Err(Interruption::Killed(why));
+        }
+
+        // A video with some of its tracks would look finished, and nobody would reprocess it.
+        self.passes.clear();
+        self.made.clear();
+        self.lost.clear();
+        self.abandoned = Some(UnplayableCause::Killed.reason(&why));
         Ok(())
     }
 
@@ -206,7 +235,10 @@ impl Conversion {
                 return Err(Interruption::Failed(failure));
             }
             Err(TrimError::Unfit(why) | TrimError::Process(ProcessError::Failed(why))) => why,
-            Err(TrimError::Process(ProcessError::Killed(why) | ProcessError::TimedOut(why))) => {
+            Err(TrimError::Process(ProcessError::Killed(why))) => {
+                return Err(Interruption::Killed(why));
+            }
+            Err(TrimError::Process(ProcessError::Crashed(why) | ProcessError::TimedOut(why))) => {
                 self.was_stopped = true;
                 why
             }
@@ -237,6 +269,10 @@ impl Conversion {
 
     /// Why the lost tracks are lost, in one line.
     pub(crate) fn why_lost(&self) -> String {
+        if let Some(why) = &self.abandoned {
+            return why.clone();
+        }
+
         let why = |(plan, why): &(TrackPlan, String)| {
             format!("{} {}: {why}", plan.track.kind.as_str(), plan.codec)
         };

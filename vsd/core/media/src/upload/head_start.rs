@@ -108,6 +108,7 @@ pub async fn make_head_start<W: MediaHost>(
     };
     let recipes = converted.map_err(|interruption| match interruption {
         Interruption::Failed(failure) => failure,
+        Interruption::Killed(why) => given_up(&why),
         Interruption::NewBallot => given_up("a track has to be made again"),
     })?;
 

@@ -119,7 +119,10 @@ pub enum ProcessError {
     Failed(String),
     /// The process ran longer than any file should need.
     TimedOut(String),
-    /// The process was killed, or stalled. The failure may be transient unless it repeats.
+    /// The process crashed or stalled. If that repeats, the file is the reason.
+    Crashed(String),
+    /// Something else has killed the process, usually the kernel for lack of memory. The file is not
+    /// the reason.
     Killed(String),
     /// The program cannot be run on this node.
     NotRunnable(Failure),
@@ -131,7 +134,9 @@ impl From<ProcessError> for Failure {
             ProcessError::Failed(why) | ProcessError::TimedOut(why) => {
                 Self::new(ErrorCode::MediaRejected, why)
             }
-            ProcessError::Killed(why) => Self::new(ErrorCode::Busy, why),
+            ProcessError::Crashed(why) | ProcessError::Killed(why) => {
+                Self::new(ErrorCode::Busy, why)
+            }
             ProcessError::NotRunnable(failure) => failure,
         }
     }
@@ -181,7 +186,7 @@ pub enum UploadEvent<'a> {
     LeaseNotRenewed(&'a Failure),
     /// The Raft log rejected a command, which is a bug.
     CommandRefused(&'a Failure),
-    /// ffmpeg was killed, and is started again.
+    /// ffmpeg has crashed or was killed, and is started again.
     ProcessKilled {
         why: &'a str,
     },

@@ -54,14 +54,14 @@ use super::{
     track_plan::{MediaPlan, TrackPlan},
     truncation::check_end,
     unplayable::UnplayableCause,
-    upload_host::UploadHost,
+    upload_host::{Sharing, UploadHost},
     writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
 };
 
 /// The delay before a retry doubles up to the maximum.
 const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(60) };
-/// After this many killed probes in a row, over a minute at least, the file counts as the reason.
-const PROBE_KILLS_MAX: u32 = 6;
+/// After this many crashed probes in a row, over a minute at least, the file counts as the reason.
+const PROBE_CRASHES_MAX: u32 = 6;
 /// After this many failed attempts the original is stored first, so that it does not stay in one
 /// spool for as long as its tracks keep failing. The job that shrinks derives it later.
 const DERIVING_FAILURES_MAX: u32 = 3;
@@ -83,7 +83,9 @@ pub enum UploadOutcome {
 struct History {
     /// This node has not received the file, and fetches the stored original.
     is_guest: bool,
-    probe_kills: u32,
+    probe_crashes: u32,
+    /// After ffmpeg or ffprobe was killed, all further attempts run alone.
+    sharing: Sharing,
     failures: u32,
     /// The tracks that were stored in advance, kept for the first attempt that reaches the probe.
     head_start: Option<HeadStart>,
@@ -113,6 +115,8 @@ enum AttemptError {
     Decline(Failure),
     /// A track is made in another way, which needs a new ballot.
     NewBallot,
+    /// ffmpeg or ffprobe was killed, so the upload is retried alone.
+    Killed(String),
 }
 
 impl From<Failure> for AttemptError {
@@ -129,6 +133,7 @@ impl From<Interruption> for AttemptError {
         match interruption {
             Interruption::Failed(failure) => failure.into(),
             Interruption::NewBallot => Self::NewBallot,
+            Interruption::Killed(why) => Self::Killed(why),
         }
     }
 }
@@ -146,7 +151,13 @@ impl From<TableError> for AttemptError {
 }
 
 fn rejected(why: impl Into<String>) -> Failure {
-    Failure::new(ErrorCode::MediaRejected, "the file was rejected").because(why.into())
+    // The code is stored, and so must be one that earlier releases know.
+    let why = why.into();
+    let code = match UnplayableCause::of(&why) {
+        UnplayableCause::Killed => ErrorCode::Internal,
+        _ => ErrorCode::MediaRejected,
+    };
+    Failure::new(code, "the file was rejected").because(why)
 }
 
 /// Processes an upload whose file is complete in the spool or stored, with retries, and renews its
@@ -171,7 +182,7 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
     let mut wait = BACKOFF.first;
     let mut history = History { head_start, ..History::default() };
     loop {
-        let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
+        let Ok(turn) = unless_cancelled(host, host.acquire_slot(history.sharing)).await else {
             return UploadOutcome::Cancelled;
         };
         let mut result = Box::pin(attempt(host, upload, &mut history)).await;
@@ -196,6 +207,10 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
         match result {
             Ok(()) | Err(AttemptError::NotOurs) => return UploadOutcome::Finished,
             Err(AttemptError::NewBallot) => continue,
+            Err(AttemptError::Killed(why)) => {
+                history.sharing = Sharing::Alone;
+                host.on_event(UploadEvent::ProcessKilled { why: &why });
+            }
             Err(AttemptError::Decline(failure)) => {
                 host.on_event(UploadEvent::Declined(&failure));
                 return UploadOutcome::Declined;
@@ -344,12 +359,12 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let head_start = history.head_start.take();
         let probed = match &head_start {
             Some(head_start) => Ok(head_start.probed().clone()),
-            None => self.probe(&mut history.probe_kills).await?,
+            None => self.probe(history).await?,
         };
         let mut plan = match probed {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
-            Err(why) if self.record.keeps_unplayable => return self.keep_unplayable(why).await,
+            Err(why) if self.keeps_unprobed(&why) => return self.keep_unplayable(why).await,
             Err(why) => return Err(AttemptError::Rejected(rejected(why))),
         };
 
@@ -549,23 +564,41 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(sidecars)
     }
 
-    /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next
-    /// retry.
-    async fn probe(&self, kills: &mut u32) -> Result<Result<MediaPlan, String>, AttemptError> {
+    /// The planned tracks, or why there are none. A probe that has crashed or was killed is repeated
+    /// with the next attempt.
+    async fn probe(
+        &self,
+        history: &mut History,
+    ) -> Result<Result<MediaPlan, String>, AttemptError> {
         match unless_cancelled(self.host, self.host.probe()).await? {
             Ok(plan) => {
-                *kills = 0;
+                history.probe_crashes = 0;
                 Ok(Ok(plan))
             }
             Err(ProcessError::NotRunnable(failure)) => Err(AttemptError::Retry(failure)),
-            Err(ProcessError::Killed(why)) if *kills < PROBE_KILLS_MAX => {
-                *kills += 1;
+            Err(ProcessError::Killed(why)) => match history.sharing {
+                Sharing::Shared => Err(AttemptError::Killed(why)),
+                Sharing::Alone => Ok(Err(UnplayableCause::Killed.reason(&why))),
+            },
+            Err(ProcessError::Crashed(why)) if history.probe_crashes < PROBE_CRASHES_MAX => {
+                history.probe_crashes += 1;
                 Err(AttemptError::Retry(internal(why)))
             }
             Err(
-                ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why),
+                ProcessError::Failed(why)
+                | ProcessError::TimedOut(why)
+                | ProcessError::Crashed(why),
             ) => Ok(Err(why)),
         }
+    }
+
+    /// Whether a file that could not be probed for this reason is stored all the same.
+    fn keeps_unprobed(&self, why: &str) -> bool {
+        let can_keep = self.record.options.keep_original
+            && self.record.repair.target.is_none()
+            && self.upgrade.supports(Feature::UnplayableFiles);
+        let is_blameless = UnplayableCause::of(why) == UnplayableCause::Killed;
+        self.record.keeps_unplayable || (is_blameless && can_keep)
     }
 
     /// Restores the spool from the stored and verified chunks of the original.

@@ -5,12 +5,15 @@
 
 const NO_SPACE: &str = "no room for its tracks";
 const NO_INDEX: &str = "the recording has lost its index";
+const KILLED: &str = "the server has probably run out of memory";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UnplayableCause {
     NoSpace,
     /// An MP4 file has frames, but no `moov` box.
     NoIndex,
+    /// ffmpeg or ffprobe was killed, also when it ran alone.
+    Killed,
     Unreadable,
 }
 
@@ -22,6 +25,8 @@ impl UnplayableCause {
             Self::NoSpace
         } else if reason.starts_with(NO_INDEX) {
             Self::NoIndex
+        } else if reason.starts_with(KILLED) {
+            Self::Killed
         } else {
             Self::Unreadable
         }
@@ -33,6 +38,7 @@ impl UnplayableCause {
         match self {
             Self::NoSpace => format!("{NO_SPACE}: {details}"),
             Self::NoIndex => format!("{NO_INDEX}: {details}"),
+            Self::Killed => format!("{KILLED}: {details}"),
             Self::Unreadable => details.to_owned(),
         }
     }

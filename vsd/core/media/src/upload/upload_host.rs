@@ -8,6 +8,15 @@ use vsd_core_cluster::derive::received::ReceivedFile;
 
 use super::{head_start::HeadStart, host::MediaHost, sidecar::Sidecar};
 
+/// Whether a node processes other uploads at the same time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sharing {
+    #[default]
+    Shared,
+    /// The upload needs as much memory as it can get.
+    Alone,
+}
+
 /// What the processing of one upload needs. Its file is in the spool.
 pub trait UploadHost: MediaHost {
     /// Held while an upload is processed. A node processes few at a time.
@@ -15,8 +24,8 @@ pub trait UploadHost: MediaHost {
     /// Writes the file to the spool again.
     type SpoolWriter: Send;
 
-    /// Waits until the node may process one more upload.
-    fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
+    /// Waits until the node may process this upload.
+    fn acquire_slot(&self, sharing: Sharing) -> impl Future<Output = Self::UploadSlot> + Send;
 
     /// Makes [`cancelled`](MediaHost::cancelled) complete.
     fn cancel(&self);
