@@ -181,7 +181,8 @@ soak: test-build
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
 	  VS_VERSION_14_PROGRAMS=$$(.dev/old-build.sh 8bb9823) && VS_VERSION_23_PROGRAMS=$$(.dev/old-build.sh 04c78d0) && \
-	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_14_PROGRAMS VS_VERSION_23_PROGRAMS && \
+	  VS_VERSION_24_PROGRAMS=$$(.dev/old-build.sh 9707cab) && \
+	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_{14,23,24}_PROGRAMS && \
 	  $(CARGO) $(BLACK_BOX) --ignored compatibility::
 
 deployment: need-tests test-build

@@ -19,9 +19,10 @@ use crate::{
         access::{audit, group, login, phone, share, token, user, whoami},
         backup, chunk, clip, cluster, config, context, disk, doctor, download,
         events::{notify, sink, stream},
-        folder, import, job, launch, layout, live, logs, ls, maintenance, node, playlist,
-        rebalance, redundancy, repair, search, series, settings, shortcuts, show, space, status,
-        tier, top, track,
+        folder, import, job, launch, layout,
+        live::{self, channel::ChannelCommand, stream::LiveCommand},
+        logs, ls, maintenance, node, playlist, rebalance, redundancy, repair, search, series,
+        settings, shortcuts, show, space, status, tier, top, track,
         upload::{self, session},
         video,
     },
@@ -95,7 +96,7 @@ pub(crate) enum Commands {
     #[command(subcommand)]
     Playlist(playlist::PlaylistCommand),
     #[command(subcommand)]
-    Live(live::stream::LiveCommand),
+    Live(LiveCommand),
     #[command(subcommand, alias = "comment")]
     Chat(live::chat::ChatCommand),
     #[command(flatten)]
@@ -239,8 +240,8 @@ impl Commands {
         }
     }
 
-    /// Names the commands that may stop when nobody reads their output: those whose output is long
-    /// or endless, and which do nothing else. All others finish.
+    /// Tells what a closed pipe does to the command. One that prints once and changes nothing ends
+    /// the same way as a report or as a listing, so only those with long or endless output are named.
     pub(crate) fn output_kind(&self) -> OutputKind {
         match self {
             Self::Ls(_)
@@ -250,7 +251,21 @@ impl Commands {
             | Self::Logs(_)
             | Self::Events(_)
             | Self::Video(video::VideoCommand::Ls(_))
+            | Self::Chunk(chunk::ChunkCommand::Ls(_))
             | Self::Cluster(cluster::ClusterCommand::Watch(_)) => OutputKind::Listing,
+
+            Self::Token(token::TokenCommand::Create { .. })
+            | Self::Phone(phone::PhoneCommand::Add { .. })
+            | Self::User(user::UserCommand::Invite { .. })
+            | Self::Share(share::ShareArgs { command: None, .. })
+            | Self::Node(node::NodeCommand::Token(_))
+            | Self::Sink(sink::SinkCommand::Add { .. })
+            | Self::Live(
+                LiveCommand::Create(_)
+                | LiveCommand::RotateKey(_)
+                | LiveCommand::Channel(ChannelCommand::Add(_) | ChannelCommand::RotateKey(_)),
+            ) => OutputKind::Secret,
+
             _ => OutputKind::Report,
         }
     }

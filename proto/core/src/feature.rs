@@ -91,6 +91,10 @@ pub enum Feature {
     ServedBytes,
     /// Later files of a batch can begin without an effect on the library.
     UploadsInAdvance,
+    /// An upload can name the video that its file was exported from.
+    ExportedIds,
+    /// A video can be said to have no year, season, episode or date, whatever its names suggest.
+    AbsentFacts,
 }
 
 impl Feature {
@@ -139,6 +143,7 @@ impl Feature {
             | Self::RelatedVideos
             | Self::AgeLimits
             | Self::SharedScreens => 24,
+            Self::ExportedIds | Self::AbsentFacts => 25,
         }
     }
 

@@ -3,8 +3,6 @@
 use serde::{Deserialize, Serialize};
 use vs_core::error::{ErrorCode, Failure};
 
-use crate::naming::VideoFacts;
-
 /// One editable fact. Commands store these names, so none may change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -42,6 +40,10 @@ impl Field {
         Self::AgeRating,
         Self::Set,
     ];
+
+    /// The fields that can be declared absent. The other guessed ones take an
+    /// empty name for that.
+    pub const OPTIONAL: [Self; 4] = [Self::Season, Self::Episode, Self::Year, Self::RecordedAt];
 
     /// Returns the name that JSON has for the field.
     #[must_use]
@@ -83,51 +85,5 @@ impl Field {
             )
             .because(format!("the fields are {}", Self::ALL.map(Self::name).join(", ")))
         })
-    }
-
-    /// Removes the field from the facts. The state machine replays this, so its effect must never change.
-    pub fn clear(self, facts: &mut VideoFacts) {
-        let mut about = facts.about.take().unwrap_or_default();
-        match self {
-            Self::Kind => facts.kind = None,
-            Self::Edition => facts.edition = None,
-            Self::ExtraOf => facts.extra_of = None,
-            Self::Series => facts.series = None,
-            Self::Season => facts.season = None,
-            Self::Episode => facts.episode = None,
-            Self::Year => facts.year = None,
-            Self::RecordedAt => {
-                facts.recorded_ms = None;
-                facts.date = None;
-            }
-            Self::Genres => about.genres.clear(),
-            Self::Directors => about.directors.clear(),
-            Self::Cast => about.cast.clear(),
-            Self::Rating => about.rating_tenths = None,
-            Self::AgeRating => about.age_rating = None,
-            Self::Set => about.set = None,
-        }
-        facts.about = about.unless_empty();
-    }
-
-    #[must_use]
-    pub fn is_set_in(self, facts: &VideoFacts) -> bool {
-        let about = facts.about.as_deref();
-        match self {
-            Self::Kind => facts.kind.is_some(),
-            Self::Edition => facts.edition.is_some(),
-            Self::ExtraOf => facts.extra_of.is_some(),
-            Self::Series => facts.series.is_some(),
-            Self::Season => facts.season.is_some(),
-            Self::Episode => facts.episode.is_some(),
-            Self::Year => facts.year.is_some(),
-            Self::RecordedAt => facts.recorded_ms.is_some() || facts.date.is_some(),
-            Self::Genres => about.is_some_and(|about| !about.genres.is_empty()),
-            Self::Directors => about.is_some_and(|about| !about.directors.is_empty()),
-            Self::Cast => about.is_some_and(|about| !about.cast.is_empty()),
-            Self::Rating => about.is_some_and(|about| about.rating_tenths.is_some()),
-            Self::AgeRating => about.is_some_and(|about| about.age_rating.is_some()),
-            Self::Set => about.is_some_and(|about| about.set.is_some()),
-        }
     }
 }

@@ -34,6 +34,8 @@ pub struct VideoPatch {
     pub set: Option<String>,
     /// For a cleared field, what the video's path or file says counts again.
     pub clear: BTreeSet<Field>,
+    /// The video has no value for these fields, whatever its path or its file says.
+    pub absent: BTreeSet<Field>,
 }
 
 impl VideoPatch {
@@ -57,6 +59,7 @@ impl VideoPatch {
             age_rating,
             set,
             clear,
+            absent,
         } = self.clone();
         let changes = About {
             plot: None,
@@ -87,6 +90,7 @@ impl VideoPatch {
             recorded_ms,
             date: recorded.filter(|_| recorded_ms.is_none()),
             about,
+            absent,
             ..VideoFacts::default()
         }
     }
@@ -99,7 +103,9 @@ impl VideoPatch {
         let facts = self.to_facts(&VideoFacts::default());
         facts.check()?;
 
-        if let Some(field) = self.clear.iter().find(|field| field.is_set_in(&facts)) {
+        let set_and_cleared = self.clear.iter().find(|field| field.is_set_in(&facts));
+        let set_and_absent = self.absent.iter().find(|field| field.has_value_in(&facts));
+        if let Some(field) = set_and_cleared.or(set_and_absent) {
             return Err(Failure::new(
                 ErrorCode::Invalid,
                 format!("`{}` is both set and cleared", field.name()),
@@ -152,6 +158,7 @@ mod tests {
             age_rating: name.clone(),
             set: name,
             clear: BTreeSet::new(),
+            absent: BTreeSet::new(),
         }
     }
 
@@ -195,6 +202,8 @@ mod tests {
         for patch in [
             VideoPatch { kind: Some(VideoKind::Film), ..full() },
             VideoPatch { clear: [Field::Cast].into(), ..full() },
+            VideoPatch { absent: [Field::Year].into(), ..full() },
+            VideoPatch { absent: [Field::Cast].into(), ..VideoPatch::default() },
         ] {
             assert!(patch.validate().is_err(), "{patch:?}");
         }

@@ -174,6 +174,8 @@ impl From<v1::VideoFacts> for VideoFacts {
             date: facts.date.map(Into::into),
             sidecar_date: facts.sidecar_date.map(Into::into),
             date_clues: facts.date_clues.map(Into::into),
+            // A later release may know more fields.
+            absent: facts.absent.iter().filter_map(|name| Field::parse(name).ok()).collect(),
         }
     }
 }
@@ -203,6 +205,7 @@ impl From<VideoFacts> for v1::VideoFacts {
             date: facts.date.map(Into::into),
             sidecar_date: facts.sidecar_date.map(Into::into),
             date_clues: facts.date_clues.map(Into::into),
+            absent: facts.absent.iter().map(|field| field.name().to_owned()).collect(),
         }
     }
 }
@@ -347,6 +350,7 @@ impl v1::EditVideoRequest {
             year,
             recorded_ms,
             date,
+            absent,
             ..
         } = self.facts.clone().filter(|_| self.is_new_edit).unwrap_or_default().into();
         let About { genres, directors, cast, rating_tenths, age_rating, set, .. } =
@@ -370,6 +374,7 @@ impl v1::EditVideoRequest {
             age_rating,
             set,
             clear,
+            absent,
         })
     }
 }

@@ -4,6 +4,7 @@ mod collections;
 mod family;
 mod folder_access;
 mod folders;
+mod guesses;
 pub(crate) mod household;
 mod phones;
 mod playlists;

@@ -3,11 +3,12 @@
 use std::{fs, io::Write, net::TcpStream};
 
 use vs_tests::{
-    Node, Output, http,
+    Node, Output, Tools, http,
     line::{must, text, vsctl},
+    media::{Clip, numbered},
     program,
-    secured::Library,
-    sha256_of,
+    secured::{Library, token_of},
+    sha256, sha256_of,
     wait::poll_slowly,
 };
 
@@ -44,7 +45,7 @@ fn a_nightly_sync_sends_each_clip_once() {
     rclone(&library, &first_password, "ls :webdav:").exits_nonzero().says(&["401"]);
     rclone(&library, &password, "check videos/phone :webdav:").ok();
 
-    // Neither a deletion on the phone nor sending everything again changes the library.
+    // Neither a deletion on the phone nor sending everything again changes what is listed.
     fs::remove_file(kept).expect("the file is there");
     rclone(&library, &password, "sync --ignore-times videos/phone :webdav:").ok();
     assert_eq!(tree(admin), ["Best 1", "Family 1"]);
@@ -53,6 +54,124 @@ fn a_nightly_sync_sends_each_clip_once() {
     rclone(&library, &password, "copy videos/phone :webdav:")
         .exits_nonzero()
         .says(&["photos are not stored"]);
+}
+
+/// Returns the title of each video that the arguments of `vsctl` list, and whether it is private.
+fn privacy(tools: &Tools, args: &[&str]) -> Vec<(String, bool)> {
+    let mut videos = Vec::new();
+    for video in tools.items(args) {
+        let shown = tools.show(text(&video["id"]));
+        videos.push((text(&shown["title"]).to_owned(), shown["private"] == true));
+    }
+    videos.sort();
+    videos
+}
+
+/// Returns a library whose phone has sent three clips, which were then trashed, purged and trimmed.
+fn library_with_removed_clips() -> (Library, String) {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let password = add_phone(&library);
+    for (number, name) in (1..).zip(["Trashed", "Purged", "Trimmed"]) {
+        let bytes = fs::read(numbered(Clip::Short, number, admin.home())).expect("it is readable");
+        write(admin, &format!("phone/{name}.mp4"), bytes);
+    }
+    rclone(&library, &password, "copy videos/phone :webdav:").ok();
+
+    must(admin, "clip Trimmed --to 1 --replace --yes");
+    let uncut = vsctl(admin, "trash -q").ok().out();
+    must(admin, &format!("purge Purged {} --yes", uncut.trim()));
+    must(admin, "rm Trashed");
+    (library, password)
+}
+
+fn assert_stores_all_clips(tools: &Tools, list: &[&str]) {
+    let stored =
+        tools.items(list).into_iter().map(|video| tools.show(text(&video["id"]))["sha256"].clone());
+    let stored = Vec::from_iter(stored);
+    for name in ["Trashed", "Purged", "Trimmed"] {
+        let sent = sha256(&tools.home().join(format!("videos/phone/{name}.mp4")));
+        assert!(stored.contains(&sent.into()), "{name} is not stored");
+    }
+}
+
+#[test]
+fn a_removed_clip_that_its_phone_sends_again_lands_in_the_trash() {
+    let (library, password) = library_with_removed_clips();
+    let admin = library.admin();
+    let first_purge_at = admin.show("Trashed")["purge_at"].clone();
+
+    // The second time finds the videos that the first has put into the trash.
+    for _ in 0..2 {
+        rclone(&library, &password, "copy --ignore-times videos/phone :webdav:").ok();
+        assert_stores_all_clips(admin, &["trash"]);
+    }
+
+    let expected = [("Purged", true), ("Trashed", false), ("Trimmed", true)];
+    assert_eq!(
+        privacy(admin, &["trash"]),
+        expected.map(|(title, private)| (title.into(), private))
+    );
+    assert_eq!(titles(admin, &[]), ["Trimmed"]);
+    assert_ne!(admin.show("Trashed")["purge_at"], first_purge_at, "its time begins anew");
+
+    let phone = &admin.items(&["phone", "ls"])[0];
+    assert_eq!(phone["removed_count"], 3);
+    let page = library.ask_with(&token_of(admin), "GET", "/phones");
+    let page = String::from_utf8_lossy(&page.body);
+    assert!(page.contains("Purged.mp4") && page.contains("Do not let the app delete"), "{page}");
+}
+
+#[test]
+fn a_removed_clip_from_another_phone_is_stored_privately() {
+    let (library, _) = library_with_removed_clips();
+    let admin = library.admin();
+    let added = vsctl(admin, "phone add Tablet --folder Tablet -o json").ok().json();
+
+    for _ in 0..2 {
+        rclone(&library, text(&added["password"]), "copy --ignore-times videos/phone :webdav:")
+            .ok();
+    }
+
+    let list = ["ls", "--folder", "Tablet"];
+    assert_stores_all_clips(admin, &list);
+    assert_eq!(
+        privacy(admin, &list),
+        ["Purged", "Trashed", "Trimmed"].map(|title| (title.into(), true))
+    );
+    assert_eq!(privacy(admin, &["trash"]), [("Trashed".to_owned(), false)]);
+}
+
+#[test]
+fn a_clip_that_was_brought_back_stays_when_its_phone_repairs_it() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let password = add_phone(&library);
+
+    // A video that cannot be played is never taken as it is, so each upload replaces its bytes.
+    write(admin, "phone/Cut off.mp4", [7; 5_000]);
+    let send = || rclone(&library, &password, "copy --ignore-times videos/phone :webdav:").ok();
+    send();
+    must(admin, "purge @last --yes");
+    send();
+    must(admin, &format!("restore {}", vsctl(admin, "trash -q").ok().out().trim()));
+
+    send();
+
+    assert_eq!(titles(admin, &[]), ["Cut off"]);
+    assert_eq!(admin.items(&["phone", "ls"])[0]["removed_count"], 0);
+}
+
+#[test]
+fn a_password_that_nobody_reads_is_an_error() {
+    let library = Library::start(&[]);
+    let (reader, writer) = std::io::pipe().expect("the pipe is created");
+    drop(reader);
+
+    let mut add = library.admin().command("vsctl");
+    add.args(["phone", "add", "Pixel", "--folder", "Family"]).stdout(writer);
+
+    assert_eq!(add.output().expect("it runs").status.code(), Some(1));
 }
 
 #[test]

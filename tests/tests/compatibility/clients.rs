@@ -1,4 +1,4 @@
-//! The clients of `04c78d0` with a node of this build, and the other way round: `make mixed`.
+//! The clients of `04c78d0` and `9707cab` with a node of this build, and the other way round: `make mixed`.
 
 use std::path::Path;
 
@@ -80,29 +80,47 @@ fn assert_keeps_keys(earlier: &Value, later: &Value, path: &str) {
     }
 }
 
-#[test]
-#[ignore = "needs earlier builds; run by `make mixed`"]
-fn the_clients_of_version_23_work_with_this_node() {
-    let old = programs_named_by("VS_VERSION_23_PROGRAMS");
+fn use_this_node_with_clients_of(old: &Path) {
     let cluster = Cluster::start_with(1, &[], |_, _| {});
-    use_library(&old, &cluster);
+    use_library(old, &cluster);
 
     for query in QUERIES {
         let line = format!("{query} -o json");
-        let [earlier, later] = [old.as_path(), &program::build_dir()]
+        let [earlier, later] = [old, &program::build_dir()]
             .map(|clients| run_client(clients, "vsctl", &cluster, &line).ok().json());
         assert_keeps_keys(&earlier, &later, query);
     }
 }
 
-#[test]
-#[ignore = "needs earlier builds; run by `make mixed`"]
-fn these_clients_work_with_a_node_of_version_23() {
-    let old = programs_named_by("VS_VERSION_23_PROGRAMS");
+fn use_these_clients_with_node_of(old: &Path) {
     let cluster = Cluster::start_with(1, &[], |_, node| node.set_program(old.join("vsd")));
     use_library(&program::build_dir(), &cluster);
 
     for query in QUERIES {
         run_client(&program::build_dir(), "vsctl", &cluster, query).ok();
     }
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_clients_of_version_23_work_with_this_node() {
+    use_this_node_with_clients_of(&programs_named_by("VS_VERSION_23_PROGRAMS"));
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn these_clients_work_with_a_node_of_version_23() {
+    use_these_clients_with_node_of(&programs_named_by("VS_VERSION_23_PROGRAMS"));
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_clients_of_version_24_work_with_this_node() {
+    use_this_node_with_clients_of(&programs_named_by("VS_VERSION_24_PROGRAMS"));
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn these_clients_work_with_a_node_of_version_24() {
+    use_these_clients_with_node_of(&programs_named_by("VS_VERSION_24_PROGRAMS"));
 }

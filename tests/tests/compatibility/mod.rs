@@ -9,3 +9,4 @@ mod mixed_builds;
 mod recovery;
 mod saved_node;
 mod stored_data;
+mod version_24;

@@ -867,6 +867,21 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
     );
 }
 
+#[test]
+fn a_download_into_a_closed_pipe_fails() {
+    let node = Node::start(&[]);
+    let video = node.tools().upload(&Clip::Tiny.path(), &[]);
+    let (reader, writer) = std::io::pipe().expect("the pipe is created");
+    drop(reader);
+
+    let mut download = node.tools().command("vsctl");
+    let ended =
+        download.args(["download", &video.id, "-"]).stdout(writer).output().expect("it runs");
+
+    assert_eq!(ended.status.code(), Some(1));
+    assert!(String::from_utf8_lossy(&ended.stderr).contains("the download is incomplete"));
+}
+
 /// As in `vsctl ls | head -1`.
 #[test]
 fn a_pipe_that_is_closed_early_is_no_error() {

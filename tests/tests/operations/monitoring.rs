@@ -499,7 +499,7 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     vsctl(&tools, "cluster upgrade finish --yes")
         .ok()
         .says(&["not possible", "the upgrade is complete"]);
-    assert_eq!(version(&tools), json!([24, false]));
+    assert_eq!(version(&tools), json!([25, false]));
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
 }
@@ -509,7 +509,7 @@ fn the_cluster_version_rises_after_the_delay() {
     let began = Instant::now();
     let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
     poll_slowly("the version to rise", || {
-        (version(cluster.tools(0)) == json!([24, false])).then_some(())
+        (version(cluster.tools(0)) == json!([25, false])).then_some(())
     });
     assert!(began.elapsed().as_secs() >= 3);
 }

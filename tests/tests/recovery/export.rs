@@ -3,14 +3,17 @@
 use std::{fs, os::unix::fs::PermissionsExt, path::Path};
 
 use serde_json::{Value, json};
+use tonic::transport::Endpoint;
+use vs_core::hash::Hash;
 use vs_tests::{
     Node, Tools,
     line::{must, text, vsctl},
     media::ffmpeg::ffmpeg,
     program::{self, Output},
     random::Rng,
-    secured::{Issued, Library},
+    secured::{Issued, Library, token_of},
 };
+use vs_wire::v1::{self, upload_client::UploadClient};
 
 use crate::browsing::household::{SUBTITLES, column, titles, upload, write};
 
@@ -137,6 +140,58 @@ fn an_export_of_a_library_or_of_its_backup_gives_the_same_library() {
             assert_eq!(contents(new.admin()), expected, "{name}");
         }
     }
+}
+
+#[test]
+fn an_exported_video_of_another_account_is_recognised_by_its_id() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let ana = library.add_user("ana", "uploader");
+    upload(admin, &["Lake.mp4"]);
+    must(admin, "export saved");
+    let read_back = format!("upload -r {}", admin.home().join("saved").display());
+
+    vsctl(&ana, &read_back).ok().says(&["had the same bytes already", "was not read"]);
+    vsctl(&ana, &format!("{read_back} --verify")).ok().says(&["has read all of its copy"]);
+
+    assert_eq!(admin.ls(&[]).len(), 1);
+}
+
+/// Begins an upload that names a video and offers its hash, and returns the video of the answer.
+fn answer_to_exported_id(library: &Library, caller: &Tools, upload: &str, video: &Value) -> String {
+    let sha256: Hash = text(&video["sha256"]).parse().expect("it is a hash");
+    let mut request = tonic::Request::new(v1::BeginRequest {
+        upload: upload.to_owned(),
+        file_name: "copy.mp4".to_owned(),
+        sha256: sha256.0.to_vec(),
+        on_duplicate: v1::OnDuplicate::Leave.into(),
+        same_as: text(&video["id"]).to_owned(),
+        ..v1::BeginRequest::default()
+    });
+    let bearer = format!("Bearer {}", token_of(caller)).parse().expect("it is ASCII");
+    request.metadata_mut().insert("authorization", bearer);
+
+    let endpoint =
+        Endpoint::from_shared(format!("http://{}", library.tunnel.addr())).expect("it is a URL");
+    let begin = async { UploadClient::new(endpoint.connect_lazy()).begin(request).await };
+    let response = library.tunnel.block_on(begin).expect("the upload begins");
+    response.into_inner().session.unwrap_or_default().video
+}
+
+#[test]
+fn an_exported_id_does_not_reveal_a_hidden_video() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let ana = library.add_user("ana", "uploader");
+    upload(admin, &["Lake.mp4"]);
+    let video = admin.show("Lake");
+    let first = "00000000-0000-4000-8000-000000000001";
+    let second = "00000000-0000-4000-8000-000000000002";
+    assert_eq!(answer_to_exported_id(&library, &ana, first, &video), text(&video["id"]));
+
+    must(admin, "video viewers Lake --nobody");
+
+    assert_eq!(answer_to_exported_id(&library, &ana, second, &video), "");
 }
 
 fn edit_json(file: &Path, key: &str, value: Value) {

@@ -25,6 +25,7 @@ use vsctl_transfer::{
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        purpose::Purpose,
         source::FileSource,
         transfer::TransferOptions,
         turn::Turn,
@@ -161,7 +162,7 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         was_hidden: false,
         leaves_trashed: false,
         keep_unplayable: false,
-        restored: Default::default(),
+        purpose: Purpose::New,
     })
 }
 

@@ -133,6 +133,8 @@ row! {
         account: String = phone.account.clone(),
         folder: String = phone.folder.clone(),
         last_sent_at: Option<Timestamp> = timestamp(phone.last_sent_at_ms),
+        removed_count: u64 = phone.removed_count,
+        removed_paths: Vec<String> = phone.removed_paths.clone(),
     }
 }
 
@@ -145,6 +147,7 @@ pub(crate) static PHONES: Schema = Schema {
         Column::text("account", "ACCOUNT"),
         Column::text("folder", "FOLDER").elastic(),
         Column::time("last_sent_at", "SENT"),
+        Column::number("removed_count", "REMOVED"),
     ],
 };
 

@@ -41,6 +41,13 @@ pub(crate) struct Spool {
     pub(crate) began_at: Vec<u64>,
 }
 
+/// One call of an upload: the RPC, and the name of the file that it is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct UploadCall {
+    pub(crate) rpc: &'static str,
+    pub(crate) file_name: String,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct FakeState {
     pub(crate) videos: Vec<v1::Video>,
@@ -56,6 +63,9 @@ pub(crate) struct FakeState {
     /// Let the files of a batch be sent in advance, and finish none until this many have begun.
     pub(crate) overlapping_uploads: usize,
     pub(crate) fails_aborts: bool,
+    /// Fails this call once, before it has any effect.
+    pub(crate) fault: Option<(UploadCall, ErrorCode)>,
+    pub(crate) upload_calls: Vec<UploadCall>,
     /// Id and address of the node that holds the spools. Other nodes refuse appends.
     pub(crate) spool_node: Option<(u64, String)>,
     /// The node that received each stream.
@@ -75,6 +85,29 @@ pub(crate) struct FakeState {
 }
 
 impl FakeState {
+    /// Records a call about a file, and fails it if it is the one of `fault`.
+    fn note_call(&mut self, rpc: &'static str, file_name: &str) -> Result<(), Status> {
+        let call = UploadCall { rpc, file_name: file_name.to_owned() };
+        let fault = self.fault.take_if(|(failing, _)| *failing == call);
+        self.upload_calls.push(call);
+
+        match fault {
+            Some((_, code)) => Err(status_from_failure(&Failure::new(code, "injected fault"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Like [`Self::note_call`], for a call that names a session.
+    fn note_session_call(&mut self, rpc: &'static str, upload: &str) -> Result<(), Status> {
+        let spool = self.spools.get(upload);
+        let file_name = spool.map(|spool| spool.session.file_name.clone()).unwrap_or_default();
+        self.note_call(rpc, &file_name)
+    }
+
+    fn files_begun(&self) -> usize {
+        self.upload_calls.iter().map(|call| &call.file_name).collect::<HashSet<_>>().len()
+    }
+
     /// The result of an upload whose offered hash matches stored content.
     fn find_duplicate(&self, request: &v1::BeginRequest) -> Option<v1::Session> {
         let hash = vs_wire::hash_from_wire(&request.sha256).ok()?.to_string();
@@ -462,6 +495,7 @@ impl upload_server::Upload for FakeDaemon {
         self.check_write(&request, false)?;
         let request = request.into_inner();
         let mut state = self.state();
+        state.note_call("Begin", &request.file_name)?;
 
         if state.is_full && !state.spools.contains_key(&request.upload) {
             let session = state.find_duplicate(&request).ok_or_else(|| {
@@ -533,6 +567,11 @@ impl upload_server::Upload for FakeDaemon {
                 let is_first = upload.is_empty();
                 if is_first {
                     upload.clone_from(&piece.upload);
+                    let noted = fake.state().note_session_call("Append", &upload);
+                    if let Err(status) = noted {
+                        let _ = sender.send(Err(status)).await;
+                        return;
+                    }
                 }
                 taken += piece.data.len();
                 let broken = budget.is_some_and(|budget| taken > budget);
@@ -563,11 +602,12 @@ impl upload_server::Upload for FakeDaemon {
 
     async fn finish(&self, request: Request<v1::FinishRequest>) -> Answer<v1::Session> {
         let overlapping_uploads = self.state().overlapping_uploads;
-        while self.state().spools.len() < overlapping_uploads {
+        while self.state().files_begun() < overlapping_uploads {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
 
         let request = request.into_inner();
+        self.state().note_session_call("Finish", &request.upload)?;
         let stored = self
             .state()
             .spools
@@ -587,6 +627,7 @@ impl upload_server::Upload for FakeDaemon {
 
     async fn watch(&self, request: Request<v1::WatchRequest>) -> Answer<Self::WatchStream> {
         let mut state = self.state();
+        state.note_session_call("Watch", &request.get_ref().upload)?;
         let Some(spool) = state.spools.get_mut(&request.get_ref().upload) else {
             return Err(status_from_failure(&Failure::new(ErrorCode::NotFound, "no such session")));
         };
@@ -605,6 +646,7 @@ impl upload_server::Upload for FakeDaemon {
     async fn abort(&self, request: Request<v1::SessionRef>) -> Answer<v1::Session> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let mut state = self.state();
+        state.note_session_call("Abort", &request.get_ref().upload)?;
         if state.fails_aborts {
             return Err(status_from_failure(&Failure::new(ErrorCode::Internal, "cannot abort")));
         }

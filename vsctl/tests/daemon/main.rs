@@ -7,4 +7,5 @@ mod fake;
 mod library;
 mod maintenance;
 mod moves;
+mod upload_faults;
 mod uploads;

@@ -200,6 +200,22 @@ async fn a_session_that_a_stopped_batch_cannot_abort_is_resumed_by_the_next_uplo
 }
 
 #[tokio::test]
+async fn a_rerun_counts_the_files_of_the_first_run_as_already_there() {
+    let fake = FakeDaemon::start().await;
+    fake.state().refuse = Some((b"bad".to_vec(), ErrorCode::MediaRejected));
+    let files = [("a.mp4", "first"), ("b.mp4", "bad"), ("c.mp4", "third")]
+        .map(|(name, content)| file(&fake, name, content.as_bytes()));
+    let mut args = vec!["upload"];
+    args.extend(files.iter().map(|path| path.to_str().unwrap()));
+    assert_eq!(fake.run(&args).await.exit, Some(9));
+
+    fake.state().refuse = None;
+    let rerun = fake.run(&args).await;
+
+    assert!(rerun.stderr.contains("2 uploaded, 1 already in the library"), "{rerun:?}");
+}
+
+#[tokio::test]
 async fn full_cluster_accepts_a_large_duplicate() {
     let fake = FakeDaemon::start().await;
     let bytes = test_bytes(70 * MIB);

@@ -1,5 +1,6 @@
 //! The passwords with which phones add videos over WebDAV.
 
+use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
@@ -17,7 +18,7 @@ use vsd_core_state::{
         },
     },
 };
-use vsd_library::inbox::names::phone_sender;
+use vsd_library::inbox::{names::phone_sender, removed::removed_paths};
 
 use crate::{
     change::change,
@@ -30,6 +31,8 @@ use crate::{
 const LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz";
 const GROUPS: usize = 4;
 const GROUP_LETTERS: usize = 5;
+/// A phone is described with at most so many of its removed files.
+const REMOVED_PATHS_MAX: usize = 100;
 
 impl AccessService {
     /// Makes a password, and revokes the earlier one of a phone with this name.
@@ -125,14 +128,16 @@ fn open_phones(view: &View<'_>) -> Result<Vec<TokenRecord>, Failure> {
 fn describe(view: &View<'_>, token: &TokenRecord) -> Result<Option<v1::Phone>, Failure> {
     let account = token.account.map(|id| view.account(id)).transpose()?.flatten();
     let (Some(account), Grant::Phone { folder }) = (account, &token.grant) else { return Ok(None) };
+    let sender = phone_sender(&account, &token.label);
+    let removed = block_in_place(|| removed_paths(view, &sender, account.id))?;
+
     Ok(Some(v1::Phone {
         id: token.hash.short(),
         name: token.label.clone(),
         folder: folder.as_str().to_owned(),
-        last_sent_at_ms: view
-            .sender_totals(&phone_sender(&account, &token.label))?
-            .last_sent_ms
-            .unwrap_or(0),
+        last_sent_at_ms: view.sender_totals(&sender)?.last_sent_ms.unwrap_or(0),
+        removed_count: removed.len() as u64,
+        removed_paths: removed.iter().take(REMOVED_PATHS_MAX).map(ToString::to_string).collect(),
         account: account.name,
     }))
 }

@@ -129,6 +129,8 @@ pub(crate) struct EditBody {
     set: Option<String>,
     /// The fields from `series` on whose stored values are removed.
     clear: Option<Vec<String>>,
+    /// Which of `season`, `episode`, `year` and `recorded_at` the video does not have, whatever its file suggests.
+    absent: Option<Vec<String>>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -139,18 +141,17 @@ struct ActorBody {
     role: Option<String>,
 }
 
+fn parse_fields(names: Option<Vec<String>>) -> Result<BTreeSet<Field>, Failure> {
+    names.iter().flatten().map(|name| Field::parse(name)).collect()
+}
+
 impl TryFrom<EditBody> for Edit {
     type Error = Failure;
 
     fn try_from(body: EditBody) -> Result<Self, Failure> {
         let EditBody { title, description, mut tags, if_revision, may_widen, .. } = body;
 
-        let mut clear = body
-            .clear
-            .iter()
-            .flatten()
-            .map(|name| Field::parse(name))
-            .collect::<Result<BTreeSet<_>, _>>()?;
+        let mut clear = parse_fields(body.clear)?;
         clear.extend(body.genres.as_ref().is_some_and(Vec::is_empty).then_some(Field::Genres));
         clear
             .extend(body.directors.as_ref().is_some_and(Vec::is_empty).then_some(Field::Directors));
@@ -178,6 +179,7 @@ impl TryFrom<EditBody> for Edit {
             age_rating: body.age_rating,
             set: body.set,
             clear,
+            absent: parse_fields(body.absent)?,
         };
         if let Some(folder) = body.folder.as_deref().map(FolderPath::parse).transpose()? {
             tags.insert(FOLDER_TAG.to_owned(), (!folder.is_top()).then(|| folder.to_string()));

@@ -69,9 +69,7 @@ pub fn exit_code(exit: Exit) -> ExitCode {
 
 /// The first [`Failure`] among an error and its causes, or an internal one that lists them all.
 #[must_use]
-pub fn failure_from_chain<'a>(
-    chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
-) -> Failure {
+pub fn failure_from_chain<'a>(chain: impl Iterator<Item = &'a (dyn Error + 'static)>) -> Failure {
     let chain: Vec<_> = chain.collect();
     if let Some(failure) = chain.iter().find_map(|error| error.downcast_ref::<Failure>()) {
         return failure.clone();

@@ -1,5 +1,7 @@
 //! What was said of a video, by a person or by a file beside it.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -10,6 +12,7 @@ use vs_core::{
 use crate::{
     about::About,
     dates::{clues::DateClues, date::RecordedDate},
+    field::Field,
     folder::FolderPath,
     marks::{Mark, check_marks},
 };
@@ -120,6 +123,11 @@ pub struct VideoFacts {
     /// A video without these is dated by the rules of earlier command versions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub date_clues: Option<DateClues>,
+
+    /// The fields that the video does not have, whatever its names or the facts above say. Only
+    /// [`Field::OPTIONAL`] may be among them. This needs command version 25.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub absent: BTreeSet<Field>,
 }
 
 impl VideoFacts {
@@ -160,6 +168,7 @@ impl VideoFacts {
             replaced_ms: self.replaced_ms,
             peak_viewers: self.peak_viewers,
             date: self.date,
+            absent: self.absent.clone(),
             ..self.before_kinds()
         }
     }
@@ -184,6 +193,11 @@ impl VideoFacts {
         let mut names = [&self.edition, &self.extra_of, &self.renamed_to].into_iter().flatten();
         let what = if self.season.max(self.episode).max(self.year) > Some(NUMBER_MAX) {
             format!("a season, an episode or a year is at most {NUMBER_MAX}")
+        } else if !self.absent.iter().all(|field| Field::OPTIONAL.contains(field)) {
+            format!(
+                "only these fields can be absent: {}",
+                Field::OPTIONAL.map(Field::name).join(", ")
+            )
         } else if self.series.iter().any(|name| !name.is_empty() && name.trim().is_empty()) {
             "the name of the series is blank".to_owned()
         } else if names.any(|name| is_longer(name, TITLE_CHARS_MAX)) {
@@ -222,6 +236,12 @@ impl VideoFacts {
     #[must_use]
     pub fn before_dates(self) -> Self {
         Self { date: None, sidecar_date: None, date_clues: None, ..self }
+    }
+
+    /// Returns the fields that `self` gives a value although `stored` declares them absent. They have
+    /// to be cleared, or that value would not count.
+    pub fn revived_in<'a>(&'a self, stored: &'a Self) -> impl Iterator<Item = Field> {
+        stored.absent.difference(&self.absent).copied().filter(|field| field.has_value_in(self))
     }
 
     /// Keeps a video a clip that gets its first file name, which might look like that of an episode or
@@ -264,6 +284,7 @@ impl VideoFacts {
             date: self.date.or(others.date),
             sidecar_date: self.sidecar_date.or(others.sidecar_date),
             date_clues: self.date_clues.or(others.date_clues),
+            absent: &self.absent | &others.absent,
         }
     }
 }

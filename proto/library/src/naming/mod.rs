@@ -7,6 +7,7 @@
 mod episode;
 pub(crate) mod extra;
 mod facts;
+mod fields;
 mod film;
 mod folders;
 mod markers;
@@ -30,7 +31,7 @@ use vs_core::{
     text::fold,
 };
 
-use crate::folder::FolderPath;
+use crate::{field::Field, folder::FolderPath};
 use episode::{Episode, Numbering};
 use film::Film;
 use markers::{Date, Episodes, Part};
@@ -77,7 +78,12 @@ pub struct Naming {
 impl StoredNames<'_> {
     #[must_use]
     pub fn naming(&self) -> Naming {
-        let recognised = self.recognise();
+        let has_season = !self.facts.absent.contains(&Field::Season);
+        let mut recognised = self.recognise();
+        if !has_season {
+            recognised.drop_season();
+        }
+
         let mut naming = Naming {
             is_title_set: self.is_title_set(),
             kind: self.kind(&recognised),
@@ -86,7 +92,7 @@ impl StoredNames<'_> {
         };
         if naming.kind == VideoKind::Episode {
             naming.series = self.facts.series.clone().filter(|name| !name.is_empty());
-            naming.season = self.facts.season;
+            naming.season = if has_season { self.facts.season } else { None };
             naming.episode = self.facts.episode;
         }
 
@@ -105,6 +111,7 @@ impl StoredNames<'_> {
         }
         naming.edition.take_if(|name| name.is_empty());
         naming.year = self.facts.year.or_else(|| year_in(&naming.title));
+        naming.remove(&self.facts.absent);
         naming
     }
 
@@ -197,6 +204,19 @@ impl Naming {
 
         self.part = part.map(|part| part.number);
         title.map(|title| with_part(title, part))
+    }
+
+    fn remove(&mut self, absent: &BTreeSet<Field>) {
+        if absent.contains(&Field::Year) {
+            self.year = None;
+        }
+        if absent.contains(&Field::Season) {
+            self.season = None;
+        }
+        if absent.contains(&Field::Episode) {
+            self.episode = None;
+            self.label = None;
+        }
     }
 
     /// Returns the episode's title, if its show is known.

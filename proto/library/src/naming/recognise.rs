@@ -2,7 +2,7 @@
 //! or an extra.
 
 use super::{
-    episode::Episode,
+    episode::{Episode, Numbering},
     extra::{self, NamedSort, Separator},
     film::Film,
     folders::Folders,
@@ -44,6 +44,15 @@ pub(super) struct Extra {
 }
 
 impl Recognised {
+    /// Counts an episode without seasons, so that its title and its label name none.
+    pub(super) fn drop_season(&mut self) {
+        if let Work::Episode(Episode { numbering, .. }) = &mut self.work
+            && let Numbering::BySeason { episodes, .. } = *numbering
+        {
+            *numbering = Numbering::Absolute(episodes);
+        }
+    }
+
     /// `stem` is the name of the file without its extension.
     pub(super) fn of(folder: &FolderPath, stem: &str) -> Self {
         Self::as_extra(folder, stem).unwrap_or_else(|| {

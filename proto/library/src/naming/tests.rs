@@ -265,3 +265,28 @@ proptest! {
         prop_assert!(!named(&path.replace("z.mkv", ".mkv")).title.is_empty());
     }
 }
+
+fn naming_without(absent: Field, file_name: &str) -> Naming {
+    let facts = VideoFacts { absent: [absent].into(), year: Some(2001), ..VideoFacts::default() };
+    let title = stem_of(file_name);
+    StoredNames { title, file_name, folder: &FolderPath::default(), facts: &facts }.naming()
+}
+
+#[test]
+fn an_absent_year_wins_over_the_name_and_a_stored_one() {
+    assert_eq!(naming_without(Field::Year, "Heat (1995).mkv").year, None);
+    assert_eq!(naming_without(Field::Season, "Heat (1995).mkv").year, Some(2001));
+}
+
+#[test]
+fn an_episode_without_a_season_keeps_its_number() {
+    let naming = naming_without(Field::Season, "Lost S02E07.mkv");
+    assert_eq!((naming.season, naming.episode), (None, Some(7)));
+    assert_eq!(naming.label.as_deref(), Some("E07"));
+}
+
+#[test]
+fn an_episode_without_a_number_has_no_label() {
+    let naming = naming_without(Field::Episode, "Lost S02E07.mkv");
+    assert_eq!((naming.season, naming.episode, naming.label), (Some(2), None, None));
+}

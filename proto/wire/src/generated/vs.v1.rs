@@ -151,6 +151,10 @@ pub struct BeginRequest {
     /// Earlier files of the batch have not ended. The call fails with `conflict` where it might end the upload as a duplicate.
     #[prost(bool, tag = "23")]
     pub in_advance: bool,
+    /// The id that the file's video has in an export. If the caller sees that video and it has the offered hash, the upload ends
+    /// as its duplicate, whoever owns it. It counts only with `ON_DUPLICATE_LEAVE`, and is ignored before cluster version 25.
+    #[prost(string, tag = "24")]
+    pub same_as: ::prost::alloc::string::String,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -208,6 +212,10 @@ pub struct VideoFacts {
     pub sidecar_date: ::core::option::Option<RecordedDate>,
     #[prost(message, optional, tag = "20")]
     pub date_clues: ::core::option::Option<DateClues>,
+    /// Which of `season`, `episode`, `year` and `recorded_at` the video does not have, whatever its names or the fields above
+    /// say. An upload ignores this before cluster version 25.
+    #[prost(string, repeated, tag = "21")]
+    pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A part of a video that players offer to skip.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1755,6 +1763,9 @@ pub struct Video {
     /// The date of recording, always with an offset. Unlike `recorded_at_ms`, it can be before 1970. Earlier releases send none.
     #[prost(message, optional, tag = "49")]
     pub recorded: ::core::option::Option<RecordedDate>,
+    /// In the response to a change: the video was like that already.
+    #[prost(bool, tag = "50")]
+    pub is_unchanged: bool,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4563,6 +4574,11 @@ pub struct Phone {
     /// 0 if it has sent nothing.
     #[prost(uint64, tag = "5")]
     pub last_sent_at_ms: u64,
+    /// The files on its list whose videos were trashed, purged or trimmed, and the paths of the 100 that it has sent last.
+    #[prost(uint64, tag = "6")]
+    pub removed_count: u64,
+    #[prost(string, repeated, tag = "7")]
+    pub removed_paths: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NewPhone {

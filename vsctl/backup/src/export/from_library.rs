@@ -16,7 +16,13 @@ use vs_core::{
     text::sanitize,
 };
 use vs_json::values::non_empty;
-use vs_library::{file_names::paths_beside, folder::FOLDER_TAG, marks::Mark, naming::VideoFacts};
+use vs_library::{
+    field::Field,
+    file_names::paths_beside,
+    folder::FOLDER_TAG,
+    marks::Mark,
+    naming::{VideoFacts, VideoKind, year_in},
+};
 use vs_wire::v1::{self, Shelf};
 use vsctl_base::{
     calls::{all_videos, identity},
@@ -281,7 +287,19 @@ fn with_hint_for_full_disk(failure: Failure) -> Failure {
 
 /// Stands in for the stored facts, which only those get who may change the video.
 fn shown_facts(video: &v1::Video, detail: &v1::VideoDetail) -> VideoFacts {
+    // A guess that somebody has removed would otherwise be made again from the same names.
+    let is_episode = video.video_kind() == VideoKind::Episode;
+    let lacks = [
+        (Field::Year, video.year.is_none() && year_in(&video.title).is_some()),
+        (Field::Season, is_episode && video.season.is_none()),
+        (Field::Episode, is_episode && video.episode.is_none()),
+    ];
+
     VideoFacts {
+        absent: lacks
+            .into_iter()
+            .filter_map(|(field, is_absent)| is_absent.then_some(field))
+            .collect(),
         is_title_set: true,
         kind: Some(video.video_kind()),
         series: non_empty(&video.series),

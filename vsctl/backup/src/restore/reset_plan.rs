@@ -134,6 +134,9 @@ fn other_facts(
     if !Feature::RecordedDates.is_in(version) {
         wanted = wanted.before_dates();
     }
+    if !Feature::AbsentFacts.is_in(version) {
+        wanted.absent.clear();
+    }
 
     let mut clear = Vec::new();
     // A later date in the unsigned form would override the earlier one.
@@ -155,11 +158,10 @@ fn other_facts(
         wanted.edition =
             wanted.edition.or(present.edition.as_ref().map(|_| naming.edition.unwrap_or_default()));
     }
-    (
-        Some(wanted)
-            .filter(|wanted| is_date_overridden || wanted.clone().or(present.clone()) != present),
-        clear,
-    )
+
+    let is_overridden = is_date_overridden || wanted.revived_in(&present).next().is_some();
+    let differs = is_overridden || wanted.clone().or(present.clone()) != present;
+    (differs.then_some(wanted), clear)
 }
 
 #[cfg(test)]

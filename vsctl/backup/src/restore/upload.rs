@@ -6,13 +6,15 @@ use vs_core::{
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
 };
 use vs_library::file_names::portable_name;
+use vs_library::naming::VideoFacts;
 use vs_wire::v1;
 use vsctl_transfer::{
     scan::files::Input,
     upload::{
         limits::RateLimiter,
         one_file::upload_file,
-        options::{OnDuplicate, Redundancy, RestoredVideo, VideoOptions, WaitUntil},
+        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        purpose::{Purpose, SavedFile},
         transfer::TransferOptions,
         turn::Turn,
     },
@@ -95,15 +97,22 @@ impl Restorer<'_> {
             && !record.owner.is_empty()
             && self.has_account(&record.owner, record);
 
-        let mut plain = plain_options(record, self.sidecars_for_upload(record, |_| true).await?);
-
+        let mut file = saved_file(record, self.sidecars_for_upload(record, |_| true).await?);
+        let mut facts = record.own.facts.known.clone();
         if !Feature::Channels.is_in(self.version) {
-            plain.facts = plain.facts.before_channels();
+            facts = facts.before_channels();
         }
         if record.is_recording() {
-            self.keep_joined_file(record, &mut plain);
+            self.name_joined_file(record, &mut file, &mut facts);
         }
 
+        let purpose = Purpose::Restore {
+            file,
+            id: record.id.to_string(),
+            owner: names_owner.then(|| record.owner.clone()),
+            viewers: record.viewers.clone().unwrap_or_default(),
+        };
+        let plain = plain_options(record, purpose);
         Ok(VideoOptions {
             redundancy: if self.tiers.contains(&record.tier) {
                 Redundancy::Tier(record.tier.clone())
@@ -113,25 +122,20 @@ impl Restorer<'_> {
             },
             on_duplicate: OnDuplicate::New,
             private: record.viewers.is_some(),
-            restored: RestoredVideo {
-                id: record.id.to_string(),
-                owner: if names_owner { record.owner.clone() } else { String::new() },
-                viewers: record.viewers.clone().unwrap_or_default(),
-                ..plain.restored
-            },
+            facts,
+            keep_original: plain.keep_original || record.is_recording(),
             ..plain
         })
     }
 
     /// A library serves a recording as one file only if it has recorded the tracks itself. So the joined
     /// tracks become its original.
-    fn keep_joined_file(&self, record: &Record, options: &mut VideoOptions) {
-        options.keep_original = true;
-        options.restored.file_name = Some(portable_name(&record.title) + ".mp4");
+    fn name_joined_file(&self, record: &Record, file: &mut SavedFile, facts: &mut VideoFacts) {
+        file.name = portable_name(&record.title) + ".mp4";
 
         // That name must not make an episode or a film of it.
         if Feature::Kinds.is_in(self.version) {
-            options.facts.ignore_new_file_name();
+            facts.ignore_new_file_name();
         }
     }
 
@@ -146,19 +150,27 @@ impl Restorer<'_> {
         let lost = lost_tracks(detail);
         let is_own =
             |file: &TrackFile| sidecars::is_among(file, &tracks) || lost.contains(&file.sha256);
-        let mut options = plain_options(record, self.sidecars_for_upload(record, is_own).await?);
+        let file = Some(saved_file(record, self.sidecars_for_upload(record, is_own).await?));
 
         // Before that version, the library finds the video by the hash of its file.
-        if Feature::Recovery.is_in(self.version) {
-            options.on_duplicate = OnDuplicate::Leave;
-            options.restored.repairs = record.id.to_string();
+        if !Feature::Recovery.is_in(self.version) {
+            return Ok(plain_options(record, Purpose::Repair { video: None, file }));
         }
-        Ok(options)
+        let purpose = Purpose::Repair { video: Some(record.id.to_string()), file };
+        Ok(VideoOptions { on_duplicate: OnDuplicate::Leave, ..plain_options(record, purpose) })
     }
 }
 
-/// The options of an upload that say what a record's file is, and nothing else.
-fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
+fn saved_file(record: &Record, sidecars: Vec<v1::Sidecar>) -> SavedFile {
+    SavedFile {
+        name: record.file_name.clone(),
+        sidecars,
+        more_facts_json: record.own.facts.more.to_wire(),
+    }
+}
+
+/// The options that a restore and a repair of a record share.
+fn plain_options(record: &Record, purpose: Purpose) -> VideoOptions {
     VideoOptions {
         title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
         facts: record.own.facts.known.clone(),
@@ -175,11 +187,6 @@ fn plain_options(record: &Record, sidecars: Vec<v1::Sidecar>) -> VideoOptions {
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
         private: false,
-        restored: RestoredVideo {
-            file_name: Some(record.file_name.clone()),
-            more_facts_json: record.own.facts.more.to_wire(),
-            sidecars,
-            ..RestoredVideo::default()
-        },
+        purpose,
     }
 }

@@ -110,7 +110,12 @@ async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
             sanitize(&phone.account),
             new.password
         );
-        return output::write_sentences(&app.style, &lines);
+        output::write_sentences(&app.style, &lines)?;
+        app.ui.message(
+            "! do not let the app delete videos after uploading: it takes those that are removed \
+             here for backed up",
+        );
+        return Ok(());
     }
     output::data(&app.style, &NEW_PHONES, &NewPhoneRow::new(&new))
 }

@@ -29,7 +29,7 @@ const USUAL_LIFETIME: Lifetime = Lifetime(Some(7 * DAY_MS));
 #[command(after_help = AFTER_HELP, subcommand_negates_reqs = true)]
 pub(crate) struct ShareArgs {
     #[command(subcommand)]
-    command: Option<ShareCommand>,
+    pub(crate) command: Option<ShareCommand>,
     /// Id, unique prefix, exact title or @last; several become a playlist
     #[arg(id = "id", value_name = "ID", required_unless_present_any = ["folder", "playlist", "channel"])]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
@@ -65,7 +65,7 @@ pub(crate) struct ShareArgs {
 }
 
 #[derive(Debug, Subcommand)]
-enum ShareCommand {
+pub(crate) enum ShareCommand {
     /// List links
     #[command(
         alias = "list",

@@ -13,6 +13,7 @@ use vsctl_transfer::{
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        purpose::Purpose,
         resume::delete_finished,
         spelling::existing_spelling,
         transfer::{TransferOptions, UploadOutcome},
@@ -256,6 +257,6 @@ pub(super) fn video_options(tags: Vec<v1::Tag>) -> VideoOptions {
         was_hidden: false,
         leaves_trashed: false,
         keep_unplayable: false,
-        restored: Default::default(),
+        purpose: Purpose::New,
     }
 }

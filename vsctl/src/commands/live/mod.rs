@@ -1,6 +1,6 @@
 //! Live streams, their channels, and the messages beside videos.
 
-mod channel;
+pub(crate) mod channel;
 pub(crate) mod chat;
 mod sections;
 pub(crate) mod stream;

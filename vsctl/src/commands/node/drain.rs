@@ -240,7 +240,9 @@ fn print_losses(node: NodeId, answer: &v1::RemoveNodeResponse) {
     }
     if answer.lost_videos_total > 0 {
         let videos = counted(answer.lost_videos_total, "video");
-        output::warn(&format!("! without {node} and the other nodes that are down, {videos} would be lost:"));
+        output::warn(&format!(
+            "! without {node} and the other nodes that are down, {videos} would be lost:"
+        ));
     }
     for video in &answer.lost_videos {
         output::warn(&format!("  {}  {}", short_id(&video.id), sanitize(&video.title)));

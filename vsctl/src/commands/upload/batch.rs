@@ -347,6 +347,7 @@ impl Batch {
         }
         let redundancy = &self.transfer.options.redundancy;
         if row.deduplicated
+            && !outcome.was_stored_earlier
             && *redundancy != Redundancy::Auto
             && let Some(id) = &row.video_id
         {
@@ -412,9 +413,7 @@ impl BatchResult {
             usize::from(outcome.session.as_ref().is_some_and(|session| session.date_is_guess));
 
         let row = UploadOutcomeRow::new(&outcome);
-        let known = outcome
-            .duplicate_note()
-            .filter(|_| !row.restored && !outcome.is_new_video && row.error.is_none());
+        let known = if outcome.was_in_library() { outcome.duplicate_note() } else { None };
         self.known += usize::from(known.is_some());
 
         for (label, notes) in [

@@ -31,6 +31,7 @@ use vsctl_transfer::{
         beside,
         limits::RateLimiter,
         options::{OnDuplicate, Redundancy, VideoOptions},
+        purpose::Purpose,
         spelling::existing_spelling,
         transfer::TransferOptions,
     },
@@ -257,7 +258,7 @@ impl UploadArgs {
             redundancy: self.redundancy.clone(),
             on_duplicate: if self.watch { OnDuplicate::Leave } else { self.on_duplicate },
             private: self.private,
-            restored: Default::default(),
+            purpose: Purpose::New,
         })
     }
 

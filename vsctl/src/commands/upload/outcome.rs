@@ -46,8 +46,7 @@ row! {
         pub(crate) video_id: Option<String> = outcome.video_id(),
         bytes: u64 = outcome.bytes,
         sha256: Option<String> = outcome.sha256.clone(),
-        pub(crate) deduplicated: bool =
-            outcome.session.as_ref().is_some_and(|session| session.deduplicated),
+        pub(crate) deduplicated: bool = outcome.is_duplicate(),
         code: Option<&'static str> = outcome.failure.as_ref().map(|failure| failure.code.name()),
         pub(crate) error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
         title: Option<String> = outcome.session.as_ref().map(|session| session.title.clone()),
@@ -80,7 +79,7 @@ mod tests {
     use vs_client::cli::OutputFormat;
 
     use vs_wire::v1::{self, SessionState};
-    use vsctl_transfer::upload::send::session_failure;
+    use vsctl_transfer::upload::transfer::session_failure;
 
     use super::*;
     use vsctl_terminal::testing::{assert_keys, test_style};

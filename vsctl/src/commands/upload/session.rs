@@ -22,6 +22,7 @@ use vsctl_transfer::{
     upload::{
         limits::RateLimiter,
         options::{OnDuplicate, Redundancy, VideoOptions},
+        purpose::Purpose,
         transfer::TransferOptions,
     },
 };
@@ -163,7 +164,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         redundancy: Redundancy::Auto,
         on_duplicate: OnDuplicate::Skip,
         private: false,
-        restored: Default::default(),
+        purpose: Purpose::New,
         base_folder: Default::default(),
         facts: Default::default(),
         is_watched: false,

@@ -7,6 +7,8 @@ use std::{
     sync::OnceLock,
 };
 
+use vs_core::error::{ErrorCode, Failure};
+
 static OUTPUT_KIND: OnceLock<OutputKind> = OnceLock::new();
 
 /// What the output of a command is. This decides what a closed pipe does to the command.
@@ -18,6 +20,8 @@ pub enum OutputKind {
     Report,
     /// Printing is all that the command does. Without a reader it stops, and exits with 0.
     Listing,
+    /// The output is a secret that is shown only once. Without a reader it is lost, so the command fails.
+    Secret,
 }
 
 impl OutputKind {
@@ -50,5 +54,9 @@ pub(super) fn write_bytes(bytes: &[u8]) -> anyhow::Result<()> {
     match OUTPUT_KIND.get().copied().unwrap_or_default() {
         OutputKind::Report => Ok(()),
         OutputKind::Listing => Err(ReaderGone.into()),
+        OutputKind::Secret => {
+            let lost = Failure::new(ErrorCode::LocalFile, "the new secret could not be printed");
+            Err(lost.because(ReaderGone).hint("it cannot be shown again, so make another").into())
+        }
     }
 }

@@ -1,6 +1,8 @@
-//! The sending half of an `Append` call, and a watchdog that notices when it stalls.
+//! One `Append` call: a task that sends the blocks, the acknowledgements, and a watchdog that notices
+//! when the call stalls.
 
 use std::{
+    pin::pin,
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering},
@@ -9,25 +11,94 @@ use std::{
 };
 
 use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_util::task::AbortOnDropHandle;
+use tonic::Streaming;
+use vs_client::connect::Client;
 use vs_core::error::{ErrorCode, Failure};
-use vs_wire::v1;
+use vs_wire::{failure_from_status, v1};
 
 use super::{limits::RateLimiter, source::Blocks};
 
+/// How many requests may wait for the network.
+const QUEUE_LENGTH: usize = 2;
 /// How long a stream may move no data before it is replaced.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the sending task may take to end after the server has ended the stream.
 const SENDER_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// What an `Append` call sends.
+pub(crate) struct Payload {
+    pub(crate) upload: String,
+    /// The offset of the first block.
+    pub(crate) from: u64,
+    pub(crate) blocks: Blocks,
+    pub(crate) in_advance: bool,
+    pub(crate) limiter: RateLimiter,
+}
+
+/// A running `Append` call. Dropping it ends the call.
+pub(crate) struct AppendCall {
+    sender: Sender,
+    acknowledgements: Streaming<v1::AppendResponse>,
+    watchdog: Watchdog,
+    /// The offset up to which the node has the bytes durably.
+    durable: u64,
+}
+
+impl AppendCall {
+    /// Starts to send, and returns once the node has accepted the call.
+    pub(crate) async fn open(client: &Client, payload: Payload) -> Result<Self, Failure> {
+        let from = payload.from;
+        let (queue, requests) = mpsc::channel(QUEUE_LENGTH);
+        let sent = Arc::new(AtomicU64::new(from));
+        let task = tokio::spawn(send_blocks(payload, queue, Arc::clone(&sent)));
+        let mut sender = Sender(AbortOnDropHandle::new(task));
+        let mut watchdog = Watchdog::new(sent);
+
+        let mut client = client.upload();
+        let response = pin!(client.append(ReceiverStream::new(requests)));
+        match watchdog.guard(response, from).await {
+            Ok(response) => Ok(Self {
+                sender,
+                acknowledgements: response.into_inner(),
+                watchdog,
+                durable: from,
+            }),
+            Err(failure) => Err(sender.explain(failure).await),
+        }
+    }
+
+    /// Returns the next durable offset, or `None` once all bytes are durable.
+    pub(crate) async fn next_offset(&mut self) -> Result<Option<u64>, Failure> {
+        let message = pin!(self.acknowledgements.message());
+        match self.watchdog.guard(message, self.durable).await {
+            Ok(Some(acknowledgement)) => {
+                self.durable = acknowledgement.durable_offset.max(self.durable);
+                return Ok(Some(self.durable));
+            }
+            Ok(None) => {}
+            Err(failure) => return Err(self.sender.explain(failure).await),
+        }
+
+        let result = self.sender.result().await?;
+        let sent = self.watchdog.sent();
+        if result == SendResult::Part || self.durable < sent {
+            return Err(Failure::new(ErrorCode::Unreachable, "the connection ended early")
+                .because(format!("{} of {sent} bytes sent were acknowledged", self.durable)));
+        }
+        Ok(None)
+    }
+}
+
 /// Queues the blocks as requests at the limited rate, and keeps their end offset in `sent`.
-pub(crate) async fn send_blocks(
-    mut blocks: Blocks,
+async fn send_blocks(
+    payload: Payload,
     queue: mpsc::Sender<v1::AppendRequest>,
-    upload: String,
-    in_advance: bool,
-    limiter: RateLimiter,
     sent: Arc<AtomicU64>,
 ) -> Result<SendResult, Failure> {
+    let Payload { upload, mut blocks, in_advance, limiter, .. } = payload;
+
     // Only the first request names the session.
     let mut upload = Some(upload);
     while let Some(block) = blocks.recv().await {
@@ -61,17 +132,17 @@ pub(crate) async fn send_blocks(
 /// Whether all blocks were sent. The server may end the stream while standard input is quiet,
 /// before its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SendResult {
+enum SendResult {
     All,
     Part,
 }
 
 /// The sending task, which ends when this value is dropped.
-pub(crate) struct AbortOnDrop(pub tokio::task::JoinHandle<Result<SendResult, Failure>>);
+struct Sender(AbortOnDropHandle<Result<SendResult, Failure>>);
 
-impl AbortOnDrop {
+impl Sender {
     /// Waits a short time for the task, since the server has ended the stream already.
-    pub(crate) async fn result(mut self) -> Result<SendResult, Failure> {
+    async fn result(&mut self) -> Result<SendResult, Failure> {
         match tokio::time::timeout(SENDER_TIMEOUT, &mut self.0).await {
             Ok(Ok(result)) => result,
             Ok(Err(error)) => {
@@ -80,42 +151,55 @@ impl AbortOnDrop {
             Err(_) => Ok(SendResult::Part),
         }
     }
-}
 
-impl Drop for AbortOnDrop {
-    fn drop(&mut self) {
-        self.0.abort();
+    /// Returns the reason for a failed call. A file that cannot be read ends the stream early, and
+    /// its error says more than the server's.
+    async fn explain(&mut self, failure: Failure) -> Failure {
+        if !self.0.is_finished() {
+            return failure;
+        }
+        self.result().await.err().unwrap_or(failure)
     }
 }
 
 /// Detects a stream that moves no data although there is some to move.
-pub(crate) struct Watchdog<'a> {
-    sent: &'a AtomicU64,
+struct Watchdog {
+    sent: Arc<AtomicU64>,
     last_sent: u64,
     last_progress: Instant,
 }
 
-impl<'a> Watchdog<'a> {
-    pub(crate) fn new(sent: &'a AtomicU64) -> Self {
-        Self { sent, last_sent: sent.load(Ordering::Relaxed), last_progress: Instant::now() }
+impl Watchdog {
+    fn new(sent: Arc<AtomicU64>) -> Self {
+        Self { last_sent: sent.load(Ordering::Relaxed), sent, last_progress: Instant::now() }
     }
 
-    /// Notes progress, such as an acknowledgement.
-    pub(crate) fn reset(&mut self) {
+    /// The offset up to which bytes were queued.
+    fn sent(&self) -> u64 {
+        self.sent.load(Ordering::Relaxed)
+    }
+
+    /// Waits for a response of the node, unless the stream stalls first.
+    async fn guard<T>(
+        &mut self,
+        mut response: impl Future<Output = Result<T, tonic::Status>> + Unpin,
+        durable: u64,
+    ) -> Result<T, Failure> {
         self.last_progress = Instant::now();
-    }
-
-    /// Sleeps until the next `check` is due.
-    pub(crate) async fn tick(&self) {
-        tokio::time::sleep(STALL_TIMEOUT / 8).await;
+        loop {
+            match tokio::time::timeout(STALL_TIMEOUT / 8, &mut response).await {
+                Ok(result) => return result.map_err(|status| stream_failure(&status)),
+                Err(_) => self.check(durable)?,
+            }
+        }
     }
 
     /// Fails if bytes are unacknowledged and nothing has moved for [`STALL_TIMEOUT`].
-    pub(crate) fn check(&mut self, durable: u64) -> Result<(), Failure> {
-        let sent = self.sent.load(Ordering::Relaxed);
+    fn check(&mut self, durable: u64) -> Result<(), Failure> {
+        let sent = self.sent();
         if sent != self.last_sent || sent <= durable {
             self.last_sent = sent;
-            self.reset();
+            self.last_progress = Instant::now();
         }
 
         if self.last_progress.elapsed() < STALL_TIMEOUT {
@@ -128,4 +212,16 @@ impl<'a> Watchdog<'a> {
             format!("the server accepted no data for {waited}"),
         ))
     }
+}
+
+/// The failure for the status of a call. A broken connection counts as transient.
+pub(crate) fn stream_failure(status: &tonic::Status) -> Failure {
+    failure_from_status(transport_failure(status).as_ref().unwrap_or(status))
+}
+
+/// Turns an internal error of the connection into `Unavailable`. `None` for any other status.
+pub(crate) fn transport_failure(status: &tonic::Status) -> Option<tonic::Status> {
+    let is_about_connection =
+        status.code() == tonic::Code::Internal && std::error::Error::source(status).is_some();
+    is_about_connection.then(|| tonic::Status::unavailable(status.message()))
 }

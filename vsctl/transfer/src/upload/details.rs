@@ -35,8 +35,8 @@ impl VideoOptions {
     /// Returns the options for one file, with the metadata from its path and its sidecar files added. `roots` are the uploaded
     /// folders. Also returns warnings.
     pub fn for_file(&self, path: &Path, roots: &[PathBuf]) -> (Self, Vec<String>) {
-        // A backup says all there is to say.
-        if self.restored.file_name.is_some() {
+        // A backup or an export says all there is to say.
+        if self.purpose.saved_file().is_some() {
             return (self.clone(), Vec::new());
         }
 

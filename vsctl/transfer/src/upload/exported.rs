@@ -20,10 +20,11 @@ use vsctl_base::{calls::identity, context::Context};
 
 use super::{
     fill_in::mark_as_watched,
-    options::{OnDuplicate, RestoredVideo, VideoOptions},
+    options::{OnDuplicate, VideoOptions},
+    purpose::{ExportedIdentity, Purpose, SavedFile},
     transfer::{TransferOptions, UploadOutcome},
 };
-use crate::scan::{checksum::has_content, sidecars::exported::ExportedVideo};
+use crate::scan::sidecars::exported::ExportedVideo;
 
 /// One such upload.
 pub(super) struct ExportedUpload {
@@ -36,8 +37,6 @@ pub(super) struct ExportedUpload {
     later_sidecars: Vec<v1::Sidecar>,
     /// Whether a subtitle or a picture could not be read, or was refused.
     has_lost_sidecar: bool,
-    /// The video that has its id in the library, unless it is known to be damaged.
-    present: Option<v1::Video>,
 }
 
 impl ExportedUpload {
@@ -78,60 +77,56 @@ impl ExportedUpload {
             .hint("`--continue-on-error` uploads the other videos"));
         }
 
-        let keeps_id = is_operator && present.is_none();
-
         let mut upload = Self {
             video,
             account: token.map(|token| token.account),
             is_operator,
             later_sidecars: Vec::new(),
             has_lost_sidecar: false,
-            present: present
-                .filter(|detail| {
-                    detail.redundancy.as_ref().is_some_and(|chunks| chunks.missing == 0)
-                })
-                .and_then(|detail| detail.video),
         };
-        let mut options = upload.options(&given.options, keeps_id)?;
-        options.restored.sidecars = upload.read_sidecars(path, outcome);
+        let identity = upload.identity(present, given.options.on_duplicate, context).await?;
+
+        // A video that is present gets no sidecars, unless its bytes have to be replaced.
+        let sidecars = upload.read_sidecars(path, outcome);
+        if matches!(identity, ExportedIdentity::Present(_)) {
+            outcome.sidecars.clear();
+        }
+
+        let options = upload.options(&given.options, identity, sidecars)?;
         Ok(Some((upload, TransferOptions { options, ..given.clone() })))
     }
 
-    /// Returns the outcome without an upload if the library has this very video. An upload would add a second one
-    /// where the first is of another account.
-    pub(super) async fn outcome_if_present(
+    /// Decides what becomes of the exported id, given the video that has this id in the library.
+    async fn identity(
         &self,
-        path: &Path,
-        given: &TransferOptions,
-    ) -> Option<UploadOutcome> {
-        let present = self.present.as_ref()?;
-        let is_finished = present.status() == v1::VideoStatus::Ready
-            && present.created_at_ms == self.video.created_at_ms;
-        let needs_upload =
-            given.verifies_duplicates || given.options.on_duplicate != OnDuplicate::Leave;
-        let bytes = path.metadata().ok()?.len();
-        if !is_finished
-            || needs_upload
-            || !has_content(path, bytes, self.video.sha256.parse().ok()?).await
-        {
-            return None;
+        present: Option<v1::VideoDetail>,
+        on_duplicate: OnDuplicate,
+        context: &Context,
+    ) -> Result<ExportedIdentity, Failure> {
+        let id = self.video.id.to_string();
+        let Some(present) = present else {
+            let may_keep_id = self.is_operator;
+            return Ok(if may_keep_id {
+                ExportedIdentity::Kept(id)
+            } else {
+                ExportedIdentity::Replaced
+            });
+        };
+
+        let is_whole = present.redundancy.is_some_and(|chunks| chunks.missing == 0);
+        if !is_whole || matches!(on_duplicate, OnDuplicate::New | OnDuplicate::Error) {
+            return Ok(ExportedIdentity::Replaced);
         }
 
-        let session = v1::Session {
-            video: present.id.clone(),
-            title: present.title.clone(),
-            state: v1::SessionState::Ready.into(),
-            deduplicated: true,
-            ..Default::default()
-        };
-        Some(UploadOutcome {
-            path: path.display().to_string(),
-            session: Some(session),
-            bytes,
-            sha256: Some(self.video.sha256.clone()),
-            notices: vec!["its copy in the library was not read; `--verify` does that".to_owned()],
-            ..UploadOutcome::default()
-        })
+        // An earlier release looks only at the hash, and would then add a second video or answer with another.
+        let owner = present.video.map(|video| video.owner).unwrap_or_default();
+        let is_of_another = owner != self.account.as_deref().unwrap_or_default();
+        let is_overlooked = is_of_another && (!self.is_operator || self.video.viewers.is_some());
+        if is_overlooked || self.video.is_duplicate {
+            let what = "way to recognise this exported video";
+            context.require(Feature::ExportedIds, what).await?;
+        }
+        Ok(ExportedIdentity::Present(id))
     }
 
     /// Adds what the upload itself has not carried.
@@ -163,7 +158,8 @@ impl ExportedUpload {
             self.video.own_viewers = Some(stored.viewers.clone());
         }
         if !self.is_unfinished(&stored, is_new) {
-            if self.video.is_duplicate && !self.is_operator && !is_new {
+            let is_other_video = id != self.video.id.to_string();
+            if self.video.is_duplicate && !self.is_operator && !is_new && is_other_video {
                 outcome.warnings.push(
                     "only an operator gets a second video with the same bytes back".to_owned(),
                 );
@@ -245,8 +241,21 @@ impl ExportedUpload {
         is_untouched && !was_confined && (is_new || (has_same_id && has_same_viewers))
     }
 
-    fn options(&self, given: &VideoOptions, keeps_id: bool) -> Result<VideoOptions, Failure> {
+    fn options(
+        &self,
+        given: &VideoOptions,
+        identity: ExportedIdentity,
+        sidecars: Vec<v1::Sidecar>,
+    ) -> Result<VideoOptions, Failure> {
         let video = &self.video;
+        let keeps_id = matches!(identity, ExportedIdentity::Kept(_));
+        let viewers = if self.is_operator { video.viewers.clone() } else { None };
+        let more_facts_json = if video.facts.more.is_empty() {
+            String::new()
+        } else {
+            json!(video.facts.more).to_string()
+        };
+
         let mut tags = video.tags.clone();
         let folder = given.base_folder.join(&tags.remove(FOLDER_TAG).unwrap_or_default());
         if !folder.is_top() {
@@ -276,16 +285,10 @@ impl ExportedUpload {
                 _ if video.is_duplicate && keeps_id => OnDuplicate::New,
                 _ => OnDuplicate::Leave,
             },
-            restored: RestoredVideo {
-                id: if keeps_id { video.id.to_string() } else { String::new() },
-                file_name: Some(video.file_name.clone()),
-                viewers: video.viewers.clone().filter(|_| self.is_operator).unwrap_or_default(),
-                more_facts_json: if video.facts.more.is_empty() {
-                    String::new()
-                } else {
-                    json!(video.facts.more).to_string()
-                },
-                ..RestoredVideo::default()
+            purpose: Purpose::ReadBack {
+                file: SavedFile { name: video.file_name.clone(), sidecars, more_facts_json },
+                identity,
+                viewers: viewers.unwrap_or_default(),
             },
             ..given.clone()
         };

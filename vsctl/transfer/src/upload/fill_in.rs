@@ -99,6 +99,8 @@ async fn more_facts(
     found.kind.take_if(|_| known.series.is_some());
     // The date of a download would overrule the one that somebody has set.
     found.recorded_ms.take_if(|_| known.date.is_some());
+    known.absent.iter().for_each(|field| field.clear(&mut found));
+
     let mut all = known.clone().or(found);
     if all == *known {
         return Ok(None);

@@ -1,15 +1,9 @@
-//! The limits of an upload: bytes a second over all uploads of one command (`--bwlimit`), and how
-//! long to retry without progress.
+//! Limits the bytes a second over all uploads of one command (`--bwlimit`).
 
 use std::{sync::Arc, time::Duration};
 
 use tokio::{sync::Mutex, time::Instant};
-use tracing::info;
-use vs_core::{
-    backoff::Backoff,
-    error::{ErrorCode, Failure},
-    limit::APPEND_BYTES_MAX,
-};
+use vs_core::limit::APPEND_BYTES_MAX;
 
 /// Limits the bytes a second of all its clones together.
 #[derive(Clone, Debug)]
@@ -49,58 +43,6 @@ impl RateLimiter {
     }
 }
 
-/// How long to retry without progress.
-const GIVE_UP_AFTER: Duration = Duration::from_secs(60);
-const BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), max: Duration::from_secs(3) };
-
-/// Retries with growing pauses until there was no progress for a while.
-#[derive(Debug)]
-pub(crate) struct RetryBudget {
-    last_progress: Instant,
-    backoff: Duration,
-    limit: Duration,
-}
-
-impl RetryBudget {
-    pub(crate) fn new() -> Self {
-        Self { last_progress: Instant::now(), backoff: BACKOFF.first, limit: GIVE_UP_AFTER }
-    }
-
-    /// Call this after progress.
-    pub(crate) fn reset(&mut self) {
-        *self = Self { limit: self.limit, ..Self::new() };
-    }
-
-    /// Waits before another attempt, longer each time.
-    ///
-    /// # Errors
-    /// The failure itself if it is permanent, otherwise `Unreachable` after too long without
-    /// progress.
-    pub(crate) async fn backoff_or_fail(&mut self, failure: Failure) -> Result<(), Failure> {
-        if !failure.code.is_retryable() {
-            return Err(failure);
-        }
-
-        if self.last_progress.elapsed() >= self.limit {
-            let waited = vs_core::unit::human_duration(self.limit);
-            let code = if failure.code == ErrorCode::NoQuorum {
-                ErrorCode::NoQuorum
-            } else {
-                ErrorCode::Unreachable
-            };
-            let mut given_up =
-                Failure::new(code, format!("no progress for {waited}")).because(&failure.what);
-            given_up.why.extend(failure.why);
-            return Err(given_up);
-        }
-
-        info!(code = failure.code.name(), what = failure.what, "trying again");
-        tokio::time::sleep(self.backoff).await;
-        self.backoff = BACKOFF.after(self.backoff);
-        Ok(())
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -115,20 +57,5 @@ mod tests {
         }
         let took = started.elapsed();
         assert!(took >= Duration::from_millis(240), "{took:?}");
-    }
-
-    #[tokio::test]
-    async fn retries_only_transient_errors_and_gives_up() {
-        let mut budget = RetryBudget::new();
-        let gone = || Failure::new(ErrorCode::Unreachable, "gone");
-        assert!(budget.backoff_or_fail(gone()).await.is_ok());
-        let refused = Failure::new(ErrorCode::MediaRejected, "no video");
-        assert_eq!(budget.backoff_or_fail(refused.clone()).await, Err(refused));
-        budget.limit = Duration::ZERO;
-        let given_up = budget.backoff_or_fail(gone()).await.unwrap_err();
-        assert_eq!(
-            (given_up.code, given_up.why.as_slice()),
-            (ErrorCode::Unreachable, ["gone".to_owned()].as_slice())
-        );
     }
 }

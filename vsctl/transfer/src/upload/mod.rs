@@ -1,23 +1,32 @@
 //! Sends one file to the cluster, and resumes an interrupted upload.
 //!
+//! `one_file` is the entry. `plan` and `machine` take the decisions, without I/O. `input`, `send` and
+//! `complete` carry them out before, during and after the transfer.
+//!
 //! Invariants:
 //! - The server's offset counts: after an interruption, sending continues from there.
 //! - An upload is not finished if its file has changed meanwhile.
 //! - The server always gets the length of a file to compare, and the SHA-256 whenever it is known.
 
 pub mod albums;
-pub mod append;
+mod append;
 pub mod beside;
+mod complete;
 pub mod details;
 pub mod duplicate;
 mod exported;
 pub mod fill_in;
 pub mod healable;
+mod input;
 pub mod limits;
+mod machine;
 pub mod one_file;
 pub mod options;
+mod plan;
+mod progress;
+pub mod purpose;
 pub mod resume;
-pub mod send;
+mod send;
 pub mod source;
 pub mod spelling;
 pub mod transfer;

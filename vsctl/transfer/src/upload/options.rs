@@ -11,6 +11,8 @@ use vs_core::{
 use vs_library::{folder::FolderPath, naming::VideoFacts};
 use vs_wire::v1;
 
+use super::purpose::Purpose;
+
 /// What to do if the library has the same bytes already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OnDuplicate {
@@ -120,24 +122,7 @@ pub struct VideoOptions {
     pub was_hidden: bool,
     /// Whether a file that cannot be played is stored all the same.
     pub keep_unplayable: bool,
-    /// Set only for a video that is restored from a backup.
-    pub restored: RestoredVideo,
-}
-
-/// What a restored video keeps from its backup. An empty field is treated as for a new video.
-#[derive(Clone, Debug, Default)]
-pub struct RestoredVideo {
-    pub id: String,
-    pub owner: String,
-    /// The original file name, which is empty for the recording of a stream.
-    pub file_name: Option<String>,
-    pub sidecars: Vec<v1::Sidecar>,
-    /// The accounts that see it, if it is private.
-    pub viewers: Vec<String>,
-    /// The id of the damaged video that it repairs.
-    pub repairs: String,
-    /// The facts that only a later release knows.
-    pub more_facts_json: String,
+    pub purpose: Purpose,
 }
 
 impl VideoOptions {
@@ -188,39 +173,34 @@ impl VideoOptions {
         size: u64,
         sha256: Vec<u8>,
     ) -> v1::BeginRequest {
-        v1::BeginRequest {
-            in_advance: false,
-            tus_metadata: String::new(),
+        let mut request = v1::BeginRequest {
             facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
             upload,
-            file_name: self.restored.file_name.clone().unwrap_or_else(|| file_name.to_owned()),
+            file_name: file_name.to_owned(),
             private: self.private,
-            owner: self.restored.owner.clone(),
-            video: self.restored.id.clone(),
-            viewers: self.restored.viewers.clone(),
-            repairs: self.restored.repairs.clone(),
-            more_facts_json: self.restored.more_facts_json.clone(),
             title: self.title_of(file_name),
             description: self.description.clone(),
             tags: self.tags.clone(),
             size,
             sha256,
-            file_modified_ms: 0,
             renditions: self.renditions.clone(),
             drop_original: !self.keep_original,
             keep_unplayable: self.keep_unplayable,
             leave_trashed: self.leaves_trashed,
             redundancy: self.redundancy.to_string(),
             on_duplicate: v1::OnDuplicate::from(self.on_duplicate).into(),
-        }
+            ..v1::BeginRequest::default()
+        };
+        self.purpose.apply_to(&mut request);
+        request
     }
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
 
-    fn plain() -> VideoOptions {
+    pub(crate) fn plain() -> VideoOptions {
         VideoOptions {
             title: None,
             description: String::new(),
@@ -230,7 +210,7 @@ mod tests {
             redundancy: Redundancy::Auto,
             on_duplicate: OnDuplicate::Skip,
             private: false,
-            restored: Default::default(),
+            purpose: Purpose::New,
             base_folder: Default::default(),
             facts: Default::default(),
             is_watched: false,

@@ -194,7 +194,7 @@ pub fn new_upload() -> UploadId {
 /// Any other form would make an upload start over that was interrupted before an upgrade. That is why it stays `Debug` text,
 /// and why the empty fields that earlier builds did not have are cut out.
 pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
-    const LATER_FIELDS: [&str; 8] = [
+    const LATER_FIELDS: [&str; 10] = [
         r#", tus_metadata: """#,
         r#", private: false, owner: "", video: """#,
         r#", repairs: "", viewers: []"#,
@@ -203,6 +203,8 @@ pub(crate) fn stable_text(request: &v1::BeginRequest) -> String {
         ", leave_trashed: true",
         ", facts: None",
         ", in_advance: false",
+        r#", same_as: """#,
+        ", absent: []",
     ];
     LATER_FIELDS.iter().fold(format!("{request:?}"), |text, field| text.replace(field, ""))
 }
@@ -239,6 +241,13 @@ mod tests {
         assert_eq!(open(10).unwrap().read(), None);
         entry.delete();
         assert_eq!(open(9).unwrap().read(), None);
+    }
+
+    #[test]
+    fn no_later_fact_changes_the_key() {
+        let request = v1::BeginRequest { facts: Some(Default::default()), ..Default::default() };
+        let text = stable_text(&request);
+        assert!(text.ends_with(", date_clues: None }) }"), "{text}");
     }
 
     #[test]

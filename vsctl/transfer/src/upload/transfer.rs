@@ -9,7 +9,10 @@ use vs_core::{
 };
 use vs_json::{values::non_empty, video::is_stored};
 use vs_library::folder::FolderPath;
-use vs_wire::v1::{self, SessionState};
+use vs_wire::{
+    failure_from_wire,
+    v1::{self, SessionState},
+};
 
 use super::{
     limits::RateLimiter,
@@ -56,6 +59,8 @@ pub struct UploadOutcome {
     pub notices: Vec<String>,
     /// Whether bytes that the library has already become another video.
     pub is_new_video: bool,
+    /// Whether an interrupted run of the same command had stored the file.
+    pub was_stored_earlier: bool,
     /// Whether a file beside the video says that it was watched.
     pub is_watched: bool,
     /// Whether such a file says that it is a favourite.
@@ -92,9 +97,31 @@ impl UploadOutcome {
         non_empty(&self.session.as_ref()?.video)
     }
 
+    /// Whether the library had the same bytes before this command.
+    pub fn is_duplicate(&self) -> bool {
+        self.was_stored_earlier || self.session.as_ref().is_some_and(|session| session.deduplicated)
+    }
+
+    /// Whether the library had this video already, and has it as before.
+    pub fn was_in_library(&self) -> bool {
+        let is_restored = self.session.as_ref().is_some_and(|session| session.restored);
+        let is_unchanged = self.is_duplicate() && !is_restored && !self.is_new_video;
+        self.failure.is_none() && (self.was_stored_earlier || is_unchanged)
+    }
+
     /// What to tell the user if the library had the same bytes already.
     pub fn duplicate_note(&self) -> Option<String> {
-        let session = self.session.as_ref().filter(|session| session.deduplicated)?;
+        let session = self.session.as_ref()?;
+        if self.was_stored_earlier {
+            return Some(format!(
+                "an earlier run has uploaded it, as \"{}\"",
+                sanitize(&session.title)
+            ));
+        }
+        if !session.deduplicated {
+            return None;
+        }
+
         Some(match session.restored {
             true => "restored from the trash".to_owned(),
             false if session.is_trashed => {
@@ -103,5 +130,20 @@ impl UploadOutcome {
             false if self.is_new_video => format!("added as a new video; {DUPLICATE}"),
             false => format!("{DUPLICATE}, as \"{}\"", sanitize(&session.title)),
         })
+    }
+}
+
+/// Why a session ended without a playable video.
+pub fn session_failure(session: &v1::Session) -> Option<Failure> {
+    let failure = session.failure.clone().map(failure_from_wire);
+    match session.state() {
+        SessionState::Rejected | SessionState::Failed => Some(failure.unwrap_or_else(|| {
+            Failure::new(ErrorCode::MediaRejected, "the server refused the file")
+        })),
+        SessionState::Aborted => Some(
+            failure
+                .unwrap_or_else(|| Failure::new(ErrorCode::Conflict, "the upload was cancelled")),
+        ),
+        _ => None,
     }
 }

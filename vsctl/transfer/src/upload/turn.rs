@@ -10,6 +10,16 @@ use tokio::sync::watch;
 pub const FILES_IN_FLIGHT: usize = 4;
 const SHORT_FILE_BYTES_MAX: u64 = 256 << 20;
 
+/// The state of the file before this one in its batch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PreviousFile {
+    Running,
+    /// It has ended, or there is none.
+    Ended,
+    /// It has failed, and the batch stops there.
+    Stopped,
+}
+
 /// What an upload tells the one after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
@@ -59,8 +69,17 @@ impl Turn {
         self.previous.as_ref().is_some_and(|previous| *previous.borrow() == Progress::Stopped)
     }
 
-    pub(crate) fn is_previous_running(&self) -> bool {
-        self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok())
+    pub(crate) fn previous_file(&self) -> PreviousFile {
+        // This is read first, since a turn that has ended cannot stop the batch any more.
+        let is_running =
+            self.previous.as_ref().is_some_and(|previous| previous.has_changed().is_ok());
+        if self.is_cancelled() {
+            PreviousFile::Stopped
+        } else if is_running {
+            PreviousFile::Running
+        } else {
+            PreviousFile::Ended
+        }
     }
 
     /// Waits until a file of this length may be sent.

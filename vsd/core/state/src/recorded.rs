@@ -3,9 +3,12 @@
 //! Invariant: a video without clues keeps the date that it had before command version 24. So the reading of names in
 //! this file must not change.
 
-use vs_library::dates::{
-    clues::DateClues,
-    date::{Clock, DateSource, RecordedDate},
+use vs_library::{
+    dates::{
+        clues::DateClues,
+        date::{Clock, DateSource, RecordedDate},
+    },
+    field::Field,
 };
 
 use crate::meta::table::{AssetRecord, VideoRecord};
@@ -35,16 +38,31 @@ impl AssetDates {
 /// What the record of a video says of its date of recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VideoDates {
+    /// Somebody has said that it has no date.
+    Absent,
     Known(RecordedDate),
-    Sidecar { date: RecordedDate, clues: DateClues },
-    Clues { clues: DateClues, modified_ms: Option<u64>, uploaded_ms: u64 },
-    Legacy { fallback: Option<RecordedDate> },
+    Sidecar {
+        date: RecordedDate,
+        clues: DateClues,
+    },
+    Clues {
+        clues: DateClues,
+        modified_ms: Option<u64>,
+        uploaded_ms: u64,
+    },
+    Legacy {
+        fallback: Option<RecordedDate>,
+    },
 }
 
 impl VideoDates {
     #[must_use]
     pub fn of(video: &VideoRecord) -> Self {
         let facts = &video.facts;
+        if facts.absent.contains(&Field::RecordedAt) {
+            return Self::Absent;
+        }
+
         let set = facts.recorded_ms.map(|ms| RecordedDate::of_unsigned(ms, None, DateSource::Set));
 
         // A trim keeps the date that the video had, which may be a guess.
@@ -79,6 +97,7 @@ impl VideoDates {
     #[must_use]
     pub fn best(&self, asset: AssetDates) -> Option<RecordedDate> {
         match *self {
+            Self::Absent => None,
             Self::Known(date) => Some(date),
             Self::Sidecar { date, clues } => Some(clues.with_offset(date, asset.current)),
             Self::Clues { clues, modified_ms, uploaded_ms } => {

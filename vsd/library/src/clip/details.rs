@@ -11,6 +11,7 @@ use vs_core::{
 use vs_library::{
     artwork::Artwork,
     dates::date::{Clock, Precision, RecordedDate},
+    field::Field,
     file_names::portable_name,
     folder::FOLDER_TAG,
     marks::kept_marks,
@@ -160,6 +161,7 @@ pub(super) fn keep_date(
     video: &VideoRecord,
     asset: &AssetRecord,
 ) -> Result<(), Failure> {
+    facts.absent.extend(video.facts.absent.get(&Field::RecordedAt));
     if view.upgrade()?.supports(Feature::RecordedDates) {
         facts.date = recorded_date(video, asset);
         return Ok(());

@@ -1,8 +1,10 @@
 //! Uploads by path, as the apps send them that back up a phone's camera over WebDAV.
 //!
 //! Invariants:
-//! - A file is listed only once its video is stored, or if somebody has removed the video of these bytes.
-//! - Nothing here overwrites, trashes, restores or deletes a video.
+//! - A file is listed, and its `PUT` succeeds, only once its bytes are stored.
+//! - A file that somebody has removed comes back only as a private video.
+//! - Nothing here overwrites or deletes a video, or trashes one that it has not just made.
 
 pub mod names;
 mod receive;
+pub mod removed;

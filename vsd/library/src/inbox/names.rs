@@ -6,7 +6,6 @@ use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
-    hash::Hash,
     text::fold,
 };
 use vs_library::{
@@ -18,10 +17,10 @@ use vsd_base::{boxed, call::Call};
 use vsd_core_state::{
     access::{caller::Caller, routes::Need},
     meta::{
-        LibraryCommand, View,
+        LibraryCommand,
         command::library::{FinalName, SentChange},
         table::{
-            AccountRecord, Grant, Scope, VideoRecord, ViewerId,
+            AccountRecord, Grant, Scope, ViewerId,
             sent::{SENT_NAMES_MAX, SENT_PATH_CHARS_MAX, Sender, SentFile, SentName},
             uploads::FILE_NAME_CHARS_MAX,
             videos::folder_in,
@@ -29,6 +28,7 @@ use vsd_core_state::{
     },
 };
 
+use super::removed::is_kept;
 use crate::{
     upload::{begin::title_of, sessions::Uploader},
     videos::folders::check_move,
@@ -195,21 +195,6 @@ impl Inbox {
             LibraryCommand::Sent { sender: self.sender.clone(), change: Box::new(change) };
         self.uploader.meta().change(&self.call, command, false).await.map(drop)
     }
-}
-
-/// Whether the video of a file still has its bytes, and is not in the trash.
-fn is_kept(view: &View<'_>, file: SentFile) -> Result<bool, Failure> {
-    let listed = view.video(file.video)?.filter(|video| video.trashed.is_none());
-    listed.map_or(Ok(false), |video| has_bytes(view, &video, file.sha256))
-}
-
-/// Whether the original of a video is the file with this hash, which it no longer is after a trim.
-pub(super) fn has_bytes(
-    view: &View<'_>,
-    video: &VideoRecord,
-    sha256: Hash,
-) -> Result<bool, Failure> {
-    Ok(view.asset(video.asset)?.is_some_and(|asset| asset.sha256 == Some(sha256)))
 }
 
 pub(super) fn video_name(sent: &str) -> &str {

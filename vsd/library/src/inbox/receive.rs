@@ -7,6 +7,7 @@ use futures::{
     StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
+use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
@@ -19,14 +20,15 @@ use vs_library::{
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};
 use vsd_core_state::meta::{
-    command::library::SentChange,
-    table::{
-        receipts::{ReceiptKey, Received},
-        sent::SentFile,
-    },
+    LibraryCommand,
+    command::library::{SentChange, VideoChange},
+    table::sent::SentFile,
 };
 
-use super::names::{Inbox, has_bytes, video_name};
+use super::{
+    names::{Inbox, video_name},
+    removed::Admission,
+};
 use crate::upload::handle::UploadHandle;
 
 /// So many bytes tell a photo from a video.
@@ -99,10 +101,10 @@ impl Inbox {
             keep_unplayable: is_video,
             ..v1::BeginRequest::default()
         };
-        let mut upload = self.uploader.begin_handle(&self.call, request).await?;
+        let mut upload = self.uploader.begin_handle(&self.call, request.clone()).await?;
 
         let whole = stream::iter([Ok(Bytes::from(head))]).chain(body).boxed();
-        let file = match self.upload(&mut upload, whole, modified_ms).await {
+        let file = match self.upload(&mut upload, &path, request, whole).await {
             Ok(file) => file,
             Err(failure) => {
                 // An upload that cannot be cancelled expires, or is stored already.
@@ -114,71 +116,85 @@ impl Inbox {
         Ok(Some(file))
     }
 
+    /// Sends the body into a session that `request` has begun, and waits until it is stored.
     async fn upload(
         &self,
         upload: &mut UploadHandle<'_>,
+        path: &FolderPath,
+        request: v1::BeginRequest,
         body: BoxStream<'_, Result<Bytes, Failure>>,
-        modified_ms: Option<u64>,
     ) -> Result<SentFile, Failure> {
+        let modified_ms = Some(request.file_modified_ms).filter(|ms| *ms > 0);
         let mut hasher = Hasher::default();
         let bytes = upload.append(body.inspect_ok(|bytes| hasher.update(bytes)).boxed()).await?;
         let sha256 = hasher.finish();
 
-        let video = match self.removed_video(sha256).await? {
-            Some(video) => {
-                self.check_may_leave_out("was sent before, and has since been removed or trimmed")?;
-                upload.abort().await?;
-                video
+        let (admission, new_video) = self.admission(path, upload.id, sha256).await?;
+        match admission {
+            Admission::Normal => {}
+            Admission::Refused => {
+                return Err(removed("was sent before, and has since been removed or trimmed"));
             }
-            None => {
-                upload.finish(bytes, Vec::new()).await?;
-                let stored = tokio::time::timeout(STORE_TIMEOUT, upload.until_stored()).await;
-                stored
-                    .map_err(|_| Failure::new(ErrorCode::Timeout, "the file is not stored yet"))??
+            Admission::IntoTrash | Admission::Private { is_beside_trashed: false } => {
+                upload.amend(v1::BeginRequest { private: true, ..request }).await?;
             }
-        };
-        if upload.session.is_trashed {
-            self.check_may_leave_out("is in the library's trash")?;
+            Admission::Private { is_beside_trashed: true } => {
+                let on_duplicate = v1::OnDuplicate::New.into();
+                upload.amend(v1::BeginRequest { private: true, on_duplicate, ..request }).await?;
+            }
         }
 
-        let v1::Session { stored, deduplicated, is_added, .. } = upload.session;
+        upload.finish(bytes, Vec::new()).await?;
+        let stored = tokio::time::timeout(STORE_TIMEOUT, upload.until_stored()).await;
+        let video = stored
+            .map_err(|_| Failure::new(ErrorCode::Timeout, "the file is not stored yet"))??;
+
+        // A duplicate is answered with an existing video, and so is a file that repairs one.
+        let has_made_video = video == new_video;
+        let is_trashed = upload.session.is_trashed;
+        if is_trashed && !self.sender.is_phone() {
+            return Err(removed("is in the library's trash"));
+        }
+        if is_trashed || (has_made_video && admission == Admission::IntoTrash) {
+            self.trash_from_now(video).await?;
+        }
+
         let sent_ms = wall_ms();
-        Ok(SentFile {
-            sha256,
-            bytes,
-            modified_ms: modified_ms.unwrap_or(sent_ms),
-            sent_ms,
-            video,
-            has_made_video: stored && (is_added || !deduplicated),
+        let modified_ms = modified_ms.unwrap_or(sent_ms);
+        Ok(SentFile { sha256, bytes, modified_ms, sent_ms, video, has_made_video })
+    }
+
+    /// Decides what becomes of a file. Also returns the id that a new video would get.
+    async fn admission(
+        &self,
+        path: &FolderPath,
+        upload: UploadId,
+        sha256: Hash,
+    ) -> Result<(Admission, VideoId), Failure> {
+        let state = self.uploader.meta().read().await?;
+        block_in_place(|| {
+            let view = state.view();
+            let expired = || Failure::new(ErrorCode::NotFound, "the upload has expired");
+            let record = view.upload(upload)?.ok_or_else(expired)?;
+            Ok((Admission::of(&view, &self.sender, path, &record, sha256)?, record.video))
         })
     }
 
-    /// Only a phone gets a success for a file that is not kept, since it would send a refused one again every night. Other
-    /// clients may delete their copy after a success.
-    fn check_may_leave_out(&self, reason: &str) -> Result<(), Failure> {
-        if self.sender.is_phone() {
-            return Ok(());
-        }
-        Err(Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
-            .hint("to bring it back, upload it on the page or with vsctl"))
+    /// Gives a video the full `trash.keep`, also if it is in the trash already. Both changes are one
+    /// command, so nobody sees it in between.
+    async fn trash_from_now(&self, video: VideoId) -> Result<(), Failure> {
+        let changes = vec![(video, VideoChange::Restore), (video, VideoChange::Trash)];
+        self.uploader
+            .meta()
+            .change_as_node(LibraryCommand::VideosChange { changes })
+            .await
+            .map(drop)
     }
+}
 
-    /// Returns the video that these bytes once became, if it was since purged, trimmed or given to another account. Any
-    /// other file goes on as a duplicate, which repairs a damaged video.
-    async fn removed_video(&self, sha256: Hash) -> Result<Option<VideoId>, Failure> {
-        let state = self.uploader.meta().read().await?;
-        let view = state.view();
-        let Some(Received::File { video: id, .. }) =
-            view.received(self.sender.owner, ReceiptKey::File(sha256))?
-        else {
-            return Ok(None);
-        };
-
-        let Some(video) = view.video(id)? else { return Ok(Some(id)) };
-        let is_as_sent =
-            video.access.owner == self.call.caller.account() && has_bytes(&view, &video, sha256)?;
-        Ok((!is_as_sent).then_some(id))
-    }
+fn removed(reason: &str) -> Failure {
+    Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
+        .hint("to bring it back, upload it on the page or with vsctl")
 }
 
 /// Whether to keep a file even if ffmpeg cannot read it. Fails for what is surely no video.

@@ -25,7 +25,10 @@ use vsd_core_state::{
 };
 use vsd_meta::service::cluster_view::disk_usage;
 
-use super::{listing::rules_for, sessions::Uploader};
+use super::{
+    listing::{exported_video, rules_for},
+    sessions::Uploader,
+};
 use crate::saved_facts::facts_of;
 
 /// Longest file name that is kept, in characters.
@@ -74,6 +77,12 @@ pub(super) fn begin_command(
     let repaired = repaired_asset(&state.view(), &request.repairs)?;
     let repairs_original =
         repaired.as_ref().is_some_and(|old| old.options.keep_original && old.bytes == request.size);
+
+    // Uploads of a file find its asset only if they have the same options.
+    let exported = exported_video(&state.view(), caller, &request)?.map(|(_, asset)| asset);
+    let earlier_options = repaired.as_ref().or(exported.as_ref()).map(|asset| &asset.options);
+    let renditions = earlier_options.map_or(described.renditions, |old| old.renditions.clone());
+
     let keeps_facts = state.view().upgrade()?.supports(Feature::Library);
     let mut facts = if keeps_facts {
         facts_of(request.facts, &request.more_facts_json)?
@@ -89,6 +98,9 @@ pub(super) fn begin_command(
     }
     if !state.view().upgrade()?.supports(Feature::Playlists) {
         facts.marks = None;
+    }
+    if !state.view().upgrade()?.supports(Feature::AbsentFacts) {
+        facts.absent.clear();
     }
 
     // A restored video keeps the date that it has shown.
@@ -116,10 +128,7 @@ pub(super) fn begin_command(
         tags: described.tags,
         size: Some(request.size).filter(|size| *size > 0),
         options: TrackOptions {
-            // Later uploads of the file find the asset by these options.
-            renditions: repaired
-                .as_ref()
-                .map_or(described.renditions, |old| old.options.renditions.clone()),
+            renditions,
             keep_original: !request.drop_original || repairs_original,
         },
         redundancy: described.redundancy,
@@ -142,17 +151,20 @@ pub(super) fn check_can_begin_in_advance(
     check_room(uploader, begin.size.unwrap_or(0).saturating_mul(ADVANCE_ROOM_FACTOR), false)?;
 
     let state = uploader.meta().local();
-    let view = state.view();
-    let Some(offered) = &begin.offered_sha256 else { return Ok(()) };
-    let Some(asset) = view.asset_with_content(offered, &begin.options)? else { return Ok(()) };
-
-    // The caller must not learn of a video that is hidden from it.
-    let visibility = Visibility::new(&view, caller)?;
-    if !view.videos_of(asset.id, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)) {
+    if begin.listing.same_as.is_none() && !sees_duplicate(&state.view(), caller, begin)? {
         return Ok(());
     }
     Err(Failure::new(ErrorCode::Conflict, "a file that the library has cannot begin in advance")
         .hint("begin it once the files before it have ended"))
+}
+
+/// Whether the caller sees a video with the offered hash. It must not learn of a hidden one.
+fn sees_duplicate(view: &View<'_>, caller: &Caller, begin: &UploadBegin) -> Result<bool, Failure> {
+    let Some(offered) = &begin.offered_sha256 else { return Ok(false) };
+    let Some(asset) = view.asset_with_content(offered, &begin.options)? else { return Ok(false) };
+
+    let visibility = Visibility::new(view, caller)?;
+    Ok(view.videos_of(asset.id, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)))
 }
 
 /// The asset of the video that an upload is to repair, if it names one.
@@ -253,7 +265,8 @@ pub(super) async fn check_can_begin(
 ) -> Result<(), Failure> {
     let state = uploader.meta().read().await?;
     let view = state.view();
-    if view.upload(begin.upload)?.is_some() {
+    // Neither a repeated call nor the duplicate of an exported video needs room.
+    if view.upload(begin.upload)?.is_some() || begin.listing.same_as.is_some() {
         return Ok(());
     }
 

@@ -41,7 +41,7 @@ const SLICES_PER_BLOCK: usize = 16;
 pub struct UploadHandle<'a> {
     /// As it was after the last operation.
     pub session: v1::Session,
-    id: UploadId,
+    pub(crate) id: UploadId,
     uploader: &'a Uploader,
     call: &'a Call,
     /// The node that has the spool, if that is another one and the upload has not ended.

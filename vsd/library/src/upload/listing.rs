@@ -1,7 +1,13 @@
 //! Keeps an upload from showing what somebody has hidden: a copy of a private film, or the uncut file of a trimmed video.
 
 use tokio::task::block_in_place;
-use vs_core::{error::Failure, feature::Feature, hash::Hash, id::UploadId, limit::PAGE_ITEMS_MAX};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    feature::Feature,
+    hash::Hash,
+    id::{UploadId, VideoId},
+    limit::PAGE_ITEMS_MAX,
+};
 use vs_library::naming::VideoKind;
 use vs_wire::v1;
 use vsd_base::{boxed, system::wall_ms};
@@ -10,7 +16,8 @@ use vsd_core_state::{
     meta::{
         LibraryCommand, View,
         table::{
-            OnDuplicate, Placed, Principals, Scope, UploadRecord, VideoRecord, ViewerId,
+            AssetRecord, OnDuplicate, Placed, Principals, Scope, UploadRecord, VideoRecord,
+            ViewerId,
             receipts::{ReceiptKey, Received},
             uploads::{Confinement, ListingRules},
             videos::folder_in,
@@ -35,12 +42,41 @@ pub(super) fn rules_for(
     let highest_scope = [Scope::Operate, Scope::Edit]
         .into_iter()
         .find(|scope| caller.holder().is_some() && caller.has(*scope));
+    let is_recognised = view.upgrade()?.supports(Feature::ExportedIds);
+    let exported = if is_recognised { exported_video(view, caller, request)? } else { None };
     Ok(ListingRules {
         leaves_trashed: request.leave_trashed,
         role: highest_scope.map(Scope::lowest_role),
         is_restore: !request.video.is_empty(),
         confinement: None,
+        same_as: exported.map(|(video, _)| video),
     })
+}
+
+/// Returns the video that the request says its file was exported from, with its asset, if that has
+/// the offered hash. A video that is hidden from the caller is ignored like one that does not exist.
+pub(super) fn exported_video(
+    view: &View<'_>,
+    caller: &Caller,
+    request: &v1::BeginRequest,
+) -> Result<Option<(VideoId, AssetRecord)>, Failure> {
+    // Any other upload would restore or hide the video, which the caller may only see.
+    let leaves_video =
+        request.on_duplicate() == v1::OnDuplicate::Leave && request.repairs.is_empty();
+    if request.same_as.is_empty() || !leaves_video {
+        return Ok(None);
+    }
+
+    let id = request.same_as.parse().map_err(|_| {
+        Failure::new(ErrorCode::Invalid, format!("`{}` is not a video's id", request.same_as))
+    })?;
+    let Ok(offered) = vs_wire::hash_from_wire(&request.sha256) else { return Ok(None) };
+
+    let visibility = Visibility::new(view, caller)?;
+    if !view.video(id)?.is_some_and(|video| visibility.sees(&video)) {
+        return Ok(None);
+    }
+    Ok(view.reusable_asset_of(id, &offered)?.map(|asset| (id, asset)))
 }
 
 /// Decides whether an upload whose bytes have all arrived becomes a private video, and stores that.

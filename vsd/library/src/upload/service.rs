@@ -87,7 +87,11 @@ impl Uploader {
 
         let upload = begin.upload;
         check_programs(&self.options().media)?;
-        if let Some(offered) = begin.offered_sha256.filter(|_| !begin.access.is_confined)
+
+        // The copy of an exported video is read only for `--verify`, or a rerun would read the whole library.
+        let needs_proof = !begin.access.is_confined && begin.listing.same_as.is_none();
+        if needs_proof
+            && let Some(offered) = begin.offered_sha256
             && let Some(proof) = self.prove_duplicate(&offered, &begin.options).await?
             && !proof.ends_soon().await?
         {

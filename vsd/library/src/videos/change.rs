@@ -119,6 +119,8 @@ impl Edit {
         let mut cleared = self.patch.clear.clone();
         // A stored date in the unsigned form would override the new one.
         cleared.extend(self.patch.recorded.and(self.facts.date).map(|_| Field::RecordedAt));
+        cleared.extend(&self.patch.absent);
+        cleared.extend(self.facts.revived_in(&record.facts));
         cleared.retain(|field| field.is_set_in(&record.facts));
 
         // The kind that a series or an `extra_of` has implied goes with it.
@@ -145,6 +147,9 @@ impl Edit {
     ) -> Result<Command, Failure> {
         let cleared = self.merge_patch(view, record)?;
         self.facts.check()?;
+        if !self.facts.absent.is_empty() {
+            view.upgrade()?.require(Feature::AbsentFacts)?;
+        }
         if let Some(marks) = &mut self.facts.marks {
             view.upgrade()?.require(Feature::Playlists)?;
             fit_marks(marks, asset_of(view, record)?.duration_ms())?;
@@ -338,7 +343,7 @@ impl Library {
         caller: &Caller,
         response: Response,
     ) -> Result<Option<v1::Video>, Failure> {
-        let Response::Video { video, revision, .. } = response.into_result()? else {
+        let Response::Video { video, revision, changed } = response.into_result()? else {
             return Ok(None);
         };
 
@@ -356,7 +361,7 @@ impl Library {
             Some(record) => self.describe_changed(&state.view(), caller, &record)?,
             None => v1::Video { id: video.to_string(), ..v1::Video::default() },
         };
-        Ok(Some(v1::Video { revision, ..described }))
+        Ok(Some(v1::Video { revision, is_unchanged: !changed, ..described }))
     }
 
     /// A video as lists show it, with the space that purging it frees.

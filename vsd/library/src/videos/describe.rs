@@ -209,6 +209,7 @@ impl Library {
         let favourites = view.favourites_of(record.id)?;
         let tags = record.tags.iter();
         let video = v1::Video {
+            is_unchanged: false,
             id: record.id.to_string(),
             title_parts: Some(naming.title_parts().into()),
             title: naming.title,

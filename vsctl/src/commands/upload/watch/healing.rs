@@ -14,6 +14,7 @@ use vsctl_transfer::{
         healable::fetch_healable,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy},
+        purpose::Purpose,
         transfer::TransferOptions,
         turn::Turn,
     },
@@ -61,7 +62,7 @@ pub(super) async fn repair(
     app: &App,
 ) -> Result<(), Failure> {
     let mut transfer = TransferOptions { resumable: false, ..watching.clone() };
-    transfer.options.restored.repairs = video;
+    transfer.options.purpose = Purpose::Repair { video: Some(video), file: None };
     transfer.options.redundancy = Redundancy::Auto;
     transfer.options.on_duplicate = OnDuplicate::Leave;
 

@@ -10,6 +10,7 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use vs_core::text::counted;
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{call::Call, http::problem::Reply, system::wall_ms};
@@ -47,6 +48,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             "An app that backs up to WebDAV can send a phone's videos here by itself. "
             "Its password only adds to one folder, and cannot watch or delete anything."
         }
+        (deletion_warning())
         @if !phones.is_empty() {
             form method="post" action="/phones/revoke" { ul.lines { @for phone in &phones { (line_of(phone)) } } }
         }
@@ -61,6 +63,28 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Phones").narrow(&call, content))
 }
 
+fn deletion_warning() -> Markup {
+    html! {
+        p.note {
+            strong { "Do not let the app delete videos after uploading them." }
+            " A video that is removed here stays on the phone's list, so that it is not sent every night. "
+            "The app then takes it for backed up, although the phone may have the only copy."
+        }
+    }
+}
+
+/// Lists the files that a phone takes for backed up, although the library does not keep them.
+fn removed_files(phone: &v1::Phone) -> Markup {
+    let unnamed = phone.removed_count.saturating_sub(phone.removed_paths.len() as u64);
+    html! {
+        details {
+            summary { (counted(phone.removed_count, "file")) " trashed, deleted or trimmed since" }
+            @for path in &phone.removed_paths { p.muted dir="auto" { (path) } }
+            @if unnamed > 0 { p.muted { "and " (counted(unnamed, "older one")) } }
+        }
+    }
+}
+
 fn line_of(phone: &v1::Phone) -> Markup {
     let ago = span(Duration::from_millis(wall_ms().saturating_sub(phone.last_sent_at_ms)));
     html! {
@@ -71,6 +95,7 @@ fn line_of(phone: &v1::Phone) -> Markup {
                     (phone.account) " · into " bdi { (FolderPath::of_tag(&phone.folder)) } " · "
                     @if phone.last_sent_at_ms == 0 { "has sent nothing yet" } @else { "last sent " (ago) " ago" }
                 }
+                @if phone.removed_count > 0 { (removed_files(phone)) }
             }
             button name="id" value=(phone.id) aria-label={ "Revoke " (phone.name) } { "Revoke" }
         }
@@ -96,6 +121,7 @@ pub(crate) async fn add(
             }
         }
         p { "Set the app to send only videos, and only from the phone to the server. Photos are not stored here." }
+        (deletion_warning())
         a.button href="/phones" { "Done" }
     };
     Ok(([(header::CACHE_CONTROL, "no-store")], Frame::titled(&phone.name).narrow(&call, content))

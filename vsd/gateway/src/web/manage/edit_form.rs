@@ -72,13 +72,18 @@ pub(crate) struct VideoForm {
     pub(super) anyway: bool,
     /// Whether copies, parts and extras are meant too. Without it, they follow, and a page asks before it opens them.
     pub(super) with_related: Option<bool>,
+    /// The fields whose values were set, and not guessed. A browser does not send them.
+    #[serde(skip)]
+    pub(super) stored: BTreeSet<Field>,
 }
 
 impl VideoForm {
     pub(super) fn of(video: &v1::Video) -> Self {
         let tags = video.tags.iter().filter(|tag| tag.key != FOLDER_TAG);
         let (audience, viewer) = Audience::of(video.settings.clone().and_then(|own| own.viewers));
-        let about = stored_facts(video).about.unwrap_or_default();
+        let facts = stored_facts(video);
+        let stored = Field::ALL.into_iter().filter(|field| field.has_value_in(&facts)).collect();
+        let about = facts.about.unwrap_or_default();
         let cast = about.cast.iter().map(|actor| tag_text(&actor.name, &actor.role));
         Self {
             revision: video.revision,
@@ -113,6 +118,7 @@ impl VideoForm {
             confirmed: false,
             anyway: false,
             with_related: None,
+            stored,
         }
     }
 
@@ -143,12 +149,18 @@ impl VideoForm {
     fn patch_to(&self, before: &Self) -> Result<VideoPatch, Failure> {
         let mut clear: BTreeSet<_> =
             self.clear.iter().map(|name| Field::parse(name)).collect::<Result<_, _>>()?;
-        if self.with_details {
-            clear.extend(
-                Field::ALL
-                    .into_iter()
-                    .filter(|field| self.is_blank(*field) && !before.is_blank(*field)),
-            );
+
+        // Emptying a field removes what was set. Emptying a guess says that the video has no such value.
+        let mut absent = BTreeSet::new();
+        for field in Field::ALL {
+            if !self.with_details || !self.is_blank(field) || before.is_blank(field) {
+                continue;
+            }
+            if Field::OPTIONAL.contains(&field) && !before.stored.contains(&field) {
+                absent.insert(field);
+            } else {
+                clear.insert(field);
+            }
         }
 
         let details = if self.with_details { self } else { before };
@@ -178,6 +190,7 @@ impl VideoForm {
             age_rating: new_lines(&details.age_rating, &before.age_rating).pop(),
             set: new_lines(&details.set, &before.set).pop(),
             clear,
+            absent,
         })
     }
 
@@ -244,40 +257,53 @@ fn stored_facts(video: &v1::Video) -> VideoFacts {
 }
 
 pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
-    // A value that comes from the path or the file would come back, so it cannot be emptied.
     let stored = stored_facts(video);
     let names = [
         (Field::Kind, "kind"),
         (Field::Series, "series"),
         (Field::Edition, "edition"),
         (Field::ExtraOf, "film of this extra"),
+        (Field::Year, "year"),
+        (Field::Season, "season"),
+        (Field::Episode, "episode"),
+        (Field::RecordedAt, "date"),
     ];
+
+    // A number or a date that was set is cleared by emptying its field, so it needs no box.
+    let has_box = |field: Field| {
+        if Field::OPTIONAL.contains(&field) {
+            stored.absent.contains(&field)
+        } else {
+            field.is_set_in(&stored)
+        }
+    };
 
     html! {
         .columns {
             label {
                 "Date of recording"
-                input name="recorded" placeholder="1987, 1987-06 or 1987-06-21" value=(form.recorded)
-                    required[video.recorded.is_some() && !Field::RecordedAt.is_set_in(&stored)];
+                input name="recorded" placeholder="1987, 1987-06 or 1987-06-21" value=(form.recorded);
             }
-            (number_field("Year", "year", form.year, stored.year.is_none() && video.year.is_some()))
+            (number_field("Year", "year", form.year))
             (kind_field(form.kind.as_deref()))
         }
         .columns {
             label { "Series" input name="series" value=(form.series); }
-            (number_field("Season", "season", form.season, stored.season.is_none() && video.season.is_some()))
-            (number_field("Episode", "episode", form.episode, stored.episode.is_none() && video.episode.is_some()))
+            (number_field("Season", "season", form.season))
+            (number_field("Episode", "episode", form.episode))
         }
         @if form.with_details {
             details {
                 summary { "More details" }
                 .fields {
                     (detail_fields(form))
-                    @for (field, words) in names.into_iter().filter(|(field, _)| field.is_set_in(&stored)) {
+                    @for (field, words) in names.into_iter().filter(|(field, _)| has_box(*field)) {
                         label.row {
                             input type="checkbox" name="clear" value=(field.name())
                                 checked[form.clear.iter().any(|name| name == field.name())];
-                            "Take the " (words) " from the name of the file again"
+                            "Take the " (words) " from the "
+                            @if field != Field::RecordedAt { "name of the " }
+                            "file again"
                         }
                     }
                 }
@@ -304,8 +330,8 @@ fn detail_fields(form: &VideoForm) -> Markup {
     }
 }
 
-fn number_field(label: &str, name: &str, value: Option<u32>, is_required: bool) -> Markup {
+fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
     html! {
-        label { (label) input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value] required[is_required]; }
+        label { (label) input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value]; }
     }
 }

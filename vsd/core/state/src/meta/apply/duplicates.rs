@@ -39,6 +39,12 @@ impl ApplyContext<'_, '_> {
         content: &Hash,
         upload: &UploadRecord,
     ) -> Result<Option<DuplicateAsset>, ApplyError> {
+        if let Some(video) = upload.listing.same_as
+            && let Some(asset) = self.view().reusable_asset_of(video, content)?
+        {
+            return Ok(Some(DuplicateAsset { asset: asset.id, video: Some(video) }));
+        }
+
         let Some(asset) = self.view().asset_with_content(content, &upload.options)? else {
             return Ok(None);
         };

@@ -153,7 +153,7 @@ impl NewDate {
     pub fn apply_to(self, facts: &mut VideoFacts) {
         match self {
             Self::Set(date) => {
-                facts.recorded_ms = None;
+                Field::RecordedAt.clear(facts);
                 facts.date = Some(date);
             }
             Self::Clues(clues) => {
@@ -221,6 +221,9 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::VideoEdit { facts, .. } if !facts.absent.is_empty() => 25,
+            Self::ContentReplace(new) if !new.facts.absent.is_empty() => 25,
+            Self::ListingRulesSet { rules, .. } if rules.same_as.is_some() => 25,
             Self::VideoEdit { cleared, .. } if !cleared.is_empty() => 24,
             Self::DatesSet { .. } | Self::Sent { .. } | Self::ReceiptsAdd { .. } => 24,
             Self::VideosChange { .. } | Self::FilmAgesSet { .. } | Self::ListingRulesSet { .. } => {

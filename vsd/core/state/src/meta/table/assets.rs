@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     feature::Feature,
     hash::Hash,
-    id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version},
+    id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version, VideoId},
     layout::Scheme,
     manifest::{LEFT_OUT, ManifestHead, ObjectId, Track, TrackKind},
     media::{details::Chapter, rendition::Rendition},
@@ -595,6 +595,15 @@ impl View<'_> {
             Some(asset) => self.asset(asset),
             None => Ok(None),
         }
+    }
+
+    /// Returns the asset of a video, if it has this content and is [reusable](Self::is_reusable).
+    pub fn reusable_asset_of(&self, video: VideoId, content: &Hash) -> Read<Option<AssetRecord>> {
+        let Some(video) = self.video(video)? else { return Ok(None) };
+        let Some(asset) = self.asset(video.asset)? else { return Ok(None) };
+
+        let is_same = asset.sha256 == Some(*content) && self.is_reusable(&asset)?;
+        Ok(is_same.then_some(asset))
     }
 
     /// Whether an upload of the same file may end with this asset, and drop its own bytes. It may

@@ -17,7 +17,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 24;
+pub const COMMAND_VERSION: u32 = 25;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.

@@ -94,6 +94,10 @@ pub struct ListingRules {
     pub is_restore: bool,
     /// The viewers of the new video. Unlike those of a private upload, they do not apply to a duplicate.
     pub confinement: Option<Confinement>,
+    /// The video to answer with if it has the same bytes, whoever owns it. The node has checked that
+    /// the uploader sees it. It needs command version 25.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub same_as: Option<VideoId>,
 }
 
 impl ListingRules {

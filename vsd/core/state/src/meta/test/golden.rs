@@ -24,7 +24,7 @@ use vs_core::{
 use super::{
     access, apps, channels, cleared_facts, cluster_size, content, daily_views, derived, edit_basis,
     events, family, groups, kinds, ladder, library, live, living_room, notifiers, pieces,
-    playlists, recovery, restore, tiers,
+    playlists, recovery, restore, tiers, version_25,
 };
 use crate::{
     meta::{
@@ -401,6 +401,7 @@ fn commands_of_all_releases_still_decode() {
         &daily_views::served_bytes_entries(),
         include_bytes!("../golden/commands-v24-served-bytes.bin"),
     );
+    assert_written_as(&version_25::entries(), include_bytes!("../golden/commands-v25.bin"));
 }
 
 #[test]

@@ -31,6 +31,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         role: Some(AccountRole::Editor),
         is_restore: true,
         confinement: Some(Confinement::AsFilm([account.into()].into())),
+        same_as: None,
     };
     let uncut = ListingRules { confinement: Some(Confinement::Uncut), ..ListingRules::default() };
     let app = TokenRecord::new(Hash([3; 32]), Grant::App, Some(account), "");

@@ -32,4 +32,5 @@ mod rules;
 mod tiers;
 mod tracks;
 mod upgrade;
+mod version_25;
 mod versions;

@@ -1,5 +1,9 @@
 //! `vsctl video edit`.
 
+mod current;
+
+use std::collections::BTreeSet;
+
 use clap::Args;
 use clap_complete::{ArgValueCandidates, ArgValueCompleter};
 use vs_client::rpc;
@@ -60,18 +64,18 @@ pub(crate) struct EditArgs {
     /// The series that it belongs to; empty for none
     #[arg(long, value_name = "NAME")]
     pub(super) series: Option<String>,
-    /// The season number; 0 for a special
-    #[arg(long, value_name = "N")]
-    pub(super) season: Option<u32>,
-    /// The episode number within the season
-    #[arg(long, value_name = "N")]
-    pub(super) episode: Option<u32>,
-    /// The year in which it was made
-    #[arg(long)]
-    pub(super) year: Option<u32>,
-    /// When it was recorded: 2024-07-14, or 1987
-    #[arg(long, value_name = "DATE", value_parser = parse_date)]
-    pub(super) recorded: Option<RecordedDate>,
+    /// The season number, 0 for a special, or none
+    #[arg(long, value_name = "N", value_parser = number_or_none)]
+    pub(super) season: Option<OrNone<u32>>,
+    /// The episode number within the season, or none
+    #[arg(long, value_name = "N", value_parser = number_or_none)]
+    pub(super) episode: Option<OrNone<u32>>,
+    /// The year in which it was made, or none
+    #[arg(long, value_parser = number_or_none)]
+    pub(super) year: Option<OrNone<u32>>,
+    /// When it was recorded: 2024-07-14, 1987 or none
+    #[arg(long, value_name = "DATE", value_parser = date_or_none)]
+    pub(super) recorded: Option<OrNone<RecordedDate>>,
     /// Replace the genres; may be repeated
     #[arg(long, value_name = "NAME")]
     pub(super) genre: Vec<String>,
@@ -99,17 +103,50 @@ pub(crate) struct EditArgs {
     pub(super) if_revision: u64,
 }
 
+/// The value of a flag that also takes `none`, which removes a wrong guess.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum OrNone<T> {
+    Value(T),
+    None,
+}
+
+fn number_or_none(text: &str) -> Result<OrNone<u32>, &'static str> {
+    match text {
+        "none" => Ok(OrNone::None),
+        _ => text.parse().map(OrNone::Value).map_err(|_| "expected a number, or none"),
+    }
+}
+
+fn date_or_none(text: &str) -> Result<OrNone<RecordedDate>, Failure> {
+    match text {
+        "none" => Ok(OrNone::None),
+        _ => parse_date(text).map(OrNone::Value),
+    }
+}
+
+/// Returns the value that a flag sets. For `none`, it adds the flag's field to `absent`.
+fn value_of<T>(flag: Option<OrNone<T>>, field: Field, absent: &mut BTreeSet<Field>) -> Option<T> {
+    match flag? {
+        OrNone::Value(value) => Some(value),
+        OrNone::None => {
+            absent.insert(field);
+            None
+        }
+    }
+}
+
 /// Runs `vsctl video edit`.
 pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
+    let mut absent = BTreeSet::new();
     let patch = VideoPatch {
         kind: args.kind,
         edition: args.edition,
         extra_of: args.extra_of,
         series: args.series,
-        season: args.season,
-        episode: args.episode,
-        year: args.year,
-        recorded: args.recorded,
+        season: value_of(args.season, Field::Season, &mut absent),
+        episode: value_of(args.episode, Field::Episode, &mut absent),
+        year: value_of(args.year, Field::Year, &mut absent),
+        recorded: value_of(args.recorded, Field::RecordedAt, &mut absent),
         genres: args.genre,
         directors: args.director,
         cast: args.actor.iter().map(|text| Actor::parse(text)).collect(),
@@ -117,6 +154,7 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         age_rating: args.age_rating,
         set: args.set,
         clear: args.clear.into_iter().collect(),
+        absent,
     };
     if patch == VideoPatch::default()
         && args.title.is_none()
@@ -132,7 +170,9 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
     // An earlier release would accept a contradiction, ignore newer fields, and report success.
     patch.validate()?;
     let patched = v1::EditVideoRequest::of_patch(&patch);
-    if patched.about.is_some()
+    if !patch.absent.is_empty() {
+        app.require(Feature::AbsentFacts, "edits with `none`").await?;
+    } else if patched.about.is_some()
         || !patch.clear.is_empty()
         || patch.to_facts(&VideoFacts::default()).needs_dates()
     {
@@ -159,17 +199,32 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         })
         .await?;
 
-        let edited = format!(
-            "{}  {}  revision {}",
-            sanitize(&video.title),
-            short_id(&video.id),
-            video.revision
-        );
-        app.report_change(&format!("change {edited}"), &format!("changed {edited}"));
+        report(&video, &patch, app);
         if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
             seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
         }
         Ok(video)
     })
     .await
+}
+
+/// Says whether the video has changed, and which values the edited details have now.
+fn report(video: &v1::Video, patch: &VideoPatch, app: &App) {
+    let title = sanitize(&video.title);
+    let edited = format!("{title}  {}  revision {}", short_id(&video.id), video.revision);
+    let result = if video.is_unchanged { "unchanged" } else { "changed" };
+    app.report_change(&format!("change {edited}"), &format!("{result} {edited}"));
+
+    // A dry run returns the video as it was, and a video that is hidden now has no details.
+    if app.dry_run || video.settings.is_none() {
+        return;
+    }
+    let facts = patch.to_facts(&VideoFacts::default());
+    for field in Field::ALL {
+        if (patch.clear.contains(&field) || field.is_set_in(&facts))
+            && let Some(line) = current::describe(field, video)
+        {
+            app.ui.message(&format!("  {}", sanitize(&line)));
+        }
+    }
 }

@@ -1,0 +1,49 @@
+//! A node of `9707cab`, as `tests/fixtures/make-household.sh` has saved it.
+
+use serde_json::{Value, json};
+use vs_tests::{
+    Tools,
+    line::{must, text, vsctl},
+};
+
+use super::saved_node;
+
+const FILM: &str = "Heat (1995)";
+
+/// Returns the details that version 25 can declare absent, for each video.
+fn details(tools: &Tools) -> Vec<Value> {
+    let videos = tools.ls(&["--sort", "title"]);
+    let details = |video: &Value| json!([video["year"], video["season"], video["episode"]]);
+    videos.iter().map(details).collect()
+}
+
+#[test]
+fn an_upgrade_to_version_25_keeps_every_video() {
+    let cluster = saved_node::start("household-9707cab.tar.gz");
+    let tools = cluster.tools(0);
+    let expected = [json!([1996, null, null]), json!([null, 2, 7]), json!([null, null, null])];
+    assert_eq!(details(tools), expected);
+
+    must(tools, "cluster upgrade finish --yes");
+
+    assert_eq!(details(tools), expected);
+    assert!(text(&tools.show("VID_20240714_101502")["recorded_at"]).starts_with("2024-07-14"));
+    must(tools, "restore Blurred");
+    for video in tools.ls(&[]) {
+        let id = text(&video["id"]);
+        assert_eq!(tools.download(id, &tools.home().join(id)), text(&tools.show(id)["sha256"]));
+    }
+}
+
+#[test]
+fn a_year_can_be_removed_once_the_upgrade_is_finished() {
+    let cluster = saved_node::start("household-9707cab.tar.gz");
+    let tools = cluster.tools(0);
+    let remove_year = ["video", "edit", FILM, "--year", "none"];
+    tools.vsctl(&remove_year).exits(13).says(&["vsctl cluster upgrade status"]);
+
+    vsctl(tools, "cluster upgrade finish --yes").ok();
+
+    tools.vsctl(&remove_year).ok();
+    assert_eq!(tools.show(FILM)["year"], Value::Null);
+}
