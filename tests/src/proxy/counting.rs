@@ -29,13 +29,21 @@ struct Counters {
     /// Connections are cut when `answered` reaches this.
     cut_after: AtomicU64,
     is_cut: AtomicBool,
+    /// Whether a cut holds bytes back, instead of closing connections.
+    freezes: AtomicBool,
     /// A bit is flipped in the next long piece of an answer of HTTP/1.
     damages_next_chunk: AtomicBool,
 }
 
 impl Policy for Counters {
     fn access(&self, _: IpAddr, _: bool) -> Access {
-        if self.is_cut.load(Ordering::SeqCst) { Access::Closed } else { Access::Open }
+        if !self.is_cut.load(Ordering::SeqCst) {
+            Access::Open
+        } else if self.freezes.load(Ordering::SeqCst) {
+            Access::Frozen
+        } else {
+            Access::Closed
+        }
     }
 
     fn forwards(&self, piece: &mut [u8], first: &[u8], is_request: bool) {
@@ -68,6 +76,7 @@ impl Proxy {
             answered: AtomicU64::new(0),
             cut_after: AtomicU64::new(u64::MAX),
             is_cut: AtomicBool::new(false),
+            freezes: AtomicBool::new(false),
             damages_next_chunk: AtomicBool::new(false),
         }))
     }
@@ -88,6 +97,12 @@ impl Proxy {
         self.0.policy().calls_sent.load(Ordering::SeqCst)
     }
 
+    /// Bytes that the node has answered so far.
+    #[must_use]
+    pub fn answered(&self) -> u64 {
+        self.0.policy().answered.load(Ordering::SeqCst)
+    }
+
     /// Waits until clients have sent so many bytes on gRPC connections.
     pub fn await_calls_sent(&self, bytes: u64) {
         wait_for("clients to send bytes", || (self.calls_sent() >= bytes).then_some(()));
@@ -97,6 +112,12 @@ impl Proxy {
     pub fn cut_after(&self, more: u64) {
         let counters = self.0.policy();
         counters.cut_after.store(counters.answered.load(Ordering::SeqCst) + more, Ordering::SeqCst);
+    }
+
+    /// Like [`Self::cut_after`], but the connections stay open, and carry nothing until they are restored.
+    pub fn freeze_after(&self, more: u64) {
+        self.0.policy().freezes.store(true, Ordering::SeqCst);
+        self.cut_after(more);
     }
 
     /// Flips a bit in the next chunk that the node sends, if that is not a very short one.
@@ -113,6 +134,7 @@ impl Proxy {
     pub fn restore(&self) {
         self.0.policy().cut_after.store(u64::MAX, Ordering::SeqCst);
         self.0.policy().is_cut.store(false, Ordering::SeqCst);
+        self.0.policy().freezes.store(false, Ordering::SeqCst);
     }
 }
 
