@@ -227,7 +227,7 @@ fn reprocessing_keeps_an_added_file_as_it_is_and_refuses_shorter_tracks() {
     assert_eq!(tools.show("Heat")["tracks"], before);
 
     ffmpeg.end_early();
-    vsctl(tools, "video reprocess Heat").fails(6, "VS-E0601").says(&["keeps its old tracks"]);
+    vsctl(tools, "video reprocess Heat").fails(6, "VS-E0601").says(&["were not made"]);
     assert_eq!(tools.show("Heat")["tracks"], before);
 }
 

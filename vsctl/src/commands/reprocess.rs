@@ -98,7 +98,7 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
         Some(job) => {
             let ended = job::wait_for_job(job, app).await?;
             if ended.status() != JobStatus::Done {
-                let what = format!("{named} keeps its old tracks: {job} is {}", ended.state);
+                let what = format!("the tracks of {named} were not made: {job} is {}", ended.state);
                 let hint = format!("see its steps: `vsctl job logs {job}`");
                 let mut failure = Failure::new(ErrorCode::Conflict, what).hint(hint);
                 failure.why.extend(ended.log.last().map(|line| line.text.clone()));

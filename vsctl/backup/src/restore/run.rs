@@ -37,6 +37,14 @@ pub async fn restore(
     let records = selected.records(context)?;
 
     let version = check_release(&backup.root, context).await?;
+    let has_absent_facts = records.iter().any(|record| !record.own.facts.absent.is_empty());
+    if has_absent_facts && !Feature::AbsentFacts.is_in(version) {
+        context.ui.message(&format!(
+            "! details that were set to `none` are guessed again before cluster version {}: \
+             `vsctl cluster upgrade status`",
+            Feature::AbsentFacts.version()
+        ));
+    }
     let current_settings = fetch_settings(context).await?;
     let cluster = find_cluster(context).await?;
     let library = BackupRegistration::fetch(&backup.medium.place, context).await?;

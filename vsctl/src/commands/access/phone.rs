@@ -112,8 +112,8 @@ async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
         );
         output::write_sentences(&app.style, &lines)?;
         app.ui.message(
-            "! do not let the app delete videos after uploading: it takes those that are removed \
-             here for backed up",
+            "! do not let the app delete videos after uploading: a video that is removed here \
+             still looks backed up to the app",
         );
         return Ok(());
     }

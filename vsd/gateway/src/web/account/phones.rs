@@ -22,7 +22,7 @@ use crate::{
         folder_field::folder_field,
         forms::{Fields, Question, SMALL_FORM},
         frame::Frame,
-        words::span,
+        words::{span, with_code},
     },
 };
 
@@ -68,7 +68,7 @@ fn deletion_warning() -> Markup {
         p.note {
             strong { "Do not let the app delete videos after uploading them." }
             " A video that is removed here stays on the phone's list, so that it is not sent every night. "
-            "The app then takes it for backed up, although the phone may have the only copy."
+            "It still looks backed up to the app, although the phone may have the only copy."
         }
     }
 }
@@ -114,7 +114,7 @@ pub(crate) async fn add(
 
     let content = html! {
         p data-address="/phones" { "Choose WebDAV in the app, and type this. The password is shown only now." }
-        @for warning in &new.warnings { p.note.sentence { (warning) } }
+        @for warning in &new.warnings { p.note.sentence { (with_code(warning)) } }
         .fields {
             @for (label, value) in [("Address", &new.url), ("User name", &phone.account), ("Password", &new.password)] {
                 label { (label) input readonly value=(value); }
