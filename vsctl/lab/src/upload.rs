@@ -55,7 +55,7 @@ pub(crate) async fn upload_test_video(
         options: VideoOptions {
             is_watched: false,
             is_favourite: false,
-            was_hidden: false,
+            hiding: None,
             leaves_trashed: false,
             keep_unplayable: false,
             title: Some(title),

@@ -159,7 +159,7 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
-        was_hidden: false,
+        hiding: None,
         leaves_trashed: false,
         keep_unplayable: false,
         purpose: Purpose::New,

@@ -37,6 +37,9 @@ pub(crate) struct FilePlan {
     videos: Vec<VideoFiles>,
     /// The files that are not to be uploaded, apart from hidden ones.
     left_out: Vec<usize>,
+    /// The chosen folders that are exports of Google Takeout or V-Stack. Their JSON says who may see their videos, so those
+    /// are left out, and need `vsctl upload -r`. An empty name stands for the files outside any folder.
+    exports: Vec<String>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -65,12 +68,14 @@ pub(crate) async fn plan(body: Body) -> Reply {
         bytes: file.bytes,
         has_video_type: file.media_type.starts_with("video/"),
     }));
-    let UploadPlan { videos, left_out } = tokio::task::block_in_place(|| UploadPlan::of(&files));
+    let UploadPlan { videos, left_out, exports } =
+        tokio::task::block_in_place(|| UploadPlan::of(&files));
 
     let videos = videos.into_iter().map(|PlannedVideo { file, subtitles, poster }| VideoFiles {
         file,
         subtitles,
         poster,
     });
-    Ok(json(&FilePlan { videos: videos.collect(), left_out }))
+    let exports = exports.iter().map(|folder| folder.display().to_string()).collect();
+    Ok(json(&FilePlan { videos: videos.collect(), left_out, exports }))
 }

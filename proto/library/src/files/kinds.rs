@@ -10,6 +10,18 @@ const MEDIA_EXTENSIONS: &str = "264 265 3g2 3gp aac ac3 asf avi cine dav divx dv
                                 insv lvf m2t m2ts m2v m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg \
                                 ogm ogv opus qt r3d rm rmvb sdr2 tod ts vob vro wav webm wma wmv wtv";
 
+/// The extensions among them that stand for audio without video.
+const AUDIO_EXTENSIONS: &str = "aac ac3 eac3 flac m4a m4b mka mp2 mp3 oga ogg opus wav wma";
+
+/// What `vsctl export` appends to the name of a video for the file with its details and viewers.
+pub const EXPORTED_JSON_ENDING: &str = ".v-stack.json";
+
+/// Whether the extension of a file is one of audio files.
+pub fn has_audio_extension(path: &Path) -> bool {
+    let extension = lowercase_extension(path);
+    AUDIO_EXTENSIONS.split(' ').any(|known| known == extension)
+}
+
 /// Empty if the path has no extension.
 pub fn lowercase_extension(path: &Path) -> String {
     path.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()

@@ -4,3 +4,4 @@ pub mod companions;
 pub mod kinds;
 pub mod plan;
 pub mod sent;
+pub mod takeout;

@@ -13,7 +13,11 @@ use vs_core::{limit::SIDECARS_MAX, natural::NaturalKey, text::fold};
 
 use super::{
     companions::{self, FOLDER_POSTER_VIDEOS_MAX, Listing},
-    kinds::{CAMCORDER_EXTENSION, SkippedKind, is_hidden, is_media_extension, lowercase_extension},
+    kinds::{
+        CAMCORDER_EXTENSION, EXPORTED_JSON_ENDING, SkippedKind, is_hidden, is_media_extension,
+        lowercase_extension,
+    },
+    takeout::{is_takeout_name, json_names},
 };
 
 #[derive(Clone, Debug)]
@@ -39,11 +43,35 @@ pub struct UploadPlan {
     pub videos: Vec<PlannedVideo>,
     /// The other files that a person would miss, so neither hidden ones nor the previews of cameras.
     pub left_out: Vec<usize>,
+    /// The chosen folders that are exports, whose JSON says who may see their videos. Only `vsctl` reads that, so their
+    /// videos are left out. An empty path stands for the files that were chosen by themselves.
+    pub exports: BTreeSet<PathBuf>,
 }
 
 impl ListedFile {
     fn folder(&self) -> &Path {
         self.path.parent().unwrap_or(Path::new(""))
+    }
+
+    /// The folder that was chosen to get this file. It is empty for a file that was chosen by itself.
+    fn chosen_folder(&self) -> &Path {
+        self.folder().iter().next().map_or(Path::new(""), Path::new)
+    }
+
+    /// Whether this is the JSON of Google Takeout or of `vsctl export`, or a video that has one among `paths`.
+    fn is_of_export(&self, paths: &BTreeMap<&PathBuf, usize>) -> bool {
+        let name = self.path.file_name().unwrap_or_default().to_string_lossy();
+        if is_takeout_name(&name) || name.ends_with(EXPORTED_JSON_ENDING) {
+            return true;
+        }
+        if !self.is_video() || name.ends_with(".json") {
+            return false;
+        }
+
+        // Cameras and editors write `STEM.json` too.
+        let mut names = json_names(&name);
+        names.pop();
+        names.iter().any(|json| paths.contains_key(&self.path.with_file_name(json)))
     }
 
     fn is_shown(&self) -> bool {
@@ -82,6 +110,13 @@ impl UploadPlan {
         let positions: BTreeMap<_, _> = shown.iter().map(|at| (&files[*at].path, *at)).collect();
         let listings = listings_of(positions.keys().map(|path| path.as_path()));
 
+        let mut exports = BTreeSet::new();
+        for file in shown.iter().map(|at| &files[*at]) {
+            if !exports.contains(file.chosen_folder()) && file.is_of_export(&positions) {
+                exports.insert(file.chosen_folder().to_owned());
+            }
+        }
+
         let mut videos = Vec::new();
         let mut video_counts = BTreeMap::new();
 
@@ -89,6 +124,9 @@ impl UploadPlan {
         let mut subtitles_by_stem = BTreeMap::new();
         for &at in shown.iter().filter(|at| files[**at].is_video()) {
             let file = &files[at];
+            if exports.contains(file.chosen_folder()) {
+                continue;
+            }
             let stem = fold(&file.path.file_stem().unwrap_or_default().to_string_lossy());
             let beside = listings.get(file.folder()).cloned().unwrap_or_default();
             let count = *video_counts
@@ -118,7 +156,7 @@ impl UploadPlan {
             .flat_map(|video| video.subtitles.iter().chain(&video.poster).chain([&video.file]))
             .collect();
         shown.retain(|at| !used.contains(at));
-        Self { videos, left_out: shown }
+        Self { videos, left_out: shown, exports }
     }
 }
 
@@ -156,7 +194,7 @@ mod tests {
             "d/._a.mp4",
             "d/Talk.f136.mp4",
         ]);
-        assert_eq!(plan, UploadPlan { videos: Vec::new(), left_out: vec![3] });
+        assert_eq!(plan, UploadPlan { left_out: vec![3], ..UploadPlan::default() });
     }
 
     #[test]
@@ -170,6 +208,21 @@ mod tests {
         ]);
         assert_eq!(plan.videos, [PlannedVideo { file: 0, subtitles: vec![1, 2], poster: Some(3) }]);
         assert_eq!(plan.left_out, [4]);
+    }
+
+    #[test]
+    fn no_video_of_an_export_is_planned() {
+        for json in ["a.mp4.json", "b.jpg.supplemental-metadata.json", "a.mp4.v-stack.json"] {
+            let plan =
+                plan(&["d/2019/a.mp4", &format!("d/2019/{json}"), "d/Album/c.mp4", "e/f.mp4"]);
+            assert_eq!(plan.exports, [PathBuf::from("d")].into(), "{json}");
+            assert_eq!(Vec::from_iter(plan.videos.iter().map(|video| video.file)), [3], "{json}");
+        }
+    }
+
+    #[test]
+    fn the_json_of_other_programs_makes_no_export() {
+        assert!(plan(&["d/a.mp4", "d/a.json", "d/a.info.json"]).exports.is_empty());
     }
 
     #[test]

@@ -176,7 +176,7 @@ fn plain_options(record: &Record, purpose: Purpose) -> VideoOptions {
         facts: record.own.facts.known.clone(),
         is_watched: false,
         is_favourite: false,
-        was_hidden: false,
+        hiding: None,
         leaves_trashed: false,
         keep_unplayable: record.is_unplayable,
         base_folder: Default::default(),

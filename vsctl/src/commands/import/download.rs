@@ -254,7 +254,7 @@ pub(super) fn video_options(tags: Vec<v1::Tag>) -> VideoOptions {
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
-        was_hidden: false,
+        hiding: None,
         leaves_trashed: false,
         keep_unplayable: false,
         purpose: Purpose::New,

@@ -247,7 +247,7 @@ impl UploadArgs {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
-            was_hidden: false,
+            hiding: None,
             leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
             keep_unplayable: self.keep_unplayable,
             title: self.title.clone(),

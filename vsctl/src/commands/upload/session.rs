@@ -169,7 +169,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         facts: Default::default(),
         is_watched: false,
         is_favourite: false,
-        was_hidden: false,
+        hiding: None,
         leaves_trashed: false,
         keep_unplayable: false,
     };

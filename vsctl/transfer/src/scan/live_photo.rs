@@ -1,4 +1,4 @@
-//! Recognises the few seconds of video that an iPhone records with a Live Photo.
+//! Recognises the few seconds of video that an iPhone records with a Live Photo, or a Pixel with a motion photo.
 
 use std::{
     fs::File,
@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use vs_library::files::kinds::lowercase_extension;
+use vs_library::files::{kinds::lowercase_extension, takeout::is_motion_photo};
 
 use super::cut_off::{Header, mp4_length};
 
@@ -21,6 +21,10 @@ const BOXES_MAX: usize = 16;
 
 /// The photo need not be there, since exports and syncs often separate the two.
 pub(crate) fn is_half_of_live_photo(path: &Path) -> bool {
+    if is_motion_photo(&path.file_name().unwrap_or_default().to_string_lossy()) {
+        return true;
+    }
+
     let is_movie = ["mov", "mp4"].contains(&lowercase_extension(path).as_str());
     let is_short = || path.metadata().is_ok_and(|file| file.len() <= FILE_BYTES_MAX);
     let has_key = |header: Vec<u8>| header.windows(PHOTO_KEY.len()).any(|bytes| bytes == PHOTO_KEY);

@@ -27,7 +27,7 @@ use crate::scan::{
         detail_files::DetailFiles,
         info_json::{Download, read_info_json},
         nfo::{Nfo, read_nfo},
-        takeout::{Takeout, read_takeout},
+        takeout::{Findings, Takeout},
     },
 };
 
@@ -66,11 +66,13 @@ impl VideoOptions {
             Some(Err(warning)) => warnings.push(warning),
             None => {}
         }
-        match files.takeout.map(|path| read_takeout(&path)) {
-            Some(Ok(takeout)) => options.take_takeout(takeout),
-            Some(Err(warning)) => warnings.push(warning),
-            None => {}
+
+        let Findings { details, hiding, warning } = Findings::of(path, files.takeout.as_deref());
+        if let Some(details) = details {
+            options.take_takeout(details);
         }
+        options.hiding = hiding;
+        warnings.extend(warning);
         (options, warnings)
     }
 
@@ -155,6 +157,13 @@ impl VideoOptions {
         let by_path = self.naming(file_name);
         if by_path.kind != VideoKind::Extra {
             let is_episode = by_path.kind == VideoKind::Episode || own.episode.is_some();
+
+            // A file in the folder of a series has its rating, even if its name is no episode's.
+            if !is_episode {
+                let age_rating =
+                    of_series.as_ref().and_then(|series| series.about.age_rating.clone());
+                self.facts.about_series = About { age_rating, ..About::default() }.unless_empty();
+            }
             self.take_place(&own, of_series.filter(|_| is_episode && !own.is_movie), &by_path);
         }
 
@@ -256,7 +265,6 @@ impl VideoOptions {
         }
         self.facts.sidecar_date = takeout.date;
         self.is_favourite = takeout.is_favourite;
-        self.was_hidden = takeout.was_hidden;
 
         let cast =
             takeout.people.into_iter().map(|name| Actor { name, role: String::new() }).collect();

@@ -100,9 +100,9 @@ async fn options_for_file(
     outcome: &mut UploadOutcome,
 ) -> Result<VideoOptions, Failure> {
     let (mut options, mut warnings) = transfer.options.for_file(&file.path, &transfer.roots);
-    if plan::needs_hiding(&options) {
+    if let Some(hiding) = plan::reason_to_hide(&options) {
         let has_accounts = identity(context).await?.token.is_some();
-        warnings.push(plan::keep_hidden(&mut options, has_accounts));
+        warnings.push(plan::keep_hidden(&mut options, hiding, has_accounts));
     }
 
     // A duplicate that cannot be read is sent a second time.

@@ -12,6 +12,7 @@ use vs_library::{folder::FolderPath, naming::VideoFacts};
 use vs_wire::v1;
 
 use super::purpose::Purpose;
+use crate::scan::sidecars::takeout::Hiding;
 
 /// What to do if the library has the same bytes already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,8 +119,8 @@ pub struct VideoOptions {
     pub is_watched: bool,
     /// Whether such a file says that it is one of the uploader's favourites.
     pub is_favourite: bool,
-    /// Whether such a file says that it was in the trash or the locked folder of Google Photos.
-    pub was_hidden: bool,
+    /// Why the JSON files of a Google Takeout make it private, if they do.
+    pub hiding: Option<Hiding>,
     /// Whether a file that cannot be played is stored all the same.
     pub keep_unplayable: bool,
     pub purpose: Purpose,
@@ -215,7 +216,7 @@ pub(super) mod tests {
             facts: Default::default(),
             is_watched: false,
             is_favourite: false,
-            was_hidden: false,
+            hiding: None,
             leaves_trashed: false,
             keep_unplayable: false,
         }

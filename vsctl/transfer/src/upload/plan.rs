@@ -12,19 +12,23 @@ use super::{
     purpose::Purpose,
     transfer::session_failure,
 };
+use crate::scan::sidecars::takeout::Hiding;
 
-/// Whether [`keep_hidden`] has anything to do.
-pub(crate) fn needs_hiding(options: &VideoOptions) -> bool {
-    options.was_hidden && !options.private
+/// Returns why [`keep_hidden`] has to make an upload private, if it has to.
+pub(crate) fn reason_to_hide(options: &VideoOptions) -> Option<Hiding> {
+    if options.private { None } else { options.hiding }
 }
 
-/// Makes the upload of a video private that was hidden where it comes from. Returns what the user
-/// should know.
-pub(crate) fn keep_hidden(options: &mut VideoOptions, has_accounts: bool) -> String {
-    const WAS_HIDDEN: &str = "it was in the trash or the locked folder of Google Photos";
-
+/// Makes the upload of a video private that may have been hidden where it comes from. Returns what
+/// the user should know.
+pub(crate) fn keep_hidden(
+    options: &mut VideoOptions,
+    hiding: Hiding,
+    has_accounts: bool,
+) -> String {
+    let reason = hiding.reason();
     if !has_accounts {
-        return format!("{WAS_HIDDEN}, but this library has no accounts to hide it from");
+        return format!("{reason}, but this library has no accounts to hide it from");
     }
 
     // A repeated upload must not close a video that its owner has opened since.
@@ -32,7 +36,7 @@ pub(crate) fn keep_hidden(options: &mut VideoOptions, has_accounts: bool) -> Str
     if matches!(options.on_duplicate, OnDuplicate::Skip | OnDuplicate::Show) {
         options.on_duplicate = OnDuplicate::Leave;
     }
-    format!("{WAS_HIDDEN}, so it is private unless the library had it already")
+    format!("{reason}, so it is private unless the library had it already")
 }
 
 /// Returns what to do with a duplicate. Only a person at a terminal is answered with the video of
@@ -156,18 +160,18 @@ mod tests {
 
     #[test]
     fn a_hidden_video_is_private_without_closing_its_duplicate() {
-        let mut options = VideoOptions { was_hidden: true, ..plain() };
-        assert!(needs_hiding(&options));
+        let mut options = VideoOptions { hiding: Some(Hiding::WasHidden), ..plain() };
+        assert!(reason_to_hide(&options).is_some());
 
-        keep_hidden(&mut options, true);
+        keep_hidden(&mut options, Hiding::WasHidden, true);
         assert!(options.private);
         assert_eq!(options.on_duplicate, OnDuplicate::Leave);
     }
 
     #[test]
     fn without_accounts_a_hidden_video_only_gets_a_warning() {
-        let mut options = VideoOptions { was_hidden: true, ..plain() };
-        assert!(keep_hidden(&mut options, false).contains("no accounts"));
+        let mut options = VideoOptions { hiding: Some(Hiding::WasHidden), ..plain() };
+        assert!(keep_hidden(&mut options, Hiding::WasHidden, false).contains("no accounts"));
         assert!(!options.private);
     }
 

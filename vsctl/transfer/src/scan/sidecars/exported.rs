@@ -15,14 +15,14 @@ use vs_core::{
     limit::SIDECAR_BYTES_MAX,
     media::details::{Chapter, TrackDetails},
 };
-use vs_library::{artwork::Artwork, marks::Mark, naming::VideoFacts};
+use vs_library::{
+    artwork::Artwork, files::kinds::EXPORTED_JSON_ENDING, marks::Mark, naming::VideoFacts,
+};
 use vs_wire::v1;
 
 use super::text::read_with;
 
 pub const EXPORT_FORMAT: u32 = 1;
-/// Follows the whole name of the video's file.
-const ENDING: &str = ".v-stack.json";
 const FILE_MIB_MAX: u64 = 16;
 
 /// All that is known of one video.
@@ -84,7 +84,7 @@ impl ExportedVideo {
     #[must_use]
     pub fn path_beside(video_file: &Path) -> PathBuf {
         let mut path = video_file.to_owned();
-        path.as_mut_os_string().push(ENDING);
+        path.as_mut_os_string().push(EXPORTED_JSON_ENDING);
         path
     }
 

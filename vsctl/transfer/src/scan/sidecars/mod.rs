@@ -10,5 +10,5 @@ pub mod nfo;
 mod pictures;
 pub mod read;
 mod series;
-pub(crate) mod takeout;
+pub mod takeout;
 pub mod text;

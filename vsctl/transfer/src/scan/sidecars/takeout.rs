@@ -1,36 +1,50 @@
 //! Finds and reads the JSON file that Google Takeout puts beside each video.
+//!
+//! Invariant: a video that may have been in Google's trash or locked folder has a [`Hiding`].
 
-use std::path::{Path, PathBuf};
+use std::{
+    collections::HashSet,
+    fs,
+    path::{Path, PathBuf},
+    sync::Mutex,
+    time::SystemTime,
+};
 
 use serde_json::Value;
-use vs_core::limit::DESCRIPTION_CHARS_MAX;
+use vs_core::{limit::DESCRIPTION_CHARS_MAX, sync::lock};
 use vs_library::{
     about::{NAME_CHARS_MAX, NAMES_MAX},
     dates::date::{Clock, DateSource, RecordedDate},
+    files::takeout::{is_takeout_name, json_names},
 };
 
 use super::text::{one_line, read_with};
 
 const MIB_MAX: u64 = 1;
 
-/// Takeout cuts a name to this length before it adds a counter and `.json`.
-const NAME_CHARS: usize = 46;
+/// Why a video from Google Photos has to be private.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hiding {
+    /// Its JSON says that it was in the trash or in the locked folder.
+    WasHidden,
+    UnreadableJson,
+    /// It has no JSON, and one that may be of a hidden video belongs to no file of its folder.
+    UnmatchedJson,
+}
 
-/// An edited copy shares the file of its original.
-const EDITED: [&str; 9] = [
-    "-edited",
-    "-bearbeitet",
-    "-modifié",
-    "-bewerkt",
-    "-edytowane",
-    "-modificato",
-    "-editado",
-    "-ha editado",
-    "-編集済み",
-];
-
-/// The video of a Live Photo shares the file of its picture.
-const PHOTO_EXTENSIONS: [&str; 4] = ["HEIC", "JPG", "heic", "jpg"];
+impl Hiding {
+    pub(crate) fn reason(self) -> &'static str {
+        match self {
+            Self::WasHidden => "it was in the trash or the locked folder of Google Photos",
+            Self::UnreadableJson => {
+                "it may have been in the trash or the locked folder of Google Photos"
+            }
+            Self::UnmatchedJson => {
+                "a JSON in its folder that matches no file may mark it as trashed or locked"
+            }
+        }
+    }
+}
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Takeout {
@@ -39,55 +53,145 @@ pub(crate) struct Takeout {
     pub(crate) people: Vec<String>,
     pub(crate) is_favourite: bool,
     /// Whether it was in the trash or in the locked folder.
-    pub(crate) was_hidden: bool,
+    was_hidden: bool,
 }
 
-pub(crate) fn find_takeout(video: &Path) -> Option<PathBuf> {
-    let names = json_names(video.file_stem()?.to_str()?, video.extension()?.to_str()?);
-    names.into_iter().map(|name| video.with_file_name(name)).find(|path| path.is_file())
+/// What Takeout says of one video.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct Findings {
+    pub(crate) details: Option<Takeout>,
+    pub(crate) hiding: Option<Hiding>,
+    pub(crate) warning: Option<String>,
 }
 
-/// Lists the names that the JSON file may have, the surest first.
-fn json_names(stem: &str, extension: &str) -> Vec<String> {
-    // The counter of `A(1).mp4` moves to the end, unless it was part of the name before the export.
-    let has_counter = |at: &usize| {
-        stem[at + 1..].strip_suffix(')').is_some_and(|digits| digits.parse::<u32>().is_ok())
-    };
-    let (plain, counter) = stem.split_at(stem.rfind('(').filter(has_counter).unwrap_or(stem.len()));
-    let original = EDITED.iter().find_map(|word| plain.strip_suffix(word)).unwrap_or(plain);
-    let mut stems = vec![(plain, counter), (stem, ""), (original, counter)];
-    stems.dedup();
-
-    let mut names = Vec::new();
-    for extension in [extension].into_iter().chain(PHOTO_EXTENSIONS) {
-        for (stem, counter) in &stems {
-            for name in
-                [format!("{stem}.{extension}.supplemental-metadata"), format!("{stem}.{extension}")]
-            {
-                names.push(format!("{name:.NAME_CHARS$}{counter}.json"));
-                names.push(format!("{name}{counter}.json"));
+impl Findings {
+    /// `json` is what [`find_takeout`] has returned for the video.
+    pub(crate) fn of(video: &Path, json: Option<&Path>) -> Self {
+        let Some(json) = json else { return Self::without_json(video) };
+        match read(json) {
+            Ok(Some(details)) => {
+                let hiding = details.was_hidden.then_some(Hiding::WasHidden);
+                Self { details: Some(details), hiding, warning: None }
+            }
+            Ok(None) => {
+                let mut findings = Self::without_json(video);
+                findings.warning.get_or_insert_with(|| {
+                    format!("{} was not read: it is not from Google Takeout", json.display())
+                });
+                findings
+            }
+            Err(warning) => {
+                Self { details: None, hiding: Some(Hiding::UnreadableJson), warning: Some(warning) }
             }
         }
     }
-    names.push(format!("{stem}.json"));
-    names.dedup();
-    names
+
+    fn without_json(video: &Path) -> Self {
+        let folder =
+            FolderSurvey::cached(&Path::new(".").join(video.parent().unwrap_or(Path::new(""))));
+        if !folder.is_takeout {
+            return Self::default();
+        }
+        Self {
+            details: None,
+            hiding: folder.has_unmatched_hidden.then_some(Hiding::UnmatchedJson),
+            warning: Some(
+                "it has no JSON from Google Takeout, so its date and caption may be missing"
+                    .to_owned(),
+            ),
+        }
+    }
 }
 
-/// The error is a warning for the user.
-pub(crate) fn read_takeout(path: &Path) -> Result<Takeout, String> {
-    read_with(path, MIB_MAX, parse)
+/// What the JSON files of one folder say about its videos that have none.
+#[derive(Clone, Copy, Debug, Default)]
+struct FolderSurvey {
+    is_takeout: bool,
+    /// Whether a JSON that matches no file is of a trashed or locked one, or cannot be read.
+    has_unmatched_hidden: bool,
 }
 
-fn parse(text: &str) -> Result<Takeout, String> {
-    let json: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    let taken = &json
-        .get("photoTakenTime")
-        .ok_or("it has no photoTakenTime, as the files of Google Takeout do")?["timestamp"];
+impl FolderSurvey {
+    /// Surveys a folder, unless it is the one that was surveyed last and no file was added or removed
+    /// since. A folder may have thousands of JSON files, and each of its videos asks several times.
+    fn cached(folder: &Path) -> Self {
+        static LAST: Mutex<Option<(PathBuf, SystemTime, FolderSurvey)>> = Mutex::new(None);
+
+        let Ok(modified) = fs::metadata(folder).and_then(|metadata| metadata.modified()) else {
+            return Self::of(folder);
+        };
+        let mut last = lock(&LAST);
+        match &*last {
+            Some((path, time, survey)) if path == folder && *time == modified => *survey,
+            _ => last.insert((folder.to_owned(), modified, Self::of(folder))).2,
+        }
+    }
+
+    fn of(folder: &Path) -> Self {
+        let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+        let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
+        let (jsons, others): (HashSet<_>, HashSet<_>) =
+            names.filter(|name| !name.starts_with("._")).partition(|name| name.ends_with(".json"));
+        if jsons.is_empty() {
+            return Self::default();
+        }
+
+        let mut matched = HashSet::new();
+        for file in &others {
+            matched.extend(json_names(file).into_iter().find(|name| jsons.contains(name)));
+        }
+
+        let mut survey =
+            Self { is_takeout: jsons.iter().any(|name| is_takeout_name(name)), ..Self::default() };
+        for name in &jsons {
+            let is_matched = matched.contains(name);
+            if is_matched && survey.is_takeout {
+                continue;
+            }
+            let may_be_hidden = match read(&folder.join(name)) {
+                Ok(Some(details)) => {
+                    survey.is_takeout = true;
+                    details.was_hidden
+                }
+                Ok(None) => false,
+                Err(_) => true,
+            };
+            survey.has_unmatched_hidden |= may_be_hidden && !is_matched;
+        }
+        survey
+    }
+}
+
+pub(crate) fn find_takeout(video: &Path) -> Option<PathBuf> {
+    let names = json_names(video.file_name()?.to_str()?);
+
+    // A link that leads nowhere is a JSON that cannot be read.
+    let mut paths = names.into_iter().map(|name| video.with_file_name(name));
+    paths.find(|path| path.is_file() || path.is_symlink())
+}
+
+/// Returns `None` for the JSON of another program. The error is a warning for the user.
+fn read(path: &Path) -> Result<Option<Takeout>, String> {
+    let is_named_by_takeout =
+        is_takeout_name(&path.file_name().unwrap_or_default().to_string_lossy());
+    read_with(path, MIB_MAX, |text| {
+        let json: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        let is_takeout =
+            is_named_by_takeout || is_hidden(&json) || json.get("photoTakenTime").is_some();
+        is_takeout.then(|| parse(&json)).transpose()
+    })
+}
+
+fn is_hidden(json: &Value) -> bool {
+    json["trashed"] == true || json["inLockedFolder"] == true
+}
+
+fn parse(json: &Value) -> Result<Takeout, String> {
+    let taken = &json["photoTakenTime"]["timestamp"];
     let seconds = taken
         .as_i64()
         .or_else(|| taken.as_str()?.trim().parse().ok())
-        .ok_or("its photoTakenTime is not a number of seconds")?;
+        .ok_or("it has no photoTakenTime in seconds")?;
     let date = RecordedDate::time(seconds.saturating_mul(1_000), Clock::Utc, DateSource::Takeout);
     date.check().map_err(|failure| failure.what)?;
 
@@ -106,7 +210,7 @@ fn parse(text: &str) -> Result<Takeout, String> {
             .take(NAMES_MAX)
             .collect(),
         is_favourite: json["favorited"] == true,
-        was_hidden: json["trashed"] == true || json["inLockedFolder"] == true,
+        was_hidden: is_hidden(json),
     })
 }
 
@@ -121,40 +225,67 @@ pub(crate) fn is_year_folder(folder: &Path) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
+    const OPEN: &str = r#"{"photoTakenTime": {"timestamp": "1420200000"}}"#;
+    const LOCKED: &str =
+        r#"{"photoTakenTime": {"timestamp": "1420200000"}, "inLockedFolder": true}"#;
+
+    /// Returns the findings for `A.mp4` in a folder that also has these files.
+    fn findings_among(files: &[(&str, &str)]) -> Findings {
+        let dir = tempfile::tempdir().unwrap();
+        for (name, text) in files.iter().chain(&[("A.mp4", "")]) {
+            fs::write(dir.path().join(name), text).unwrap();
+        }
+        let video = dir.path().join("A.mp4");
+        Findings::of(&video, find_takeout(&video).as_deref())
+    }
+
     #[test]
-    fn the_file_is_found_under_all_its_names() {
-        for (stem, json) in [
-            ("A", "A.mp4.json"),
-            ("A", "A.mp4.supplemental-metadata.json"),
-            ("A(1)", "A.mp4.supplemental-metadata(1).json"),
-            ("A(1)", "A(1).mp4.json"),
-            ("A-edited", "A.mp4.json"),
-            ("A(2)", "A.HEIC(2).json"),
-            ("received_88231900457712", "received_88231900457712.mp4.supplemental-metad.json"),
-        ] {
-            assert!(json_names(stem, "mp4").contains(&json.to_owned()), "{json}");
+    fn a_video_whose_json_cannot_be_read_is_hidden() {
+        for text in ["", &LOCKED[..30], "[]", r#"{"photoTakenTime": {"timestamp": "1e99"}}"#] {
+            let findings = findings_among(&[("A.mp4.supplemental-metadata.json", text)]);
+            assert_eq!(findings.hiding, Some(Hiding::UnreadableJson), "{text}");
         }
     }
 
     #[test]
-    fn a_namesake_does_not_take_the_first_ones_file() {
-        assert!(json_names("A(1)", "mp4").iter().all(|name| name.contains("(1)")));
+    fn a_json_without_a_file_hides_the_videos_without_a_json() {
+        for text in [LOCKED, "{"] {
+            let findings = findings_among(&[("Renamed.mp4.supplemental-metadata.json", text)]);
+            assert_eq!(findings.hiding, Some(Hiding::UnmatchedJson), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_json_without_a_file_hides_no_video_that_has_its_own() {
+        assert_eq!(findings_among(&[("B.mp4.json", LOCKED), ("A.mp4.json", OPEN)]).hiding, None);
+    }
+
+    #[test]
+    fn the_json_of_a_locked_photo_hides_no_video() {
+        assert_eq!(findings_among(&[("B.jpg.json", LOCKED), ("B.jpg", "")]).hiding, None);
+    }
+
+    #[test]
+    fn a_video_without_a_json_is_named_in_a_takeout() {
+        assert!(findings_among(&[("B.jpg.json", OPEN), ("B.jpg", "")]).warning.is_some());
+    }
+
+    #[test]
+    fn the_json_of_other_programs_makes_no_takeout() {
+        assert_eq!(
+            findings_among(&[("project.json", "{"), ("B.info.json", "{}")]),
+            Findings::default()
+        );
+        assert_eq!(findings_among(&[("A.json", r#"{"title": "Album"}"#)]).hiding, None);
     }
 
     #[test]
     fn a_date_before_1970_is_read() {
-        let read = parse(r#"{"photoTakenTime": {"timestamp": "-86400"}}"#).expect("it is valid");
+        let read = parse(&json!({"photoTakenTime": {"timestamp": "-86400"}})).expect("it is valid");
         assert_eq!(read.date.map(|date| date.ms), Some(-86_400_000));
-    }
-
-    #[test]
-    fn other_json_is_refused() {
-        for text in
-            ["[]", "{", r#"{"title": "Album"}"#, r#"{"photoTakenTime": {"timestamp": "1e99"}}"#]
-        {
-            assert!(parse(text).is_err(), "{text}");
-        }
     }
 }

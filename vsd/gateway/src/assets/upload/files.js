@@ -71,7 +71,7 @@ async function collect(entry, found) {
 
 /**
  * @param {Chosen[]} chosen
- * @returns {Promise<{videos: ChosenVideo[], leftOut: Chosen[]}>}
+ * @returns {Promise<{videos: ChosenVideo[], leftOut: Chosen[], exports: string[]}>}
  */
 export async function sortOut(chosen) {
   const files = chosen.map(({ file, path }) => ({ path, bytes: file.size, media_type: file.type }));
@@ -81,12 +81,12 @@ export async function sortOut(chosen) {
     body: JSON.stringify({ files }),
   });
 
-  /** @type {{videos: {file: number, subtitles: number[], poster: number | null}[], left_out: number[]}} */
+  /** @type {{videos: {file: number, subtitles: number[], poster: number | null}[], left_out: number[], exports: string[]}} */
   const plan = await response.json();
   const videos = plan.videos.map(({ file, subtitles, poster }) => ({
     ...chosen[file],
     subtitles: subtitles.map((at) => chosen[at]),
     companions: subtitles.concat(poster ?? []).map((at) => chosen[at]),
   }));
-  return { videos, leftOut: plan.left_out.map((at) => chosen[at]) };
+  return { videos, leftOut: plan.left_out.map((at) => chosen[at]), exports: plan.exports };
 }

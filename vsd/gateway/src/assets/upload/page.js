@@ -45,8 +45,8 @@ async function choose(chosen) {
   summary.textContent = 'Looking for videos…';
   while (latestChoice === chosen) {
     try {
-      const { videos, leftOut } = await sortOut(chosen);
-      if (latestChoice === chosen) offer(videos, leftOut);
+      const { videos, leftOut, exports } = await sortOut(chosen);
+      if (latestChoice === chosen) offer(videos, leftOut, exports);
       return;
     } catch (error) {
       if (latestChoice !== chosen || !explainFailure(error)) return;
@@ -77,14 +77,16 @@ function explainFailure(error) {
 /**
  * @param {ChosenVideo[]} videos
  * @param {Chosen[]} leftOut
+ * @param {string[]} exports The chosen folders that only `vsctl` can upload.
  */
-function offer(videos, leftOut) {
+function offer(videos, leftOut, exports = []) {
   batch = videos;
   submit.disabled = videos.length === 0;
   need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
 
   const companions = videos.flatMap((video) => video.companions);
   const lines = [
+    ...exports.map(refusalOfExport),
     videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
     companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
     leftOut.length > 0 &&
@@ -92,6 +94,15 @@ function offer(videos, leftOut) {
   ];
   summary.textContent =
     lines.filter(Boolean).join('\n') || 'Drop videos or folders here, with their subtitles.';
+}
+
+/** @param {string} folder Empty for files that were chosen by themselves. */
+function refusalOfExport(folder) {
+  const subject = folder ? `The folder “${folder}” is` : 'These files are from';
+  return (
+    `${subject} an export whose JSON files say who may see its videos. This page cannot read them, ` +
+    'so upload the folder in a terminal: vsctl upload -r FOLDER'
+  );
 }
 
 /** @param {string} key */
