@@ -20,7 +20,6 @@ use vsd_core_state::{
         ChannelCommand, Command, View,
         table::{
             AccountRole, ChannelRecord, Scope,
-            chats::ChatMode,
             streams::{Schedule, StreamState},
         },
     },
@@ -28,7 +27,7 @@ use vsd_core_state::{
 use vsd_library::videos::find::{find_channel, find_own_channel};
 
 use crate::{
-    chat::{mode_from_wire, mode_to_wire},
+    chat::{default_mode, mode_from_wire, mode_to_wire},
     manage::{access_for, key_from_wire, unless_zero},
     service::LiveService,
 };
@@ -46,13 +45,19 @@ impl LiveService {
 
         // A repeated call has the same key, and so finds the same channel.
         let key = key_from_wire(&request.key_sha256)?;
+        let folder = folder_named(&state.view(), &request.folder)?;
+        let access = access_for(&state.view(), &call.caller, request.private)?;
+        let chat = match request.chat {
+            Some(mode) => mode_from_wire(mode)?,
+            None => default_mode(&state.view(), &folder, &access)?,
+        };
         let channel = ChannelRecord {
             id: ChannelId::from_random(Hash::of(&key.0).0.as_chunks().0[0]),
             name: request.name.trim().to_owned(),
             description: request.description,
-            folder: folder_named(&state.view(), &request.folder)?,
-            access: access_for(&state.view(), &call.caller, request.private)?,
-            chat: request.chat.map_or(Ok(ChatMode::Everyone), mode_from_wire)?,
+            folder,
+            access,
+            chat,
             key,
             grace_ms: unless_zero(request.grace_ms),
             created_ms: wall_ms(),

@@ -5,6 +5,7 @@ use vs_core::{
     limit::{MESSAGE_CHARS_MAX, PAGE_ITEMS_MAX},
     sync::lock,
 };
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, moderate_chat_request::Action};
 use vsd_base::{boxed, call::Call, system::wall_ms};
 use vsd_core_state::{
@@ -12,7 +13,7 @@ use vsd_core_state::{
     meta::{
         ChatCommand, Command, View,
         table::{
-            Reason, Response, VideoRecord,
+            Reason, Response, VideoAccess, VideoRecord,
             chats::{ChatMode, GUEST_SUFFIX, MessageRecord},
         },
     },
@@ -254,6 +255,16 @@ fn to_wire(
     MessageRecord { author, text, position_ms, posted_ms }: MessageRecord,
 ) -> v1::ChatMessage {
     v1::ChatMessage { number, author, text, position_ms, posted_at_ms: posted_ms }
+}
+
+/// Returns the chat mode of a new stream or channel. Those who write in a folder with viewers do not expect guests to read.
+pub(crate) fn default_mode(
+    view: &View<'_>,
+    folder: &FolderPath,
+    access: &VideoAccess,
+) -> Result<ChatMode, Failure> {
+    let is_restricted = view.folder_rules()?.covering(folder, access.owner).next().is_some();
+    Ok(if is_restricted { ChatMode::Accounts } else { ChatMode::Everyone })
 }
 
 pub fn mode_to_wire(mode: ChatMode) -> v1::ChatMode {

@@ -23,10 +23,12 @@ use vsd_base::{
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
-        Command, NewStream, StreamCommand, View,
+        ChatCommand, Command, NewStream, StreamCommand, View,
         table::{
             Reason, Role, VideoAccess, VideoRecord,
+            chats::ChatMode,
             streams::{Schedule, StreamRecord, StreamState},
+            videos::folder_in,
         },
     },
 };
@@ -37,6 +39,7 @@ use vsd_library::{
 use vsd_meta::service::{StateRead, cluster_view::addrs_with_role};
 
 use crate::{
+    chat::default_mode,
     hub::{POLL_INTERVAL, Release, failure_of},
     service::LiveService,
 };
@@ -58,6 +61,10 @@ impl LiveService {
         let new = new_stream(&meta.read().await?.view(), &call.caller, &request)?;
         self.check_takes_streams()?;
 
+        // A stream of a channel has the mode of that.
+        let mode = default_mode(&meta.local().view(), &folder_in(&new.tags), &new.access)?;
+        let needs_mode = new.schedule.channel.is_none() && mode != ChatMode::Everyone;
+
         // A repeated call has the same key, and so finds the same video.
         let video = VideoId::from_random(Hash::of(&new.key.0).0.as_chunks().0[0]);
         meta.change(call, Command::stream(video, StreamCommand::Create(new)), request.dry_run)
@@ -68,6 +75,10 @@ impl LiveService {
                 state: v1::StreamState::Scheduled.into(),
                 ..Default::default()
             });
+        }
+        if needs_mode {
+            meta.change_as_node(Command::Chat { video, command: ChatCommand::SetMode { mode } })
+                .await?;
         }
 
         self.wait_for_ports().await;

@@ -28,6 +28,7 @@ pub(crate) struct ChatScene {
     messages: Vec<(String, String)>,
     draft: Option<String>,
     may_write: bool,
+    is_open_to_guests: bool,
     /// Present while the video is a live stream.
     pub(super) stream: Option<v1::Stream>,
 }
@@ -46,6 +47,7 @@ impl ChatScene {
                 .collect(),
             draft: draft.map(sanitize),
             may_write: chat.may_write,
+            is_open_to_guests: chat.mode() == v1::ChatMode::Everyone,
             stream: chat.stream.clone().filter(|stream| stream.state().is_open()),
         }
     }
@@ -67,6 +69,9 @@ impl ChatScene {
         }
         match &self.draft {
             Some(draft) => {
+                if self.is_open_to_guests {
+                    lines.push(Line::styled("guests can read this", theme.dim()));
+                }
                 lines.extend(
                     wrapped(&format!("> {draft}_"), columns)
                         .into_iter()

@@ -95,8 +95,10 @@ pub(crate) struct AddArgs {
     #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
     /// Who reads and writes messages: everyone, accounts or off
-    #[arg(long, value_name = "MODE", default_value = "everyone", value_parser = ChatMode::from_name)]
-    chat: ChatMode,
+    ///
+    /// The default is accounts in a folder with viewers, and otherwise everyone.
+    #[arg(long, value_name = "MODE", value_parser = ChatMode::from_name)]
+    chat: Option<ChatMode>,
 }
 
 #[derive(Args, Debug)]
@@ -175,7 +177,7 @@ async fn add(args: AddArgs, app: &App) -> anyhow::Result<()> {
         folder: args.folder.unwrap_or_default(),
         private: args.private,
         grace_ms: args.grace.unwrap_or(0),
-        chat: Some(args.chat.into()),
+        chat: args.chat.map(Into::into),
         key_sha256: key.hash().0.into(),
         dry_run: app.dry_run,
     };

@@ -1,10 +1,12 @@
 //! Who may write and read the messages beside a stream, and what a message may be.
 
 use vs_core::error::{ErrorCode, Failure};
+use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, ChatMode, StreamAction, moderate_chat_request::Action};
 use vsd_base::call::Call;
+use vsd_core_state::meta::LibraryCommand;
 
-use super::studio::{Studio, TAKE_MS, assert_refused};
+use super::studio::{Studio, TAKE_MS, assert_refused, creation};
 use crate::service::{MESSAGE_BURST, MESSAGE_BURST_OF_ADDRESS};
 
 impl Studio {
@@ -165,5 +167,48 @@ async fn the_position_of_a_message_is_within_the_recording() {
         let request = v1::PostMessageRequest { position_ms, ..studio.message("", "Look") };
         let posted = studio.live.post_message(&studio.ben, request).await.expect("it is posted");
         assert_eq!(posted.position_ms, stored_ms);
+    }
+}
+
+/// Returns a studio in whose library the folder `Maths` has viewers.
+async fn studio_with_restricted_folder() -> Studio {
+    let studio = Studio::new().await;
+    let folder = FolderPath::of_tag("Maths");
+    let restriction =
+        LibraryCommand::FolderViewersSet { folder, owner: None, viewers: Some([].into()) };
+    studio.propose(restriction.into()).await;
+    studio
+}
+
+const DEFAULT_MODES: [(&str, ChatMode); 2] =
+    [("Maths/Algebra", ChatMode::Accounts), ("Sports", ChatMode::Everyone)];
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_chat_of_a_stream_in_a_restricted_folder_is_for_accounts() {
+    let studio = studio_with_restricted_folder().await;
+
+    for (folder, mode) in DEFAULT_MODES {
+        let request = v1::CreateStreamRequest { folder: folder.to_owned(), ..creation(folder) };
+        let video = studio.live.create(&studio.ana, request).await.expect("it is created").video;
+
+        let request = v1::ReadChatRequest { video, ..Default::default() };
+        let chat = studio.live.read_chat(&studio.ana.caller, &request).await.expect("it answers");
+        assert_eq!(chat.mode(), mode, "{folder}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_chat_of_a_channel_in_a_restricted_folder_is_for_accounts() {
+    let studio = studio_with_restricted_folder().await;
+
+    for (folder, mode) in DEFAULT_MODES {
+        let request = v1::AddChannelRequest {
+            name: folder.to_owned(),
+            folder: folder.to_owned(),
+            key_sha256: creation(folder).key_sha256,
+            ..Default::default()
+        };
+        let channel = studio.live.add_channel(&studio.ana, request).await.expect("it is added");
+        assert_eq!(channel.chat(), mode, "{folder}");
     }
 }

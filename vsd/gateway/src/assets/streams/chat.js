@@ -129,6 +129,7 @@ export class Chat {
     this.#panel.hidden = !may_write && !may_moderate;
     this.#form.hidden = !may_write;
     this.#mode.value = mode;
+    document.querySelector('#guests-read')?.toggleAttribute('hidden', mode !== 'everyone');
     need('#rules', HTMLElement).hidden = !may_moderate;
     const unmutes = muted.map((unmute) =>
       button(`Unmute ${unmute}`, () => this.#send('PATCH', { unmute })),

@@ -11,7 +11,7 @@ use vsd_core_state::meta::table::Scope;
 use super::fields;
 use crate::{
     state::Shared,
-    web::parts::{frame::Frame, urls, words::moment},
+    web::parts::{folder_field::folder_field, frame::Frame, urls, words::moment},
 };
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
@@ -19,9 +19,10 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let channels = gateway.node.live.list_channels(&call).await?;
     let library = gateway.library().local();
     let zone = gateway.time_zone();
+    let folder = folder_field(&gateway, &call, "folder", "").await?;
 
     let content = html! {
-        @if call.caller.has(Scope::Upload) { (new_stream_form(&call, &zone)) (new_channel_form(&call)) }
+        @if call.caller.has(Scope::Upload) { (new_stream_form(&call, &zone, folder)) (new_channel_form(&call)) }
         @if !channels.is_empty() {
             h2 { "Channels" }
             ul.lines { @for channel in &channels { (line_of_channel(channel, &zone)) } }
@@ -45,10 +46,11 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     Ok(Frame::titled("Live").narrow(&call, content))
 }
 
-fn new_stream_form(call: &Call, zone: &TimeZone) -> Markup {
+fn new_stream_form(call: &Call, zone: &TimeZone, folder: Markup) -> Markup {
     html! {
         form.panel.fields method="post" action="/live" {
             label { "Title of a new stream" input name="title" required; }
+            (folder)
             (fields::start(zone, false))
             (fields::private(call))
             .row { button.primary { "Go live" } span.muted { "Nothing is sent yet." } }
@@ -59,10 +61,11 @@ fn new_stream_form(call: &Call, zone: &TimeZone) -> Markup {
 fn new_channel_form(call: &Call) -> Markup {
     html! {
         details.panel {
-            summary { "Add a channel, whose key and address last" }
+            summary { "Add a channel" }
             form.fields method="post" action="/channel" {
+                p.muted { "A channel keeps the same stream key and address for all its streams." }
                 label { "Name of the channel" input name="name" required; }
-                label { "Folder for its videos" input name="folder" placeholder="Optional"; }
+                label { "Folder for its videos" input name="folder" list="folders" placeholder="Optional"; }
                 (fields::private(call))
                 .row { button.primary { "Add the channel" } }
             }

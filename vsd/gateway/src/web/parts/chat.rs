@@ -29,6 +29,9 @@ pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
                     placeholder="Message" aria-label="Your message" dir="auto";
                 button { "Post" }
             }
+            @if call.caller.holder().is_some() {
+                p #guests-read.muted hidden { "Anybody with a link to this video can read what you write." }
+            }
             p #refusal.sentence aria-live="polite" {}
             details #rules hidden {
                 summary { "Who may write" }

@@ -21,7 +21,7 @@ pub const GUEST_SUFFIX: &str = " (guest)";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ChatMode {
-    /// All viewers, including guests with a link. This is the default for a new stream.
+    /// All viewers, including guests with a link. This is the default for a new stream in an open folder.
     Everyone,
     #[default]
     Accounts,
