@@ -93,8 +93,8 @@ async function logInByCode(tv, node) {
     await phone.goto(`${node.url}/code?code=${code}`);
     await phone.getByText('Samsung TV').waitFor();
     await inspect(phone, 'Log this device in?');
-    await phone.getByLabel('Log it in as').selectOption('kids');
-    await press(phone, 'Log it in');
+    await phone.getByLabel('Sign in as').selectOption('kids');
+    await press(phone, 'Sign in');
   });
   await tv.getByRole('heading', { name: 'Recently added' }).waitFor();
   await tv.waitForLoadState();

@@ -45,7 +45,7 @@ async function hideFilm(phone, node, film) {
 
   await inspect(phone, 'Others can still watch it');
   assert.equal(await statusOf(phone, throughLink), 200);
-  await press(phone, 'Close what is ticked');
+  await press(phone, 'Apply selected');
   assert.equal(await statusOf(phone, throughLink), 404);
 }
 
@@ -78,21 +78,22 @@ async function uploadTrashedClip(phone, node) {
  */
 async function confirm(phone, tv, account, pin) {
   await phone.goto(new URL(`/code?code=${await tv.locator('#code').textContent()}`, phone.url()).href);
-  await phone.getByLabel('Log it in as').selectOption(account);
+  await phone.getByLabel('Sign in as').selectOption(account);
   if (pin) {
     await phone.getByLabel('also what is private').check();
     await phone.getByLabel('A PIN').fill(pin);
   }
-  await press(phone, 'Log it in');
+  await press(phone, 'Sign in');
   await tv.waitForURL((url) => url.pathname === '/');
 }
 
 /**
  * @param {Page} phone
  * @param {Page} tv
+ * @param {Node} node
  * @param {string} privateVideo The path of its playlist.
  */
-async function shareTv(phone, tv, privateVideo) {
+async function shareTv(phone, tv, node, privateVideo) {
   await tv.goto(new URL('/who', phone.url()).href);
   await press(tv, 'Add a person');
   await confirm(phone, tv, 'admin');
@@ -110,12 +111,14 @@ async function shareTv(phone, tv, privateVideo) {
   await inspect(tv, 'Who is watching?');
   await press(tv, 'admin (PIN)');
   await tv.getByLabel('PIN').fill(PIN);
-  await press(tv, 'Go on');
+  await press(tv, 'Continue');
   assert.equal(await statusOf(tv, privateVideo), 200);
 
   assert.equal((await sendPin(phone, PIN)).headers()['set-cookie'], undefined, 'the PIN works on another device');
   for (let attempt = 0; attempt < 5; attempt++) assert.equal((await sendPin(tv, '0000')).status(), 403);
-  assert.equal((await sendPin(tv, PIN)).status(), 429);
+  await node.kill();
+  await node.start();
+  assert.equal((await sendPin(tv, PIN)).status(), 429, 'a restart has lifted the limit');
 
   await openMenu(phone, 'Devices');
   await inspect(phone, 'Devices');
@@ -145,5 +148,5 @@ scenario('a hidden film stays hidden from a child, a guest and a shared TV', {},
 
   await hideFilm(phone, node, film);
   await uploadTrashedClip(phone, node);
-  await visit(TV, (tv) => shareTv(phone, tv, `/videos/${film}/source.m3u8`));
+  await visit(TV, (tv) => shareTv(phone, tv, node, `/videos/${film}/source.m3u8`));
 }));

@@ -89,7 +89,7 @@ async function changeSeveral(page, node) {
   await page.getByLabel('Folder', { exact: true }).fill('Open');
   await press(page, 'Move');
   await page.getByText('2 videos would become visible to every account').waitFor();
-  await press(page, 'Yes, go on');
+  await press(page, 'Yes, continue');
   await withAll(page, 'Tag');
   await page.getByLabel('Tags').fill('green');
   await press(page, 'Tag');

@@ -81,7 +81,7 @@ scenario('a phone finds an old clip, corrects its date, and shares a new one', {
 
   await visit(PHONE, async (page) => {
     await accept(page, await node.vsctl('user', 'invite', 'admin'));
-    await page.getByRole('link', { name: `Clips of admin ${CLIPS} clips` }).waitFor();
+    await page.getByRole('link', { name: `Added by admin ${CLIPS} clips` }).waitFor();
     await press(page, 'Timeline');
     await scrollAndComeBack(page);
     await correctADate(page);

@@ -95,6 +95,14 @@ pub enum Feature {
     ExportedIds,
     /// A video can be said to have no year, season, episode or date, whatever its names suggest.
     AbsentFacts,
+    /// An age limit hides unrated videos outside chosen folders, and videos inherit ratings.
+    UnratedFolders,
+    /// An upload can record that it is private because its file is in the trash.
+    TrashedFiles,
+    /// A phone can get a private folder and refuse audio, and its last refusal is stored.
+    PrivatePhones,
+    /// Wrong PINs are counted for the whole cluster.
+    PinAttempts,
 }
 
 impl Feature {
@@ -143,7 +151,12 @@ impl Feature {
             | Self::RelatedVideos
             | Self::AgeLimits
             | Self::SharedScreens => 24,
-            Self::ExportedIds | Self::AbsentFacts => 25,
+            Self::ExportedIds
+            | Self::AbsentFacts
+            | Self::UnratedFolders
+            | Self::TrashedFiles
+            | Self::PrivatePhones
+            | Self::PinAttempts => 25,
         }
     }
 

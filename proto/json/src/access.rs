@@ -20,8 +20,11 @@ row! {
         display_name: Option<String> = non_empty(&account.display_name),
         /// Null unless it sees only these folders, its own videos, and those that name it.
         only: Option<Vec<String>> = account.only.clone().map(|only| only.paths),
-        /// The highest age rating of the films and episodes that it sees.
+        /// The highest age rating of the videos that it sees.
         age_limit: Option<u32> = account.age_limit,
+        /// The only folders in which its age limit allows unrated videos. Null for a limit from an earlier release, which
+        /// allows the unrated clips of all folders.
+        unrated_in: Option<Vec<String>> = account.unrated_in.clone().map(|folders| folders.paths),
         groups: Vec<String> = account.groups.clone(),
     }
 }
@@ -75,5 +78,7 @@ row! {
         what: String = exposure.what.clone(),
         /// What closing it does, or null if the caller cannot close it.
         remedy: Option<String> = non_empty(&exposure.remedy),
+        /// Whether it is another video, whose id `id` is, and not a link.
+        is_video: bool = exposure.is_video,
     }
 }

@@ -176,6 +176,7 @@ impl From<v1::VideoFacts> for VideoFacts {
             date_clues: facts.date_clues.map(Into::into),
             // A later release may know more fields.
             absent: facts.absent.iter().filter_map(|name| Field::parse(name).ok()).collect(),
+            cut_from: facts.cut_from.parse().ok(),
         }
     }
 }
@@ -206,6 +207,7 @@ impl From<VideoFacts> for v1::VideoFacts {
             sidecar_date: facts.sidecar_date.map(Into::into),
             date_clues: facts.date_clues.map(Into::into),
             absent: facts.absent.iter().map(|field| field.name().to_owned()).collect(),
+            cut_from: facts.cut_from.map(|id| id.to_string()).unwrap_or_default(),
         }
     }
 }

@@ -154,7 +154,7 @@ fn pages_ask_before_they_do_half_and_make_one_link_for_one_form() {
     assert!(split.contains("split in two, since 1 video of other people"), "{split}");
     let mixed =
         family.post(&guest, "/selection", &format!("action=trash&video={own}&video={foreign}"));
-    assert!(mixed.contains("Go on with 1 video?") && !mixed.contains(&foreign), "{mixed}");
+    assert!(mixed.contains("Continue with 1 video?") && !mixed.contains(&foreign), "{mixed}");
     assert_eq!(tree(&guest), ["Kids 2"]);
 
     let share = |nonce: &str| family.post(&guest, "/share", &format!("video={own}&nonce={nonce}"));

@@ -1,6 +1,7 @@
 //! Folders, series and what was watched, on every surface that shows them.
 
 mod collections;
+mod equal_files;
 mod family;
 mod folder_access;
 mod folders;

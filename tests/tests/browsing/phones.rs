@@ -1,6 +1,6 @@
 //! Uploads over WebDAV, by rclone and cadaver and as the apps of phones send them.
 
-use std::{fs, io::Write, net::TcpStream};
+use std::{fs, io::Write, net::TcpStream, path::Path};
 
 use vs_tests::{
     Node, Output, Tools, http,
@@ -226,4 +226,62 @@ fn a_clip_is_known_by_its_bytes() {
         let listed = String::from_utf8_lossy(&ask("PROPFIND", &[]).body).into_owned();
         assert!(!listed.contains(&sha256_of(&second)), "after {line}");
     }
+}
+
+/// Sends a file as the phone with this password does, and returns the status.
+fn send(library: &Library, password: &str, file: &Path) -> String {
+    let address = library.tunnel.addr();
+    let options = format!("-s -o /dev/null -w '%{{http_code}}' -u any:{password}");
+    library
+        .admin()
+        .shell(&format!("curl {options} -T '{}' http://{address}/dav/", file.display()))
+        .ok()
+        .out()
+}
+
+#[test]
+fn a_phone_without_a_folder_is_private_until_its_owner_opens_it() {
+    let library = Library::start(&[]);
+    let [ana, ben] = ["ana", "ben"].map(|name| library.add_user(name, "editor"));
+    let add = || vsctl(&ana, "phone add Pixel -o json").ok();
+    let password = text(&add().says(&["seen by admin and ana"]).json()["password"]).to_owned();
+
+    assert_eq!(send(&library, &password, &write_video(&ana, "Party.mp4")), "201");
+    assert!(ben.ls(&[]).is_empty());
+
+    // A new password leaves that choice alone.
+    must(&ana, "folder viewers Phones/ana/Pixel ana,ben");
+    add().says(&["seen by admin, ana and ben"]);
+    assert_eq!(titles(&ben, &[]), ["Party"]);
+}
+
+#[test]
+fn the_list_has_the_last_refusal_of_a_phone() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let password = add_phone(&library);
+
+    assert_eq!(send(&library, &password, &write_video(admin, "Memo.m4a")), "415");
+    vsctl(admin, "phone ls").ok().says(&["Memo.m4a was refused", "audio files are not stored"]);
+
+    must(admin, "user set admin --quota 1KiB");
+    assert_eq!(send(&library, &password, &write_video(admin, "Party.mp4")), "507");
+    let page = library.ask_with(&token_of(admin), "GET", "/phones").text();
+    assert!(page.contains("Party.mp4") && page.contains("quota"), "{page}");
+}
+
+#[test]
+fn rclone_takes_a_new_password_as_it_is() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let password = add_phone(&library);
+    write_video(admin, "phone/Party.mp4");
+
+    let url = format!("http://{}/dav/", library.tunnel.addr());
+    admin
+        .shell(&format!("rclone config create phone webdav url={url} user=admin pass={password}"))
+        .ok();
+    admin.shell("rclone copy --retries 1 --low-level-retries 1 videos/phone phone:").ok();
+
+    assert_eq!(titles(admin, &[]), ["Party"]);
 }

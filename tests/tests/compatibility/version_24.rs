@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use vs_tests::{
     Tools,
     line::{must, text, vsctl},
+    secured::secure,
 };
 
 use super::saved_node;
@@ -46,4 +47,21 @@ fn a_year_can_be_removed_once_the_upgrade_is_finished() {
 
     tools.vsctl(&remove_year).ok();
     assert_eq!(tools.show(FILM)["year"], Value::Null);
+}
+
+#[test]
+fn an_age_limit_keeps_its_unrated_clips_until_it_is_saved_again() {
+    let cluster = saved_node::start("household-9707cab.tar.gz");
+    let tools = cluster.tools(0);
+    secure(&cluster);
+    vsctl(tools, "user add tom --age 8").ok().says(&["sees all unrated clips"]);
+    let seen =
+        || Vec::from_iter(tools.ls(&["--as", "tom"]).iter().map(|video| video["title"].clone()));
+    assert_eq!(seen(), ["VID_20240714_101502"]);
+
+    must(tools, "cluster upgrade finish --yes");
+    assert_eq!(seen(), ["VID_20240714_101502"]);
+
+    must(tools, "user set tom --age 8");
+    assert!(seen().is_empty());
 }

@@ -23,7 +23,7 @@ use vsctl_terminal::{
 };
 use vsctl_transfer::upload::resume::new_upload;
 
-use super::access::seen_by;
+use super::{access::seen_by, open_copies};
 use crate::{completion, tables::clip::CLIPS};
 
 const AFTER_HELP: &str = "\
@@ -76,6 +76,9 @@ pub(crate) async fn run(args: ClipArgs, app: &App) -> anyhow::Result<Exit> {
     let clip = if app.dry_run { plan } else { cut(request, &uncut, app).await? };
     print_outcome(&clip, &uncut, args.replace, app).await;
     output::data(&app.style, &CLIPS, &ClipRow::new(&clip))?;
+    if !clip.uncut.is_empty() {
+        open_copies::offer_to_trash(&[clip.uncut], app).await?;
+    }
     Ok(Exit::Ok)
 }
 

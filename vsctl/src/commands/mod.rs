@@ -33,6 +33,7 @@ mod marks;
 pub(crate) mod move_plan;
 mod names;
 pub(crate) mod node;
+mod open_copies;
 pub(crate) mod playlist;
 mod playlist_videos;
 mod posters;

@@ -73,7 +73,10 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     app.print_staleness(detail.age_ms);
 
     let video = detail.video.take().unwrap_or_default();
-    output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video), render_text)?;
+    output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video.clone()), render_text)?;
+    if detail.audience.is_some() && app.style.is_plain() {
+        super::open_copies::print_for_private(&video, app).await;
+    }
     Ok(Exit::Ok)
 }
 

@@ -1,9 +1,12 @@
 //! `vsctl video …`: list, show, edit, trash, restore and purge videos. `vsctl rm` is the same as
 //! `vsctl video rm`.
 
+use std::sync::Mutex;
+
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
+use vs_core::sync::lock;
 use vs_core::{error::Exit, text::sanitize};
 use vs_wire::v1;
 use vsctl_base::text::short_id;
@@ -15,6 +18,7 @@ use super::{
     edit::{EditArgs, edit},
     ls, marks,
     names::for_each_video,
+    open_copies,
     related::RelatedArgs,
     replace, reprocess, show,
     space::reclaim_time,
@@ -153,7 +157,8 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 
 /// Moves videos to the trash.
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
-    for_each_video(&args.ids, app, async |video| {
+    let trashed = Mutex::new(Vec::new());
+    let exit = for_each_video(&args.ids, app, async |video| {
         let related = args
             .related
             .decide(std::slice::from_ref(&video), "move them to the trash too?", app)
@@ -184,9 +189,19 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
             ),
         );
         related.report(app);
+
+        lock(&trashed).push(video.id.clone());
+        if related.are_meant {
+            lock(&trashed).extend(related.videos.into_iter().map(|video| video.id));
+        }
         Ok(video)
     })
-    .await
+    .await;
+
+    // This comes last, since a copy may be among the named videos.
+    let trashed = std::mem::take(&mut *lock(&trashed));
+    open_copies::offer_to_trash(&trashed, app).await?;
+    exit
 }
 
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {

@@ -38,11 +38,16 @@ fn show_limit(account: &Value, _: &Style) -> String {
         Some(folders) if folders.is_empty() => "only what names it".to_owned(),
         Some(_) => format!("only {}", comma_separated(account, "only")),
     };
-    match account["age_limit"].as_u64() {
-        Some(age) if account["only"].is_null() => format!("up to age {age}"),
-        Some(age) => format!("{folders}, up to age {age}"),
-        None => folders,
-    }
+    let Some(age) = account["age_limit"].as_u64() else { return folders };
+
+    let by_age = match account["unrated_in"].as_array() {
+        None => format!("up to age {age}, all unrated clips"),
+        Some(marked) if marked.is_empty() => format!("up to age {age}"),
+        Some(_) => {
+            format!("up to age {age}, unrated in {}", comma_separated(account, "unrated_in"))
+        }
+    };
+    if account["only"].is_null() { by_age } else { format!("{folders}, {by_age}") }
 }
 
 pub(crate) static GROUPS: Schema = Schema {
@@ -135,6 +140,18 @@ row! {
         last_sent_at: Option<Timestamp> = timestamp(phone.last_sent_at_ms),
         removed_count: u64 = phone.removed_count,
         removed_paths: Vec<String> = phone.removed_paths.clone(),
+        seen_by: String = phone.seen_by.clone(),
+        last_refusal: Option<PhoneReportRow> = phone.last_refusal.as_ref().map(PhoneReportRow::new),
+        last_notice: Option<PhoneReportRow> = phone.last_notice.as_ref().map(PhoneReportRow::new),
+    }
+}
+
+row! {
+    /// What has become of a file that a phone has sent.
+    pub(crate) struct PhoneReportRow(report: &v1::PhoneReport) {
+        at: Option<Timestamp> = timestamp(report.at_ms),
+        path: String = report.path.clone(),
+        what: String = report.what.clone(),
     }
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    feature::Feature,
     id::AccountId,
     text::counted,
 };
@@ -27,7 +28,7 @@ use vsd_core_state::{
     },
 };
 use vsd_library::{
-    film_ages::update_film_ages,
+    ages::update_ages,
     videos::find::{asset_of, find_own_video},
 };
 use vsd_meta::Meta;
@@ -58,6 +59,10 @@ fn to_wire(account: &AccountRecord, groups: &[GroupRecord]) -> v1::Account {
         display_name: account.display_name.clone().unwrap_or_default(),
         only: account.only.as_ref().map(|only| v1::Folders { paths: paths(only) }),
         age_limit: account.age_limit.map(Into::into),
+        unrated_in: account
+            .unrated_in
+            .as_ref()
+            .map(|folders| v1::Folders { paths: paths(folders) }),
         groups,
         warnings: Vec::new(),
     }
@@ -101,6 +106,7 @@ impl AccessService {
         let mut changes = self.changes_of(call, &request).await?;
         let sets_password = changes.password_hash.is_some();
         let sets_limit = changes.limit.is_some();
+        let sets_age_limit = request.age_limit.is_some() || request.unrated_in.is_some();
         let makes_editor = changes.role == Some(AccountRole::Editor);
 
         let mut state = self.meta.read().await?;
@@ -110,12 +116,14 @@ impl AccessService {
         } else {
             let command = if action == AccountAction::Add {
                 name = name_of_new(&state.view(), &name, &mut changes)?;
+                complete_age_limit(&state.view(), None, &mut changes)?;
                 let account = AccountId::from_random(rand::random());
                 AccessCommand::AccountAdd { account, name: name.clone(), changes }
             } else {
-                let AccountRecord { id: account, name: known, .. } =
-                    find_account(&state.view(), &name)?;
-                name = known;
+                let before = find_account(&state.view(), &name)?;
+                complete_age_limit(&state.view(), Some(&before), &mut changes)?;
+                let account = before.id;
+                name = before.name;
                 if action == AccountAction::Remove {
                     AccessCommand::AccountRemove { account }
                 } else {
@@ -140,8 +148,9 @@ impl AccessService {
         if makes_editor {
             answer.warnings.extend(warning_of_folder_links(&state.view(), &account)?);
         }
-        if request.age_limit.is_some() && !request.dry_run {
-            update_film_ages(&self.meta).await?;
+        if sets_age_limit && !request.dry_run {
+            update_ages(&self.meta).await?;
+            answer.warnings.extend(self.warnings_of_age_limit(call, &account).await?);
         }
         if sets_limit && !request.dry_run {
             answer.warnings.extend(self.warnings_of_limit(account).await?);
@@ -190,6 +199,11 @@ impl AccessService {
             (None, false) => None,
         };
 
+        let unrated_in = match &request.unrated_in {
+            Some(folders) => Some(self.folders_meant(call, &folders.paths).await?),
+            None => None,
+        };
+
         Ok(AccountChanges {
             role: request.role.as_ref().map(|role| role.parse()).transpose()?,
             password_hash,
@@ -197,6 +211,7 @@ impl AccessService {
             display_name: request.display_name.as_deref().map(display_name),
             limit,
             age_limit: age_limit_of(request)?,
+            unrated_in,
         })
     }
 
@@ -217,6 +232,30 @@ impl AccessService {
             folders.insert(self.library.target_folder(&call.caller, path).await?);
         }
         Ok(folders)
+    }
+
+    /// Returns a warning for each folder for unrated videos that is empty, or for an age limit that
+    /// cannot hide unrated clips yet.
+    async fn warnings_of_age_limit(
+        &self,
+        call: &Call,
+        account: &AccountRecord,
+    ) -> Result<Vec<String>, Failure> {
+        let Some(folders) = &account.unrated_in else {
+            return Ok(vec![format!(
+                "{} sees all unrated clips until the upgrade is finished and this limit is saved again",
+                account.name
+            )]);
+        };
+
+        let mut warnings = Vec::new();
+        for folder in folders {
+            if self.library.find_folder(&call.caller, folder).await?.is_none() {
+                warnings
+                    .push(format!("the folder {folder} has no videos yet, so check its spelling"));
+            }
+        }
+        Ok(warnings)
     }
 
     /// A warning for each folder of its limit in which an account sees nothing.
@@ -263,6 +302,34 @@ fn age_limit_of(request: &v1::AccountRequest) -> Result<Option<NewAgeLimit>, Fai
     Err(Failure::new(ErrorCode::Invalid, what))
 }
 
+/// Gives an age limit that is being saved its folders for unrated videos: those that the changes
+/// name, or else those that the account has, or else none.
+fn complete_age_limit(
+    view: &View<'_>,
+    before: Option<&AccountRecord>,
+    changes: &mut AccountChanges,
+) -> Result<(), Failure> {
+    let has_limit = match changes.age_limit {
+        Some(new) => new != NewAgeLimit::Lifted,
+        None => before.is_some_and(|account| account.age_limit.is_some()),
+    };
+
+    if changes.unrated_in.is_some() {
+        if !has_limit {
+            let what = "folders for unrated videos need an age limit";
+            return Err(Failure::new(ErrorCode::Invalid, what).hint("set an age too"));
+        }
+        view.upgrade()?.require(Feature::UnratedFolders)?;
+    } else if has_limit
+        && changes.age_limit.is_some()
+        && view.upgrade()?.supports(Feature::UnratedFolders)
+    {
+        changes.unrated_in =
+            Some(before.and_then(|account| account.unrated_in.clone()).unwrap_or_default());
+    }
+    Ok(())
+}
+
 /// The audit log names what changes, but never the password itself.
 fn audit_subject(request: &v1::AccountRequest) -> String {
     let details = [
@@ -272,6 +339,10 @@ fn audit_subject(request: &v1::AccountRequest) -> String {
         request.only.as_ref().map(|only| format!("only {}", only.paths.join(","))),
         request.everything.then(|| "everything".to_owned()),
         request.age_limit.map(|age| format!("age {age}")),
+        request
+            .unrated_in
+            .as_ref()
+            .map(|folders| format!("unrated in {}", folders.paths.join(","))),
         request.any_age.then(|| "any age".to_owned()),
         request.display_name.as_ref().map(|_| "display name".to_owned()),
     ];
@@ -339,6 +410,11 @@ fn warnings_of_new_owner(
 }
 
 impl AccessService {
+    /// Whether an age limit can have folders for unrated videos, which needs a finished upgrade.
+    pub fn has_unrated_folders(&self) -> Result<bool, Failure> {
+        Ok(self.meta.local().view().upgrade()?.supports(Feature::UnratedFolders))
+    }
+
     /// All accounts, by name.
     #[boxed]
     pub async fn list_accounts(&self) -> Result<Vec<v1::Account>, Failure> {

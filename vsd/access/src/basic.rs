@@ -5,7 +5,11 @@ use std::{sync::Arc, time::Duration};
 use axum::http::HeaderMap;
 use headers::{Authorization, HeaderMapExt, authorization::Basic};
 use moka::future::Cache;
-use vs_core::{error::Failure, hash::Hash, token::Token};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    token::Token,
+};
 use vsd_base::{boxed, call::Call};
 use vsd_meta::Meta;
 
@@ -17,6 +21,8 @@ use crate::{
 /// Clients send the password with every request, and checking it is slow on purpose.
 const REMEMBER: Duration = Duration::from_secs(600);
 const REMEMBERED_MAX: u64 = 1_000;
+const WRONG_PASSWORD_HINT: &str =
+    "type it again; to give a phone a new password, add it again under the same name";
 
 /// Checks names and passwords, and remembers the right ones for a while.
 #[derive(Debug)]
@@ -63,7 +69,11 @@ impl BasicLogins {
 
         // Requests that come together share one check, and so count as one attempt.
         let check = async {
-            let account = self.passwords.verify(meta, call, name, password.to_owned()).await?;
+            let verified = self.passwords.verify(meta, call, name, password.to_owned()).await;
+            let account = verified.map_err(|failure| match failure.code {
+                ErrorCode::Unauthenticated => failure.hint(WRONG_PASSWORD_HINT),
+                _ => failure,
+            })?;
             Ok::<_, Failure>(Credential::password_of(&account))
         };
         self.checked

@@ -1,4 +1,4 @@
-//! Finds and closes the ways by which a video can be watched although its viewers say otherwise.
+//! Finds and closes the ways by which a video can be watched although it is private, trashed or trimmed.
 //!
 //! Invariant: an exposure names no video, playlist or label that the caller could not list.
 
@@ -9,21 +9,23 @@ use vs_core::{
     error::Failure,
     hash::Hash,
     id::{PlaylistId, VideoId},
-    limit::PAGE_ITEMS_MAX,
 };
 use vs_library::naming::VideoKind;
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, system::wall_ms};
+use vsd_core_catalog::videos::Catalog;
 use vsd_core_state::{
     access::{audience::Audiences, caller::Caller, visibility::Visibility},
     meta::{
         AccessCommand, View,
-        table::{Directory, Grant, Placed, Principals, TokenRecord, VideoRecord},
+        table::{
+            Directory, Grant, Placed, Principals, TokenRecord, VideoRecord, verdict::Admission,
+        },
     },
 };
 use vsd_library::{
     seen_by::seen_by,
-    videos::{find::find_own_video, related::path_of},
+    videos::{change::Change, find::find_own_video, related::path_of},
 };
 
 use crate::{
@@ -43,10 +45,14 @@ enum Remedy {
     LeavePlaylist(PlaylistId, VideoId),
     Confine(VideoId, Principals),
     LeaveFolderLinks(VideoId, Principals),
+    /// Makes the uncut copy of a trimmed video private.
+    HideUncut(VideoId),
+    Trash(VideoId),
 }
 
 impl AccessService {
-    /// Lists the links that play a private video, and the copies and extras of any video that more people see.
+    /// Lists the links that play a private video, the copies and extras of any video that more people see, and the uncut
+    /// copies of a trimmed one. For a video in the trash, lists the videos of its file that others can still watch.
     #[boxed]
     pub async fn list_exposures(
         &self,
@@ -86,6 +92,15 @@ impl AccessService {
                         )
                         .await?;
                 }
+                Remedy::HideUncut(video) => {
+                    let viewers = Some(Principals::new());
+                    self.meta
+                        .change(call, AccessCommand::ViewersSet { video, viewers }, false)
+                        .await?;
+                }
+                Remedy::Trash(video) => {
+                    self.library.change(call, &video.to_string(), Change::Trash, false).await?;
+                }
                 Remedy::LeavePlaylist(playlist, video) => {
                     let removal = v1::ChangePlaylistRequest::setting(
                         &playlist.to_string(),
@@ -105,36 +120,28 @@ impl AccessService {
         name: &str,
     ) -> Result<(VideoId, Vec<Exposure>), Failure> {
         let video = find_own_video(&self.meta.read().await?.view(), caller, name)?;
-        let relatives = self.library.relatives(caller, std::slice::from_ref(&video)).await?;
-
-        // A private extra says nothing of its film.
         let (state, catalog) = self.meta.catalog().await?;
-        let mut alike = BTreeSet::new();
-        if let Some(summary) =
-            catalog.video(video.id).filter(|_| video.naming().kind != VideoKind::Extra)
-        {
-            alike.extend(
-                catalog
-                    .works_of(&video)
-                    .into_iter()
-                    .chain(catalog.extras_of(summary))
-                    .map(|other| other.id),
-            );
-        }
+        let others = block_in_place(|| OtherVideos::of(&state.view(), &catalog, &video))?;
         drop(catalog);
 
+        if video.trashed.is_some() {
+            if others.equal.is_empty() && others.uncut.is_empty() {
+                return Ok((video.id, Vec::new()));
+            }
+            let exposures = block_in_place(|| {
+                Search::new(&state.view(), caller, &video)?.left_by_trash(&others)
+            })?;
+            return Ok((video.id, exposures));
+        }
+
+        let relatives = self.library.relatives(caller, std::slice::from_ref(&video)).await?;
         block_in_place(|| {
             let view = &state.view();
-            alike.extend(view.videos_of(video.asset, PAGE_ITEMS_MAX)?.iter().map(|other| other.id));
-            let search = Search {
-                view,
-                caller,
-                visibility: Visibility::new(view, caller)?,
-                audiences: Audiences::new(view, wall_ms())?,
-                video: &video,
-            };
+            let search = Search::new(view, caller, &video)?;
+            let mut alike = &others.equal | &others.of_same_work;
 
-            let mut exposures = search.other_videos(alike.clone())?;
+            let mut exposures = search.uncut_copies(&others.uncut)?;
+            exposures.extend(search.other_videos(&alike - &others.uncut)?);
 
             alike.extend(relatives.iter().map(|relative| relative.video.id).chain([video.id]));
             for id in alike {
@@ -149,6 +156,39 @@ impl AccessService {
     }
 }
 
+/// The videos that show what one video shows, whoever sees them.
+#[derive(Debug, Default)]
+struct OtherVideos {
+    /// Those of the same file.
+    equal: BTreeSet<VideoId>,
+    /// Those of a file that the video had before it was trimmed.
+    uncut: BTreeSet<VideoId>,
+    /// Its copies, parts, editions and extras.
+    of_same_work: BTreeSet<VideoId>,
+}
+
+impl OtherVideos {
+    fn of(view: &View<'_>, catalog: &Catalog, video: &VideoRecord) -> Result<Self, Failure> {
+        let mut others = Self::default();
+        let Some(summary) = catalog.video(video.id) else { return Ok(others) };
+        others.equal.extend(catalog.equal_files(summary).map(|other| other.id));
+
+        if video.facts.replaced_ms.is_some() {
+            for sha256 in view.files_received_as(video.id)? {
+                others.uncut.extend(catalog.videos_of_file(sha256).map(|other| other.id));
+            }
+            others.uncut.retain(|id| *id != video.id && !others.equal.contains(id));
+        }
+
+        // A private extra says nothing of its film.
+        if video.naming().kind != VideoKind::Extra {
+            let works = catalog.works_of(video).into_iter().chain(catalog.extras_of(summary));
+            others.of_same_work.extend(works.map(|other| other.id));
+        }
+        Ok(others)
+    }
+}
+
 /// Looks for the exposures of one video, in one state.
 struct Search<'a> {
     view: &'a View<'a>,
@@ -158,48 +198,101 @@ struct Search<'a> {
     video: &'a VideoRecord,
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(
+        view: &'a View<'a>,
+        caller: &'a Caller,
+        video: &'a VideoRecord,
+    ) -> Result<Self, Failure> {
+        let visibility = Visibility::new(view, caller)?;
+        Ok(Self { view, caller, visibility, audiences: Audiences::new(view, wall_ms())?, video })
+    }
+
+    /// Lists those of these videos that more people see than this one.
     fn other_videos(&self, ids: BTreeSet<VideoId>) -> Result<Vec<Exposure>, Failure> {
         let folder = self.video.folder();
         let bounds = [Placed::new(self.video, &folder)];
 
         let mut exposures = Vec::new();
-        for id in ids {
-            let Some(other) = self
-                .view
-                .video(id)?
-                .filter(|other| other.trashed.is_none() && self.visibility.sees(other))
-            else {
-                continue;
-            };
-            let Some(viewers) = self.audiences.confining_viewers(
-                self.view,
-                Placed::new(&other, &other.folder()),
-                &bounds,
-            )?
-            else {
-                continue;
-            };
-
-            let owner = self
-                .view
-                .owner(&other.access)?
-                .filter(|_| other.access.owner != self.video.access.owner);
-            let of_owner = owner.map(|owner| format!(" of {}", owner.name)).unwrap_or_default();
-            exposures.push(Exposure {
-                id: id.to_string(),
-                what: format!(
-                    "the video {}{of_owner} is seen by {}",
-                    path_of(&other),
-                    seen_by(&self.audiences, &other)
-                ),
-                remedy: self
-                    .caller
-                    .may_change(&other.access)
-                    .then_some(Remedy::Confine(id, viewers)),
-            });
+        for other in self.listed(&ids)? {
+            let other_folder = other.folder();
+            let placed = Placed::new(&other, &other_folder);
+            if let Some(viewers) = self.audiences.confining_viewers(self.view, placed, &bounds)? {
+                exposures.push(self.describe_video(
+                    "video",
+                    &other,
+                    Remedy::Confine(other.id, viewers),
+                )?);
+            }
         }
         Ok(exposures)
+    }
+
+    fn uncut_copies(&self, ids: &BTreeSet<VideoId>) -> Result<Vec<Exposure>, Failure> {
+        let describe = |copy: &VideoRecord| {
+            self.describe_video("uncut copy", copy, Remedy::HideUncut(copy.id))
+        };
+        self.watchable(ids)?.iter().map(describe).collect()
+    }
+
+    /// Lists the videos that still show what this one, which is in the trash, has shown.
+    fn left_by_trash(&self, others: &OtherVideos) -> Result<Vec<Exposure>, Failure> {
+        let mut exposures = Vec::new();
+        for (noun, ids) in [("copy", &others.equal), ("uncut copy", &others.uncut)] {
+            for copy in self.watchable(ids)? {
+                exposures.push(self.describe_video(noun, &copy, Remedy::Trash(copy.id))?);
+            }
+        }
+        Ok(exposures)
+    }
+
+    /// Returns those of these videos that the caller sees, and that are not in the trash.
+    fn listed(&self, ids: &BTreeSet<VideoId>) -> Result<Vec<VideoRecord>, Failure> {
+        let mut videos = Vec::new();
+        for id in ids {
+            videos.extend(self.view.video(*id)?);
+        }
+        videos.retain(|video| video.trashed.is_none() && self.visibility.sees(video));
+        Ok(videos)
+    }
+
+    /// Returns those of the [listed](Self::listed) videos that more people can watch than their owner and operators.
+    fn watchable(&self, ids: &BTreeSet<VideoId>) -> Result<Vec<VideoRecord>, Failure> {
+        let mut videos = self.listed(ids)?;
+        videos.retain(|video| {
+            let folder = video.folder();
+            let placed = Placed::new(video, &folder);
+            let audience = self.audiences.of(placed);
+            let has_viewers = audience.verdicts.iter().any(|(_, verdict)| {
+                verdict.is_ok_and(|why| !matches!(why, Admission::Owner | Admission::Operator))
+            });
+            audience.is_open || has_viewers || self.audiences.links_to(placed) > 0
+        });
+        Ok(videos)
+    }
+
+    /// `noun` says what the other video is to this one.
+    fn describe_video(
+        &self,
+        noun: &str,
+        other: &VideoRecord,
+        remedy: Remedy,
+    ) -> Result<Exposure, Failure> {
+        let of_owner = match self.view.owner(&other.access)? {
+            Some(owner) if other.access.owner != self.video.access.owner => {
+                format!(" of {}", owner.name)
+            }
+            _ => String::new(),
+        };
+        Ok(Exposure {
+            id: other.id.to_string(),
+            what: format!(
+                "the {noun} {}{of_owner} is seen by {}",
+                path_of(other),
+                seen_by(&self.audiences, other)
+            ),
+            remedy: self.caller.may_change(&other.access).then_some(remedy),
+        })
     }
 
     /// Lists the links that play the video or one of its relatives, if that is private.
@@ -279,8 +372,11 @@ impl Exposure {
             Some(Remedy::LeavePlaylist(..)) => "take it out of that playlist",
             Some(Remedy::Confine(..)) => "make that video as private",
             Some(Remedy::LeaveFolderLinks(..)) => "hide it from links to its folders",
+            Some(Remedy::HideUncut(_)) => "make that video private",
+            Some(Remedy::Trash(_)) => "move that video to the trash too",
             None => "",
         };
-        v1::Exposure { id: self.id, what: self.what, remedy: remedy.to_owned() }
+        let is_video = self.id.parse::<VideoId>().is_ok();
+        v1::Exposure { id: self.id, what: self.what, remedy: remedy.to_owned(), is_video }
     }
 }

@@ -100,7 +100,7 @@ pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         hides_private: token.hides_private,
         has_pin: matches!(token.grant, Grant::Screen { pin: Some(_) }),
         folder: match &token.grant {
-            Grant::FolderLink { folder, .. } | Grant::Phone { folder } => folder.to_string(),
+            Grant::FolderLink { folder, .. } | Grant::Phone { folder, .. } => folder.to_string(),
             _ => String::new(),
         },
         channel: match token.grant {

@@ -277,7 +277,11 @@ async fn read_views(
         id: video.id.to_string(),
         views: video.views,
         last_viewed_at: timestamp(video.viewed_ms),
-        served_bytes: gateway.served_bytes.of(video.id),
+        served_bytes: if call.caller.may_change(&video.access) {
+            gateway.served_bytes.of(video.id)
+        } else {
+            0
+        },
         days: history.map(|history| history.days.iter().map(DayRow::new).collect()),
     };
     Ok((video.id, views))

@@ -1,12 +1,13 @@
 //! Videos: how they come in, what is made of them, and how they are listed, read and changed.
 
+pub mod ages;
 pub mod clip;
 mod copies;
 pub mod encode;
 pub mod ffmpeg;
-pub mod film_ages;
 pub mod grpc;
 pub mod inbox;
+pub mod open_copies;
 mod saved_facts;
 pub mod seen_by;
 #[cfg(any(test, feature = "testing"))]

@@ -1,9 +1,14 @@
 //! Says in words who sees a video.
 
-use vs_core::text::counted;
+use uuid::Uuid;
+use vs_core::{
+    id::{AccountId, VideoId},
+    text::counted,
+};
+use vs_library::folder::FolderPath;
 use vsd_core_state::{
     access::audience::{Audience, Audiences},
-    meta::table::{AccountRecord, Placed, VideoRecord},
+    meta::table::{AccountRecord, Placed, VideoAccess, VideoRecord},
 };
 
 /// The most accounts that one sentence names.
@@ -12,9 +17,18 @@ pub(crate) const NAMES_MAX: usize = 10;
 /// Says who sees a video, as in `admin and ana, and whoever has a link`.
 #[must_use]
 pub fn seen_by(audiences: &Audiences, video: &VideoRecord) -> String {
-    let folder = video.folder();
-    let placed = Placed::new(video, &folder);
-    with_links(&summary(&audiences.of(placed)), audiences.links_to(placed) > 0)
+    placed_seen_by(audiences, Placed::new(video, &video.folder()))
+}
+
+/// Says who would see a new clip of this account in this folder.
+#[must_use]
+pub fn new_clip_seen_by(audiences: &Audiences, owner: AccountId, folder: &FolderPath) -> String {
+    let access = VideoAccess { owner: Some(owner), ..VideoAccess::default() };
+    placed_seen_by(audiences, Placed::unrated(VideoId(Uuid::nil()), folder, &access))
+}
+
+fn placed_seen_by(audiences: &Audiences, video: Placed<'_>) -> String {
+    with_links(&summary(&audiences.of(video)), audiences.links_to(video) > 0)
 }
 
 pub(crate) fn with_links(accounts: &str, has_links: bool) -> String {

@@ -67,7 +67,14 @@ impl Change {
                     outcome?;
                     videos.push(video);
                 }
-                Ok(edit.outcome(&name_of(&videos)))
+
+                let mut outcome = edit.outcome(&name_of(&videos));
+                if matches!(edit, Edit::Trash | Edit::TrashWithRelated)
+                    && let Some(copy) = open_copy_of(ids, library).await
+                {
+                    outcome += &format!(", but {}", copy.what);
+                }
+                Ok(outcome)
             }
             Self::Move { videos, folder, may_widen, with_related } => {
                 let related =
@@ -242,4 +249,20 @@ pub(super) async fn related_to(
         // The change itself tells what is wrong with a video.
         Err(_) => Ok(Vec::new()),
     }
+}
+
+/// Returns a video that still shows what one of these trashed videos has shown. A node of an earlier release knows none.
+async fn open_copy_of(trashed: &[String], library: &Library) -> Option<v1::Exposure> {
+    for video in trashed {
+        let request = v1::ExposuresRequest { video: video.clone(), ids: Vec::new() };
+        let listed = library
+            .cluster
+            .query(ANSWER_TIMEOUT, request, rpc!(access.list_exposures))
+            .await
+            .ok()?;
+        if let Some(copy) = listed.value.items.into_iter().find(|exposure| exposure.is_video) {
+            return Some(copy);
+        }
+    }
+    None
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX, TITLE_CHARS_MAX},
     media::details::Chapter,
 };
@@ -128,6 +129,10 @@ pub struct VideoFacts {
     /// [`Field::OPTIONAL`] may be among them. This needs command version 25.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub absent: BTreeSet<Field>,
+    /// The video that this one was cut from, and whose age rating it follows. Changing the rating
+    /// of the cut removes this. It needs command version 25.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cut_from: Option<VideoId>,
 }
 
 impl VideoFacts {
@@ -238,6 +243,12 @@ impl VideoFacts {
         Self { date: None, sidecar_date: None, date_clues: None, ..self }
     }
 
+    /// Whether it has a fact that needs command version 25.
+    #[must_use]
+    pub fn needs_version_25(&self) -> bool {
+        !self.absent.is_empty() || self.cut_from.is_some()
+    }
+
     /// Returns the fields that `self` gives a value although `stored` declares them absent. They have
     /// to be cleared, or that value would not count.
     pub fn revived_in<'a>(&'a self, stored: &'a Self) -> impl Iterator<Item = Field> {
@@ -285,6 +296,7 @@ impl VideoFacts {
             sidecar_date: self.sidecar_date.or(others.sidecar_date),
             date_clues: self.date_clues.or(others.date_clues),
             absent: &self.absent | &others.absent,
+            cut_from: self.cut_from.or(others.cut_from),
         }
     }
 }

@@ -7,6 +7,9 @@ impl Field {
     /// Removes the field from the facts. The state machine replays this, so its effect must never change.
     pub fn clear(self, facts: &mut VideoFacts) {
         facts.absent.remove(&self);
+        if self == Self::AgeRating {
+            facts.cut_from = None;
+        }
 
         let mut about = facts.about.take().unwrap_or_default();
         match self {
@@ -34,7 +37,8 @@ impl Field {
     /// Whether the facts say anything of the field, even that it is absent.
     #[must_use]
     pub fn is_set_in(self, facts: &VideoFacts) -> bool {
-        self.has_value_in(facts) || facts.absent.contains(&self)
+        let is_inherited = self == Self::AgeRating && facts.cut_from.is_some();
+        self.has_value_in(facts) || facts.absent.contains(&self) || is_inherited
     }
 
     #[must_use]

@@ -216,6 +216,9 @@ pub struct VideoFacts {
     /// say. An upload ignores this before cluster version 25.
     #[prost(string, repeated, tag = "21")]
     pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The id of the video that this one was cut from, and whose age rating it follows.
+    #[prost(string, tag = "22")]
+    pub cut_from: ::prost::alloc::string::String,
 }
 /// A part of a video that players offer to skip.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4204,9 +4207,13 @@ pub struct Account {
     /// Only in the answer to a change: where that has less effect than one may expect.
     #[prost(string, repeated, tag = "12")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// It sees no film or episode that is rated for a higher age, or not at all.
+    /// It sees no video that is rated for a higher age.
     #[prost(uint32, optional, tag = "13")]
     pub age_limit: ::core::option::Option<u32>,
+    /// The only folders in which its age limit allows unrated videos. Absent for a limit that was saved before cluster
+    /// version 25, which allows the unrated clips of all folders.
+    #[prost(message, optional, tag = "14")]
+    pub unrated_in: ::core::option::Option<Folders>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Folders {
@@ -4249,6 +4256,9 @@ pub struct AccountRequest {
     /// Lifts the age limit.
     #[prost(bool, tag = "10")]
     pub any_age: bool,
+    /// At most 100. It needs an age limit, and cluster version 25. A new age limit has none by default.
+    #[prost(message, optional, tag = "11")]
+    pub unrated_in: ::core::option::Option<Folders>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Group {
@@ -4559,6 +4569,20 @@ pub struct AddPhoneRequest {
     pub account: ::prost::alloc::string::String,
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
+    /// Ignores `folder`. A phone with this name keeps its folder, and a new one gets a folder that only its account sees.
+    /// A node before cluster version 25 may ignore this.
+    #[prost(bool, tag = "5")]
+    pub default_folder: bool,
+}
+/// What has become of a file that a phone has sent.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneReport {
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    #[prost(string, tag = "2")]
+    pub path: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub what: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Phone {
@@ -4579,6 +4603,14 @@ pub struct Phone {
     pub removed_count: u64,
     #[prost(string, repeated, tag = "7")]
     pub removed_paths: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Who sees the clips that it sends, such as `admin and ana`.
+    #[prost(string, tag = "8")]
+    pub seen_by: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "9")]
+    pub last_refusal: ::core::option::Option<PhoneReport>,
+    /// The last file that was stored for fewer people than its folder has.
+    #[prost(message, optional, tag = "10")]
+    pub last_notice: ::core::option::Option<PhoneReport>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NewPhone {
@@ -4619,6 +4651,9 @@ pub struct Exposure {
     /// What closing it does, such as `take it out of that playlist`. Empty if the caller cannot close it.
     #[prost(string, tag = "3")]
     pub remedy: ::prost::alloc::string::String,
+    /// Whether it is another video, whose id `id` is, and not a link.
+    #[prost(bool, tag = "4")]
+    pub is_video: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Exposures {
@@ -18734,7 +18769,7 @@ pub struct AddChannelRequest {
     pub key_sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    /// Who may write beside its streams. Absent: everyone.
+    /// Who may write beside its streams. Absent: accounts in a folder with viewers, and otherwise everyone.
     #[prost(enumeration = "ChatMode", optional, tag = "8")]
     pub chat: ::core::option::Option<i32>,
 }

@@ -55,7 +55,7 @@ pub(super) fn fill(library: &Library) {
     let admin = library.admin();
     upload_videos(admin);
 
-    let add_user = "user add ana --role uploader --quota 1GiB --only Shelf --age 12 --display-name Ana --password-stdin";
+    let add_user = "user add ana --role uploader --quota 1GiB --only Shelf --age 12 --unrated-in Shelf --display-name Ana --password-stdin";
     typing(admin, &add_user.split(' ').collect::<Vec<_>>(), "a long enough password\n").ok();
     for line in COMMANDS {
         must(admin, line);

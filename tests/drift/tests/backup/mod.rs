@@ -106,6 +106,7 @@ const NOT_SAVED: &[&[&str]] = &[
         "Tokens.made_by",
         "Tokens.refreshes",
         "Tokens.revoked_ms",
+        "Tokens.wrong_pins_until_ms",
         "Videos.access.is_confined",
     ],
     // A backup leaves out the trash and deleted messages.
@@ -119,8 +120,10 @@ const NOT_SAVED: &[&[&str]] = &[
         "Videos.listed_index",
         "Videos.revision",
     ],
-    // Nodes derive this again.
-    &["Videos.film_age"],
+    // Nodes derive these again.
+    &["Videos.film_age", "Videos.inherited_age"],
+    // These tell of a phone's password, which a backup does not have either.
+    &["Senders.last_notice", "Senders.last_refusal"],
     // Only a series has these. A video has its description and its year instead.
     &["Videos.facts.about.plot", "Videos.facts.about.year"],
 ];

@@ -6,6 +6,7 @@
 mod history;
 mod lasting;
 mod model;
+mod parents;
 mod surfaces;
 
 use history::World;
@@ -35,6 +36,26 @@ fn no_routine_upload_widens_a_narrowed_audience_silently() {
 }
 
 #[test]
+fn no_upload_reopens_what_the_other_parent_has_removed() {
+    parents::check_later_uploads(0);
+}
+
+#[test]
+fn a_removal_names_the_copy_of_the_other_parent() {
+    parents::check_earlier_copies(0);
+}
+
+#[test]
+fn no_file_name_opens_a_video_to_the_child() {
+    parents::check_misleading_names(0);
+}
+
+#[test]
+fn no_missing_sidecar_opens_a_locked_video() {
+    parents::check_missing_sidecars(0);
+}
+
+#[test]
 #[ignore = "takes half an hour or more; run by `make long`"]
 fn the_same_holds_in_many_histories() {
     let seeds = std::env::var("VS_WHO_SEES_SEEDS").unwrap_or_else(|_| "1..20".to_owned());
@@ -43,4 +64,8 @@ fn the_same_holds_in_many_histories() {
 
     (first..end).for_each(check_history);
     (first..end).for_each(lasting::check_history);
+    (first..end).for_each(parents::check_later_uploads);
+    (first..end).for_each(parents::check_earlier_copies);
+    (first..end).for_each(parents::check_misleading_names);
+    (first..end).for_each(parents::check_missing_sidecars);
 }

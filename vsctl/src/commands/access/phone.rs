@@ -10,7 +10,10 @@ use vs_core::{
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
-use vsctl_terminal::{app::App, output};
+use vsctl_terminal::{
+    app::App,
+    output::{self, human},
+};
 
 use crate::{
     completion,
@@ -19,21 +22,21 @@ use crate::{
 
 /// Let phones send their videos over WebDAV
 #[derive(Debug, Subcommand)]
-#[command(after_help = "Examples:\n  vsctl phone add Pixel --folder Family\n  vsctl phone ls")]
+#[command(after_help = "Examples:\n  vsctl phone add Pixel\n  vsctl phone ls")]
 pub(crate) enum PhoneCommand {
     /// Print a password that only adds to one folder
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add {
         /// What the phone is called
         name: String,
-        /// The folder for its videos
+        /// The folder for its videos [default: a private one]
         #[arg(long, value_name = "PATH", add = ArgValueCompleter::new(completion::folders))]
-        folder: String,
+        folder: Option<String>,
         /// The account that owns them [default: yours]
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
     },
-    /// List phones, and when each has last sent a video
+    /// List phones, with the last upload and refusal of each
     #[command(alias = "list", after_help = "Examples:\n  vsctl phone ls\n  vsctl phone ls -o json")]
     Ls,
     /// End the password of a phone; its videos stay
@@ -49,10 +52,11 @@ pub(crate) enum PhoneCommand {
 
 const ADD_AFTER_HELP: &str = "\
 Examples:
-  vsctl phone add Pixel --folder Family
+  vsctl phone add Pixel
   vsctl phone add iPhone --folder Family/Ben --user ben
 
-The same name replaces a password, and keeps the list of what was sent.";
+The same name replaces a password, and keeps the list of what was sent. Without
+--folder it also keeps the folder.";
 
 pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit> {
     let schema = if matches!(command, PhoneCommand::Add { .. }) { &NEW_PHONES } else { &PHONES };
@@ -61,10 +65,15 @@ pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit
 
     match command {
         PhoneCommand::Add { name, folder, user } => {
+            // A node of an earlier release would take the missing folder for the top one.
+            if folder.is_none() {
+                app.require(Feature::PrivatePhones, "phones without --folder").await?;
+            }
             add(
                 v1::AddPhoneRequest {
                     name,
-                    folder,
+                    default_folder: folder.is_none(),
+                    folder: folder.unwrap_or_default(),
                     account: user.unwrap_or_default(),
                     dry_run: app.dry_run,
                 },
@@ -72,12 +81,7 @@ pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit
             )
             .await?
         }
-        PhoneCommand::Ls => output::list(
-            &app.style,
-            &PHONES,
-            &Vec::from_iter(list(app).await?.iter().map(PhoneRow::new)),
-            None,
-        )?,
+        PhoneCommand::Ls => ls(app).await?,
         PhoneCommand::Revoke { name } => revoke(&name, app).await?,
     }
     Ok(Exit::Ok)
@@ -85,6 +89,24 @@ pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit
 
 async fn list(app: &App) -> Result<Vec<v1::Phone>, Failure> {
     Ok(app.query(v1::ListPhonesRequest {}, rpc!(access.list_phones)).await?.items)
+}
+
+async fn ls(app: &App) -> anyhow::Result<()> {
+    let phones = list(app).await?;
+    output::list(&app.style, &PHONES, &Vec::from_iter(phones.iter().map(PhoneRow::new)), None)?;
+    if !app.style.is_plain() {
+        return Ok(());
+    }
+
+    for phone in &phones {
+        for (verb, report) in [("refused", &phone.last_refusal), ("stored", &phone.last_notice)] {
+            let Some(v1::PhoneReport { at_ms, path, what }) = report else { continue };
+            let when = human::when(&app.style, *at_ms);
+            app.ui
+                .message(&sanitize(&format!("! {}: {path} was {verb} {when}: {what}", phone.name)));
+        }
+    }
+    Ok(())
 }
 
 async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
@@ -99,6 +121,9 @@ async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
         &format!("add {what}"),
         &format!("added {what}; type this into its WebDAV app"),
     );
+    if !phone.seen_by.is_empty() {
+        app.ui.message(&format!("  its clips are seen by {}", sanitize(&phone.seen_by)));
+    }
     for warning in &new.warnings {
         app.ui.message(&format!("! {}", sanitize(warning)));
     }

@@ -5,7 +5,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     feature::Feature,
-    text::{counted, sanitize},
+    text::{counted, sanitize, shell_quote},
     unit::parse_bytes,
 };
 use vs_json::access::AccountRow;
@@ -105,9 +105,12 @@ pub(crate) struct AccountArgs {
     /// Lift that limit
     #[arg(long, conflicts_with = "only")]
     everything: bool,
-    /// Hide films rated above this age or not at all; or none
+    /// Hide videos rated above this age or not at all; or none
     #[arg(long, value_name = "YEARS", value_parser = parse_age)]
     age: Option<AgeLimit>,
+    /// Allow unrated videos in these folders despite --age
+    #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
+    unrated_in: Option<Vec<String>>,
     /// What pages call it, in any script
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
@@ -159,6 +162,9 @@ impl AccountArgs {
         if self.age.is_some() {
             app.require(Feature::AgeLimits, "age limits").await?;
         }
+        if self.unrated_in.is_some() {
+            app.require(Feature::UnratedFolders, "folders for unrated videos").await?;
+        }
 
         let password = if self.sets_password() {
             Some(prompt::new_password(self.password_stdin, app).await?)
@@ -171,16 +177,20 @@ impl AccountArgs {
             password,
             quota_bytes: self.quota,
             display_name: self.display_name,
-            only: self.only.map(|mut paths| {
-                paths.retain(|path| !path.is_empty());
-                v1::Folders { paths }
-            }),
+            only: self.only.map(to_folders),
+            unrated_in: self.unrated_in.map(to_folders),
             everything: self.everything,
             age_limit: self.age.and_then(|AgeLimit(age)| age).map(Into::into),
             any_age: self.age == Some(AgeLimit(None)),
             dry_run: app.dry_run,
         })
     }
+}
+
+/// An empty argument stands for no folders.
+fn to_folders(mut paths: Vec<String>) -> v1::Folders {
+    paths.retain(|path| !path.is_empty());
+    v1::Folders { paths }
 }
 
 /// Runs a subcommand of `vsctl user`.
@@ -247,6 +257,7 @@ async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     if args.role.is_none()
         && args.quota.is_none()
         && args.age.is_none()
+        && args.unrated_in.is_none()
         && !args.sets_password()
         && !args.needs_groups_version()
     {
@@ -272,13 +283,26 @@ fn print_change(verb: &str, done: &str, account: &v1::Account, app: &App) {
 }
 
 fn print_limit(account: &v1::Account, app: &App) {
-    if let Some(age) = account.age_limit.filter(|_| !app.dry_run) {
-        app.ui.message(&format!(
-            "  it sees only the films and episodes that are rated for age {age} or below"
-        ));
+    if app.dry_run {
+        return;
+    }
+    if let Some(age) = account.age_limit {
+        let name = shell_quote(&account.name);
+        let unrated = match &account.unrated_in {
+            None => {
+                format!("and all unrated clips; to hide those: vsctl user set {name} --age {age}")
+            }
+            Some(folders) if folders.paths.is_empty() => format!(
+                "and no unrated ones; to allow some: vsctl user set {name} --unrated-in FOLDERS"
+            ),
+            Some(folders) => format!("and unrated ones in {}", folders.paths.join(", ")),
+        };
+        app.ui.message(&sanitize(&format!(
+            "  it sees videos rated for age {age} or below, {unrated}"
+        )));
     }
 
-    let Some(only) = account.only.as_ref().filter(|_| !app.dry_run) else { return };
+    let Some(only) = &account.only else { return };
     let folders: String = only.paths.iter().map(|path| format!("{path}, ")).collect();
     app.ui.message(&sanitize(&format!(
         "  it sees only {folders}its own videos and those that name it: vsctl ls --as {}",

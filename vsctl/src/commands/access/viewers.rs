@@ -152,7 +152,7 @@ async fn choose_exposures(
     app: &App,
 ) -> Result<Vec<String>, Failure> {
     let mut chosen = Vec::new();
-    for v1::Exposure { id, what, remedy } in exposures {
+    for v1::Exposure { id, what, remedy, .. } in exposures {
         app.ui.message(&format!("! {}", sanitize(what)));
         if remedy.is_empty() {
             app.ui.message("  only its owner or an admin can change that");

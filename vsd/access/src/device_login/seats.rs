@@ -3,7 +3,7 @@
 //! Each has a token of their own. The TV keeps all their secrets in one cookie, encrypted, and gets one of them in the clear
 //! when somebody chooses that person. So a PIN is of no use without this TV, and the library needs no table of devices.
 
-use std::{ops::RangeInclusive, time::Duration};
+use std::{ops::RangeInclusive, sync::atomic::Ordering::Relaxed, time::Duration};
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -17,7 +17,7 @@ use vsd_core_state::{
     access::caller::Caller,
     meta::{
         AccessCommand,
-        table::{AccountRecord, Grant},
+        table::{AccountRecord, Grant, Reason, Rejection, Response},
     },
 };
 use vsd_meta::Meta;
@@ -104,13 +104,43 @@ impl AccessService {
     }
 
     /// Returns the secret of a person's log-in, if they have no PIN or this one.
-    pub fn unlock_seat(&self, call: &Call, seat: &Seat, pin: &str) -> Result<Secret, Failure> {
+    #[boxed]
+    pub async fn unlock_seat(
+        &self,
+        call: &Call,
+        seat: &Seat,
+        pin: &str,
+    ) -> Result<Secret, Failure> {
         let SealedSecret { token, encrypted } = seat.sealed;
         call.audit(&seat.account.name);
+
         if seat.has_pin() {
-            self.logins.devices.try_pin(token, pin_hash(&self.meta, token, pin)? == seat.pin)?;
+            let is_right = pin_hash(&self.meta, token, pin)? == seat.pin;
+            self.count_pin(token, is_right).await?;
+            if !is_right {
+                self.logins.devices.wrong.fetch_add(1, Relaxed);
+                return Err(Failure::new(ErrorCode::Denied, "the PIN is wrong").hint("try again"));
+            }
         }
         Ok(Secret(xor_with_pad(&self.meta, token, encrypted)?))
+    }
+
+    /// Counts an attempt at a PIN, and fails after too many wrong ones. A right PIN goes through the log too, so that
+    /// neither parallel guesses nor a node without a quorum get past the limit.
+    async fn count_pin(&self, hash: Hash, is_right: bool) -> Result<(), Failure> {
+        let devices = &self.logins.devices;
+        let counted = if self.meta.local().view().upgrade()?.supports(Feature::PinAttempts) {
+            match self.meta.propose(AccessCommand::PinAttempt { hash, is_right }.into()).await? {
+                Response::Rejected(Rejection {
+                    reason: Reason::TooManyWrongPins { wait_ms },
+                    ..
+                }) => Err(Duration::from_millis(wait_ms)),
+                response => response.into_result().map(|_| Ok(()))?,
+            }
+        } else {
+            devices.count_pin(hash, is_right)
+        };
+        counted.map_err(|wait| devices.refusal("too many wrong PINs", wait))
     }
 
     fn seat_of(&self, sealed: SealedSecret) -> Result<Option<Seat>, Failure> {

@@ -23,7 +23,7 @@ use vs_wire::v1;
 use vsd_base::{call::Call, metrics::Metrics, system::as_millis};
 use vsd_core_state::{
     access::limits::{RateLimit, address_group},
-    meta::table::{Reason, Rejection},
+    meta::table::{Reason, Rejection, tokens::WRONG_PINS_PER_HOUR},
 };
 use vsd_meta::Meta;
 
@@ -36,8 +36,6 @@ use crate::ticket::Ticket;
 pub const CODE_LIFETIME: Duration = Duration::from_secs(10 * 60);
 /// New codes for one address, and wrong codes of one account, at one node.
 pub(super) const CODES_PER_MINUTE: u64 = 10;
-/// Wrong PINs for one person on one TV, at one node.
-const PINS_PER_HOUR: u64 = 5;
 const WAITING_MAX: usize = 10_000;
 
 /// What a TV keeps in its cookie while it waits.
@@ -101,7 +99,7 @@ impl Default for DeviceLogins {
             waiting: Mutex::default(),
             new_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
             wrong_codes: RateLimit::new(CODES_PER_MINUTE, minute).into(),
-            wrong_pins: RateLimit::new(PINS_PER_HOUR, 60 * minute).into(),
+            wrong_pins: RateLimit::new(WRONG_PINS_PER_HOUR, 60 * minute).into(),
             issued: 0.into(),
             approved: 0.into(),
             wrong: 0.into(),
@@ -214,22 +212,18 @@ impl DeviceLogins {
         lock(&self.wrong_codes).give_back(&account);
     }
 
-    /// Counts an attempt at the PIN of a log-in. Fails if it is wrong, and after too many wrong ones also if it is right.
-    pub(super) fn try_pin(&self, login: Hash, is_right: bool) -> Result<(), Failure> {
+    /// Counts an attempt at the PIN of a log-in in this node's memory, for a cluster that cannot store it yet. After too
+    /// many wrong ones, returns how long to wait.
+    pub(super) fn count_pin(&self, login: Hash, is_right: bool) -> Result<(), Duration> {
         let mut wrong_pins = lock(&self.wrong_pins);
-        wrong_pins
-            .try_take(&login, self.began.elapsed())
-            .map_err(|wait| self.refusal("too many wrong PINs", wait))?;
-        if !is_right {
-            self.wrong.fetch_add(1, Relaxed);
-            return Err(Failure::new(ErrorCode::Denied, "the PIN is wrong"));
+        wrong_pins.try_take(&login, self.began.elapsed())?;
+        if is_right {
+            wrong_pins.give_back(&login);
         }
-
-        wrong_pins.give_back(&login);
         Ok(())
     }
 
-    fn refusal(&self, what: &str, wait: Duration) -> Failure {
+    pub(super) fn refusal(&self, what: &str, wait: Duration) -> Failure {
         self.limited.fetch_add(1, Relaxed);
         Failure::new(ErrorCode::Limited, what)
             .hint(format!("try again in {} s", wait.as_secs() + 1))

@@ -274,6 +274,7 @@ impl BackupScheduler {
             refreshes: None,
             frame_sites: Vec::new(),
             hides_private: false,
+            wrong_pins_until_ms: None,
         };
         self.meta.change_as_node(AccessCommand::TokenAdd(record)).await?;
         Ok(Some(token))

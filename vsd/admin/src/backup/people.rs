@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use argon2::password_hash::phc::PasswordHash;
+use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
@@ -32,6 +33,24 @@ const LIMITED: &str = " (limited)";
 /// Stands between a role and its age limit, for the same reason. An earlier node refuses such a role, and so restores no
 /// account that sees more than it did.
 const AGED: &str = ", age ";
+
+/// Takes the place of [`AGED`] for a limit that hides unrated videos outside its folders for them. A node that
+/// knows only [`AGED`] would show all unrated clips, and so has to refuse it too.
+const RATED: &str = ", rated up to ";
+
+/// The keys of a saved account that clients hand back without knowing them.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct MoreKeys {
+    unrated_in: BTreeSet<FolderPath>,
+}
+
+/// The age limit of a saved account.
+#[derive(Debug)]
+struct SavedAgeLimit {
+    age: u8,
+    unrated_in: Option<BTreeSet<FolderPath>>,
+}
 
 /// The accounts and groups of a library, by the names that a backup has for them.
 #[derive(Debug)]
@@ -70,7 +89,9 @@ impl IdsByName {
 pub(super) fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
     let external_id = account.external_id.as_ref();
     let mark = if account.only.is_some() { LIMITED } else { "" };
-    let age = account.age_limit.map(|age| format!("{AGED}{age}")).unwrap_or_default();
+    let separator = if account.unrated_in.is_some() { RATED } else { AGED };
+    let age = account.age_limit.map(|age| format!("{separator}{age}")).unwrap_or_default();
+    let more = account.unrated_in.clone().map(|unrated_in| MoreKeys { unrated_in });
     v1::SavedAccount {
         name: account.name.clone(),
         role: format!("{}{age}{mark}", account.role),
@@ -81,7 +102,7 @@ pub(super) fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
         subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
         display_name: account.display_name.clone().unwrap_or_default(),
         only: account.only.iter().flatten().map(FolderPath::to_string).collect(),
-        more_json: String::new(),
+        more_json: more.map(|more| serde_json::json!(more).to_string()).unwrap_or_default(),
     }
 }
 
@@ -252,17 +273,41 @@ fn limit_command(
     // An edit may have been a new password, so it never leaves an account without a limit.
     let folders = common_folders(account, saved)
         .filter(|common| account.only.as_ref().is_none_or(|own| own != common && !was_edited));
-    let age = split_role(saved)
-        .1
-        .filter(|age| account.age_limit.is_none_or(|own| own > *age && !was_edited));
+    let (age, unrated_in) = match split_role(saved).1 {
+        Some(saved) if account.age_limit.is_none() => (Some(saved.age), saved.unrated_in),
+        Some(saved) if !was_edited => (
+            (account.age_limit > Some(saved.age)).then_some(saved.age),
+            saved.unrated_in.and_then(|saved| narrowed_unrated_in(account, saved)),
+        ),
+        _ => (None, None),
+    };
 
     let changes = AccountChanges {
         limit: folders.map(NewLimit::Only),
         age_limit: age.map(NewAgeLimit::UpTo),
+        unrated_in,
         ..AccountChanges::default()
     };
     let is_needed = account.role < AccountRole::Operator && changes != AccountChanges::default();
     is_needed.then_some(AccessCommand::AccountSet { account: account.id, changes, by_token: None })
+}
+
+/// Returns the folders in which both an account and its saved namesake see unrated videos. `None` if
+/// those are the ones that it has.
+fn narrowed_unrated_in(
+    account: &AccountRecord,
+    saved: BTreeSet<FolderPath>,
+) -> Option<BTreeSet<FolderPath>> {
+    let Some(own) = &account.unrated_in else { return Some(saved) };
+    let common = intersection(own, &saved);
+    (common != *own).then_some(common)
+}
+
+/// Returns the folders of each set that lie within the other.
+fn intersection(a: &BTreeSet<FolderPath>, b: &BTreeSet<FolderPath>) -> BTreeSet<FolderPath> {
+    let of_a = a.iter().filter(|folder| b.iter().any(|outer| outer.contains(folder)));
+    let of_b = b.iter().filter(|folder| a.iter().any(|outer| outer.contains(folder)));
+    of_a.chain(of_b).cloned().collect()
 }
 
 fn common_folders(
@@ -270,9 +315,7 @@ fn common_folders(
     saved: &v1::SavedAccount,
 ) -> Option<BTreeSet<FolderPath>> {
     let saved = limit_of(saved)?;
-    let of_present =
-        account.only.iter().flatten().filter(|folder| saved.iter().any(|it| it.contains(folder)));
-    Some(saved.iter().filter(|folder| account.reaches(folder)).chain(of_present).cloned().collect())
+    Some(account.only.as_ref().map_or_else(|| saved.clone(), |own| intersection(own, &saved)))
 }
 
 fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
@@ -308,10 +351,12 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
     }
 
     let external_id = external_id_of(&saved);
+    let age_limit = split_role(&saved).1;
     let changes = AccountChanges {
         role: Some(role_of(&saved)?),
         limit: limit_of(&saved).map(NewLimit::Only),
-        age_limit: split_role(&saved).1.map(NewAgeLimit::UpTo),
+        age_limit: age_limit.as_ref().map(|limit| NewAgeLimit::UpTo(limit.age)),
+        unrated_in: age_limit.and_then(|limit| limit.unrated_in),
         display_name: Some(saved.display_name).filter(|name| !name.is_empty()),
         password_hash: saved.password_hash,
         quota_bytes: saved.quota_bytes,
@@ -330,10 +375,20 @@ pub(super) fn role_of(saved: &v1::SavedAccount) -> Result<AccountRole, Failure> 
 }
 
 /// Returns the name of the role, and the age limit.
-fn split_role(saved: &v1::SavedAccount) -> (&str, Option<u8>) {
+fn split_role(saved: &v1::SavedAccount) -> (&str, Option<SavedAgeLimit>) {
     let role = saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role);
+    if let Some((name, age)) = role.split_once(RATED)
+        && let Ok(age) = age.parse()
+    {
+        // If a client has dropped the folders, the account sees no unrated video.
+        let more: MoreKeys = serde_json::from_str(&saved.more_json).unwrap_or_default();
+        return (name, Some(SavedAgeLimit { age, unrated_in: Some(more.unrated_in) }));
+    }
+
     match role.split_once(AGED) {
-        Some((name, age)) if let Ok(age) = age.parse() => (name, Some(age)),
+        Some((name, age)) if let Ok(age) = age.parse() => {
+            (name, Some(SavedAgeLimit { age, unrated_in: None }))
+        }
         _ => (role, None),
     }
 }

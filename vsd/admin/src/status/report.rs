@@ -16,7 +16,10 @@ use vsd_core_state::{
         table::{JobKind, JobState, Placed, Scope, SettingName, videos::folder_in},
     },
 };
-use vsd_library::videos::describe::{stream_state, video_status};
+use vsd_library::{
+    open_copies::{OpenCopy, recent_open_copies},
+    videos::describe::{stream_state, video_status},
+};
 
 use super::{
     backup_problems, backup_schedule,
@@ -50,7 +53,14 @@ impl AdminService {
         consistency: v1::Consistency,
     ) -> Result<v1::StatusResponse, Failure> {
         let (_, age_ms) = self.meta.read_with(consistency).await?;
-        Ok(v1::StatusResponse { age_ms, ..self.survey(caller).await?.status })
+        let mut status = v1::StatusResponse { age_ms, ..self.survey(caller).await?.status };
+
+        // These concern only the caller, and so are no problems of the cluster.
+        let (state, catalog) = self.meta.catalog().await?;
+        for OpenCopy { private, what } in recent_open_copies(&state.view(), &catalog, caller)? {
+            status.notes.push(format!("{what}: vsctl show {}", private.short()));
+        }
+        Ok(status)
     }
 
     /// The cluster as this node sees it, with what the leader adds if it answers.

@@ -31,9 +31,11 @@ pub(super) struct NewAccount {
     display_name: Option<String>,
     /// Limits it to these folders, its own videos, and those that name it.
     only: Option<Vec<String>>,
-    /// It sees no film or episode that is rated for a higher age, or not at all.
+    /// It sees no video that is rated for a higher age, and unrated ones only in `unrated_in`.
     #[schemars(range(max = AGE_MAX))]
     age_limit: Option<u32>,
+    /// The folders in which the age limit allows unrated videos.
+    unrated_in: Option<Vec<String>>,
 }
 
 /// What is left out stays as it is.
@@ -53,9 +55,11 @@ pub(super) struct AccountEdit {
     /// Lifts that limit.
     #[serde(default)]
     everything: bool,
-    /// It sees no film or episode that is rated for a higher age, or not at all.
+    /// It sees no video that is rated for a higher age, and unrated ones only in `unrated_in`.
     #[schemars(range(max = AGE_MAX))]
     age_limit: Option<u32>,
+    /// The folders in which the age limit allows unrated videos.
+    unrated_in: Option<Vec<String>>,
     /// Lifts the age limit.
     #[serde(default)]
     any_age: bool,
@@ -81,6 +85,7 @@ pub(super) async fn add(
         only: new.only.map(|paths| v1::Folders { paths }),
         everything: false,
         age_limit: new.age_limit,
+        unrated_in: new.unrated_in.map(|paths| v1::Folders { paths }),
         any_age: false,
         dry_run: false,
     };
@@ -104,6 +109,7 @@ pub(super) async fn edit(
         only: edit.only.map(|paths| v1::Folders { paths }),
         everything: edit.everything,
         age_limit: edit.age_limit,
+        unrated_in: edit.unrated_in.map(|paths| v1::Folders { paths }),
         any_age: edit.any_age,
         dry_run: false,
     };

@@ -114,7 +114,11 @@ function loadNewerOnPress() {
 function rememberPlace({ target }) {
   const tile = target instanceof Element ? target.closest('a')?.closest('li') : null;
   if (!tile) return;
-  history.replaceState(history.state, '', `?from=${tile.dataset.position}`);
+
+  const query = new URLSearchParams(location.search);
+  query.delete('name');
+  query.set('from', tile.dataset.position ?? '0');
+  history.replaceState(history.state, '', `?${query}`);
   history.scrollRestoration = 'manual';
   sessionStorage.setItem(
     `${PLACE_KEY} ${location.search}`,

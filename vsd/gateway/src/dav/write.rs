@@ -27,9 +27,10 @@ pub(super) async fn put(
 ) -> Reply {
     let inbox = tree.inbox?;
     if headers.contains_key(header::CONTENT_RANGE) || headers.contains_key("oc-chunked") {
-        return Err(invalid("a file has to be sent in one request")
-            .hint("turn chunked uploads off in the app")
-            .into());
+        let failure = invalid("a file has to be sent in one request, and not in chunks")
+            .hint("turn chunked uploads off in the app");
+        inbox.report_refusal(&path, &failure).await;
+        return Err(failure.into());
     }
     if exists && header_text(headers, header::IF_NONE_MATCH) == Some("*") {
         return Err(name_taken());

@@ -1,5 +1,6 @@
 //! What a clip takes over from the video that it is cut from, besides its frames.
 
+use tokio::task::block_in_place;
 use vs_core::{
     error::Failure,
     feature::Feature,
@@ -9,6 +10,8 @@ use vs_core::{
     subtitles::webvtt,
 };
 use vs_library::{
+    about::About,
+    age::lowest_age,
     artwork::Artwork,
     dates::date::{Clock, Precision, RecordedDate},
     field::Field,
@@ -62,6 +65,13 @@ impl ClipUpload {
             marks: video.facts.marks.as_deref().map(|marks| kept_marks(plan.kept, marks)),
             ..VideoFacts::default()
         };
+        if !asked.replace {
+            let (_, catalog) = clipper.uploader.meta().catalog().await?;
+            let age_rating =
+                rating_for_cut(video, block_in_place(|| catalog.minimum_age(video.id)));
+            facts.about = About { age_rating, ..About::default() }.unless_empty();
+            facts.cut_from = Some(video.id);
+        }
         let title = title_of(video, &asked.title);
         let folder = video.tags.get(FOLDER_TAG).cloned();
 
@@ -94,6 +104,14 @@ pub(super) fn as_sidecar(track: &Track, data: Vec<u8>) -> v1::Sidecar {
         details: Some((&track.details).into()),
         artwork: Artwork::of_track(&track.name).map_or("", Artwork::track_name).to_owned(),
     }
+}
+
+/// Returns the rating of a cut whose source has this minimum age, in the words of the source if those
+/// name that age. Since the cut states it, it holds from the first moment and without the source.
+fn rating_for_cut(source: &VideoRecord, minimum_age: Option<u8>) -> Option<String> {
+    let mut stated = source.facts.all_about().filter_map(|about| about.age_rating.clone());
+    let same_age = stated.find(|rating| lowest_age(rating) == minimum_age);
+    same_age.or_else(|| minimum_age.map(|age| age.to_string()))
 }
 
 fn title_of(uncut: &VideoRecord, asked: &str) -> String {

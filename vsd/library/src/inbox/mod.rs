@@ -8,3 +8,4 @@
 pub mod names;
 mod receive;
 pub mod removed;
+mod reports;

@@ -42,6 +42,7 @@ pub struct Inbox {
     pub(super) call: Call,
     pub(super) sender: Sender,
     base: FolderPath,
+    pub(super) refuses_audio: bool,
 }
 
 /// Returns whose list of names a phone has.
@@ -56,17 +57,19 @@ impl Inbox {
         let mut call = call.repeatable();
         let mut sender = Sender { owner: ViewerId::FIRST, phone: String::new() };
         let mut base = FolderPath::default();
+        let mut refuses_audio = false;
 
         if let Caller::Token(holder) = &mut call.caller {
             sender.owner = ViewerId::of(&holder.account);
-            if let Grant::Phone { folder } = &holder.token.grant {
+            if let Grant::Phone { folder, refuses_audio: is_set } = &holder.token.grant {
                 base = folder.clone();
+                refuses_audio = *is_set;
                 sender = phone_sender(&holder.account, &holder.token.label);
                 holder.token.grant = Grant::Api { scopes: [Scope::Upload].into() };
             }
         }
         call.caller.require(Need::Scope(Scope::Upload))?;
-        Ok(Self { uploader: uploader.clone(), call, sender, base })
+        Ok(Self { uploader: uploader.clone(), call, sender, base, refuses_audio })
     }
 
     /// Looks a path up in this node's state.

@@ -1,6 +1,6 @@
 //! Takes one file, from its first byte until it is stored and listed.
 
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 
 use bytes::Bytes;
 use futures::{
@@ -14,7 +14,7 @@ use vs_core::{
     id::{UploadId, VideoId},
 };
 use vs_library::{
-    files::sent::SentKind,
+    files::{kinds::has_audio_extension, sent::SentKind},
     folder::{FOLDER_TAG, FolderPath},
 };
 use vs_wire::v1;
@@ -22,14 +22,14 @@ use vsd_base::{boxed, system::wall_ms};
 use vsd_core_state::meta::{
     LibraryCommand,
     command::library::{SentChange, VideoChange},
-    table::sent::SentFile,
+    table::sent::{ReportKind, SentFile},
 };
 
 use super::{
     names::{Inbox, video_name},
     removed::Admission,
 };
-use crate::upload::handle::UploadHandle;
+use crate::upload::{handle::UploadHandle, listing::explain_confinement};
 
 /// So many bytes tell a photo from a video.
 const HEAD_BYTES: usize = 512;
@@ -53,7 +53,11 @@ impl Inbox {
     ) -> Result<Option<SentFile>, Failure> {
         // This goes on if the client leaves: a broken upload has to be cancelled, and a whole one listed.
         let receiving = async move {
-            let received = self.store(path, length, modified_ms, &mut body).await;
+            let received = self.store(path.clone(), length, modified_ms, &mut body).await;
+            if let Err(failure) = &received {
+                self.report_refusal(&path, failure).await;
+            }
+
             let mut drained = 0;
             while received.is_err()
                 && drained < DRAINED_BYTES_MAX
@@ -83,6 +87,13 @@ impl Inbox {
             head.extend_from_slice(&bytes);
         }
         let is_video = is_surely_video(path.name(), &head)?;
+        if self.refuses_audio && is_audio(path.name(), &head) {
+            return Err(Failure::new(
+                ErrorCode::MediaRejected,
+                "audio files are not stored from a phone",
+            )
+            .hint("set the app to send only videos"));
+        }
         if head.is_empty() {
             return Ok(None);
         }
@@ -158,6 +169,9 @@ impl Inbox {
         if is_trashed || (has_made_video && admission == Admission::IntoTrash) {
             self.trash_from_now(video).await?;
         }
+        if has_made_video && let Some(notice) = self.notice(admission, upload.id)? {
+            self.report(ReportKind::Notice, path, notice).await;
+        }
 
         let sent_ms = wall_ms();
         let modified_ms = modified_ms.unwrap_or(sent_ms);
@@ -180,6 +194,27 @@ impl Inbox {
         })
     }
 
+    /// Says why fewer people see a new video than see its folder, if that is so.
+    fn notice(
+        &self,
+        admission: Admission,
+        upload: UploadId,
+    ) -> Result<Option<&'static str>, Failure> {
+        Ok(match admission {
+            Admission::IntoTrash => Some("it is in the trash, since it had been removed"),
+            Admission::Private { .. } => {
+                Some("it is private, since the same file had been removed or trimmed")
+            }
+            Admission::Normal | Admission::Refused => {
+                let record = self.uploader.meta().local().view().upload(upload)?;
+                record
+                    .and_then(|record| record.listing.confinement)
+                    .as_ref()
+                    .map(explain_confinement)
+            }
+        })
+    }
+
     /// Gives a video the full `trash.keep`, also if it is in the trash already. Both changes are one
     /// command, so nobody sees it in between.
     async fn trash_from_now(&self, video: VideoId) -> Result<(), Failure> {
@@ -195,6 +230,14 @@ impl Inbox {
 fn removed(reason: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
         .hint("to bring it back, upload it on the page or with vsctl")
+}
+
+/// Whether a file is audio by its name, or by its first bytes if the name says nothing.
+fn is_audio(name: &str, head: &[u8]) -> bool {
+    match SentKind::of(name) {
+        SentKind::Video(name) => has_audio_extension(Path::new(name)),
+        _ => infer::is_audio(head),
+    }
 }
 
 /// Whether to keep a file even if ffmpeg cannot read it. Fails for what is surely no video.

@@ -102,6 +102,9 @@ pub(super) fn begin_command(
     if !state.view().upgrade()?.supports(Feature::AbsentFacts) {
         facts.absent.clear();
     }
+    if !state.view().upgrade()?.supports(Feature::UnratedFolders) {
+        facts.cut_from = None;
+    }
 
     // A restored video keeps the date that it has shown.
     let upgrade = state.view().upgrade()?;

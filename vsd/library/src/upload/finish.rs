@@ -16,6 +16,7 @@ use super::{
     begin::upload_id, listing, service::is_over, sessions::Uploader, sidecar::sidecar_from_wire,
     spool::blocking,
 };
+use crate::ages::update_ages_or_warn;
 
 impl Uploader {
     /// Refused unless exactly `request.size` bytes are durable. The call may be repeated.
@@ -94,6 +95,9 @@ impl Uploader {
         self.meta().propose_for(&call.repeatable(), received).await?.into_result()?;
 
         let session = self.session(upload).await?;
+        if session.is_added {
+            update_ages_or_warn(self.meta()).await;
+        }
         if session.deduplicated || is_over(session.state()) {
             self.discard(upload);
         } else {

@@ -1,4 +1,7 @@
-//! Keeps an upload from showing what somebody has hidden: a copy of a private film, or the uncut file of a trimmed video.
+//! Keeps an upload from showing what somebody has hidden: a file that was trashed or trimmed, or a
+//! copy of a private video.
+//!
+//! Invariant: only the videos that the uploader sees count, so that an upload reveals no other.
 
 use tokio::task::block_in_place;
 use vs_core::{
@@ -6,7 +9,6 @@ use vs_core::{
     feature::Feature,
     hash::Hash,
     id::{UploadId, VideoId},
-    limit::PAGE_ITEMS_MAX,
 };
 use vs_library::naming::VideoKind;
 use vs_wire::v1;
@@ -16,8 +18,7 @@ use vsd_core_state::{
     meta::{
         LibraryCommand, View,
         table::{
-            AssetRecord, OnDuplicate, Placed, Principals, Scope, UploadRecord, VideoRecord,
-            ViewerId,
+            AssetRecord, Placed, Principals, Scope, UploadRecord, VideoRecord, ViewerId,
             receipts::{ReceiptKey, Received},
             uploads::{Confinement, ListingRules},
             videos::folder_in,
@@ -86,20 +87,10 @@ pub(crate) async fn confine(
     upload: &UploadRecord,
     sha256: Hash,
 ) -> Result<(), Failure> {
-    let state = meta.local();
-    let view = state.view();
-    let Some(uploader) = &uploader_to_confine(&view, upload)? else { return Ok(()) };
-    let visibility = Visibility::new(&view, uploader)?;
-    let is_routine = upload.on_duplicate == OnDuplicate::Leave
-        || (upload.listing.leaves_trashed && upload.on_duplicate != OnDuplicate::New);
-    let confinement = if is_routine && was_trimmed(&view, &visibility, sha256)? {
-        Some(Confinement::Uncut)
-    } else if is_routine
-        && let Some(viewers) = viewers_of_same_file(&view, &visibility, upload, sha256)?
-    {
-        Some(Confinement::AsFilm(viewers))
-    } else {
-        viewers_of_film(meta, uploader, &upload.to_video()).await?.map(Confinement::AsFilm)
+    let Some(uploader) = &uploader_to_confine(&meta.local().view(), upload)? else { return Ok(()) };
+    let confinement = match confinement_of_file(meta, uploader, upload, sha256).await? {
+        Some(confinement) => Some(confinement),
+        None => viewers_of_film(meta, uploader, &upload.to_video()).await?.map(Confinement::AsFilm),
     };
 
     if confinement != upload.listing.confinement {
@@ -152,45 +143,45 @@ fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result
     Ok(false)
 }
 
-/// Returns the viewers that keep a new video as hidden as another account has made the same file, by viewers or the trash.
-fn viewers_of_same_file(
-    view: &View<'_>,
-    visibility: &Visibility,
+/// Returns how to keep a new video as hidden as the other videos of its file are.
+async fn confinement_of_file(
+    meta: &Meta,
+    uploader: &Caller,
     upload: &UploadRecord,
     sha256: Hash,
-) -> Result<Option<Principals>, Failure> {
-    let Some(asset) = view.asset_with_content(&sha256, &upload.options)? else { return Ok(None) };
-    let mut others = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
-    others.retain(|other| other.access.owner != upload.access.owner && visibility.sees(other));
-    let Some(other) = others.iter().min_by_key(|other| other.trashed.is_some()) else {
-        return Ok(None);
-    };
-    if other.trashed.is_some() {
-        return Ok(Some(Principals::new()));
+) -> Result<Option<Confinement>, Failure> {
+    let (state, catalog) = meta.catalog().await?;
+    let view = state.view();
+    let visibility = Visibility::new(&view, uploader)?;
+    if was_trimmed(&view, &visibility, sha256)? {
+        return Ok(Some(Confinement::Uncut));
     }
 
-    let audiences = Audiences::new(view, wall_ms())?;
-    let own_folder = folder_in(&upload.tags);
-    let other_folder = other.folder();
-    let bound = Placed::new(other, &other_folder);
-    if audiences.of(bound).is_open {
+    let mut equals = Vec::from_iter(catalog.videos_of_file(sha256).map(|video| video.placed()));
+    equals.retain(|video| visibility.sees_placed(*video));
+    if equals.iter().any(|video| video.is_trashed) {
+        let can_say_why = view.upgrade()?.supports(Feature::TrashedFiles);
+        return Ok(Some(if can_say_why {
+            Confinement::Trashed
+        } else {
+            Confinement::AsFilm(Principals::new())
+        }));
+    }
+
+    // Whoever uploads their own private video a second time means to.
+    equals.retain(|video| video.access.owner != upload.access.owner);
+    if equals.is_empty() {
         return Ok(None);
     }
-    Ok(audiences.confining_viewers(
-        view,
-        Placed::unrated(upload.video, &own_folder, &upload.access),
-        &[bound],
-    )?)
+    let audiences = Audiences::new(&view, wall_ms())?;
+    equals.retain(|video| !audiences.of(*video).is_open);
+
+    let folder = folder_in(&upload.tags);
+    let new = Placed::unrated(upload.video, &folder, &upload.access);
+    Ok(audiences.confining_viewers(&view, new, &equals)?.map(Confinement::AsFilm))
 }
 
-fn is_uncut_file(view: &View<'_>, upload: &UploadRecord) -> Result<bool, Failure> {
-    let sha256 = view.asset(upload.asset)?.and_then(|asset| asset.sha256);
-    let Some((owner, sha256)) = view.owner(&upload.access)?.zip(sha256) else { return Ok(false) };
-    was_trimmed(view, &Visibility::new(view, &Caller::looking_as(owner))?, sha256)
-}
-
-/// Returns the viewers that a new video needs in order to be no more open than its film. Only a film that the uploader
-/// sees counts, so that the upload reveals no other.
+/// Returns the viewers that a new video needs in order to be no more open than its film.
 async fn viewers_of_film(
     meta: &Meta,
     uploader: &Caller,
@@ -234,14 +225,21 @@ pub(super) fn notice(
     let what = match &upload.listing.confinement {
         _ if session.restored && view.security()?.is_some() => "it has come back from the trash",
         _ if session.deduplicated && !session.is_added => return Ok(None),
-        Some(Confinement::AsFilm(_)) => {
-            "it is private, since it is a copy or an extra of a video that fewer people see"
-        }
-        Some(Confinement::Uncut) => {
-            "it is private, since it is the uncut file of a video that was trimmed"
-        }
-        None if is_uncut_file(view, upload)? => "it is the uncut file of a video that was trimmed",
+        Some(confinement) => explain_confinement(confinement),
         None => return Ok(None),
     };
     Ok(Some(format!("{what}; it is seen by {}", seen_by(&Audiences::new(view, wall_ms())?, video))))
+}
+
+/// Says why a new video is private although its upload was not.
+pub(crate) fn explain_confinement(confinement: &Confinement) -> &'static str {
+    match confinement {
+        Confinement::AsFilm(_) => {
+            "it is private, since it is a copy or an extra of a video that fewer people see"
+        }
+        Confinement::Uncut => {
+            "it is private, since it is the uncut file of a video that was trimmed"
+        }
+        Confinement::Trashed => "it is private, since a video of the same file is in the trash",
+    }
 }

@@ -7,7 +7,6 @@ use std::{
 
 use vs_client::span::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
-use vs_library::naming::VideoKind;
 use vsd_base::boxed;
 use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_media::upload::{
@@ -22,10 +21,13 @@ use super::{
     sessions::{Uploader, UploaderOptions},
     spool::blocking,
 };
-use crate::{copies::inherit_progress, film_ages::update_film_ages};
+use crate::{
+    ages::{update_ages, update_ages_for_new},
+    copies::inherit_progress,
+};
 
 /// How often the ages of films are compared without a change that asks for it.
-const FILM_AGES_INTERVAL: Duration = Duration::from_secs(600);
+const AGES_INTERVAL: Duration = Duration::from_secs(600);
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
@@ -55,7 +57,7 @@ impl Uploader {
                 .inner
                 .stop
                 .clone()
-                .run_until_cancelled_owned(check_film_ages(uploader.meta().clone())),
+                .run_until_cancelled_owned(check_ages(uploader.meta().clone())),
         );
         Ok(uploader)
     }
@@ -135,12 +137,7 @@ impl Uploader {
     async fn join_its_film(&self, upload: UploadId) -> Result<(), Failure> {
         let Some(record) = read_record(self, upload).await? else { return Ok(()) };
         inherit_progress(self.meta(), record.video).await?;
-
-        let video = self.meta().local().view().video(record.video)?;
-        if video.is_some_and(|video| video.naming().kind != VideoKind::Clip) {
-            update_film_ages(self.meta()).await?;
-        }
-        Ok(())
+        update_ages_for_new(self.meta(), record.video).await
     }
 
     /// This node has no room for another node's upload: removes its files, so that others may try.
@@ -163,11 +160,11 @@ fn warn_scan_failed(failure: &Failure) {
     tracing::warn!(%failure, "cannot look for unfinished uploads; will retry");
 }
 
-async fn check_film_ages(meta: Meta) {
+async fn check_ages(meta: Meta) {
     loop {
-        if let Err(failure) = update_film_ages(&meta).await {
-            tracing::debug!(%failure, "the ages of films were not updated");
+        if let Err(failure) = update_ages(&meta).await {
+            tracing::debug!(%failure, "age ratings were not updated");
         }
-        tokio::time::sleep(FILM_AGES_INTERVAL).await;
+        tokio::time::sleep(AGES_INTERVAL).await;
     }
 }

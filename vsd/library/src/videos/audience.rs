@@ -3,6 +3,7 @@
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet, HashMap},
+    ops::Range,
 };
 
 use tokio::task::block_in_place;
@@ -14,13 +15,14 @@ use vs_core::{
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{boxed, rpc::find_account, system::wall_ms};
+use vsd_core_catalog::videos::listings::{History, Listings};
 use vsd_core_state::{
     access::{audience::Audiences, caller::Caller, routes::Need, visibility::Visibility},
     meta::{
         View,
         table::{
             AccountRecord, Placed, Principals, Scope, VideoAccess,
-            age_rating::AgeRating,
+            age_rating::{AgeRating, MinimumAge},
             verdict::{Admission, DenialReason, Verdict},
         },
     },
@@ -121,6 +123,24 @@ impl Library {
             }
             Ok(tally.into_response())
         })
+    }
+
+    /// Returns these positions of the list of the unrated videos that an account sees, newest first.
+    #[boxed]
+    pub async fn unrated_seen_by(
+        &self,
+        admin: &Caller,
+        name: &str,
+        wanted: Range<usize>,
+    ) -> Result<Vec<v1::Video>, Failure> {
+        let account = self.looking_as(admin, name).await?;
+        let list = |listings: Listings<'_>| {
+            let of_others =
+                listings.unrated().filter(|video| video.access.owner != account.account());
+            Ok(Vec::from_iter(of_others.take(wanted.end).skip(wanted.start).map(|video| video.id)))
+        };
+        let (_, ids) = self.with_listings(&account, &History::new(), list).await?;
+        block_in_place(|| self.describe_shown(admin, &ids))
     }
 
     /// The caller as which an admin looks at what the account with this name sees.
@@ -235,7 +255,7 @@ fn cause_of(denial: DenialReason<'_>) -> &'static str {
         DenialReason::NotNamedByVideo => "video",
         DenialReason::NotNamedByFolder(_) => "folder",
         DenialReason::OutsideLimit => "limit",
-        DenialReason::AboveAge(_) => "age",
+        DenialReason::AgeLimit(_) => "age",
     }
 }
 
@@ -246,9 +266,14 @@ pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
         DenialReason::NotNamedByVideo => "is no viewer of the video".to_owned(),
         DenialReason::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
         DenialReason::OutsideLimit => "is limited to other folders".to_owned(),
-        DenialReason::AboveAge(Some(age)) => format!("has an age limit below {age}"),
-        DenialReason::AboveAge(None) => {
-            "has an age limit, and the video has no known age rating".to_owned()
+        DenialReason::AgeLimit(MinimumAge::From(age)) => {
+            format!("has an age limit that hides it (rated {age})")
+        }
+        DenialReason::AgeLimit(MinimumAge::Unrated) => {
+            "has an age limit that hides unrated videos in this folder".to_owned()
+        }
+        DenialReason::AgeLimit(MinimumAge::Unknown) => {
+            "has an age limit, and the video's rating names no age".to_owned()
         }
     }
 }

@@ -42,6 +42,25 @@ impl Library {
         caller: &Caller,
         request: v1::BrowseRequest,
     ) -> Result<v1::BrowseResponse, Failure> {
+        self.browse_for(caller, request, None).await
+    }
+
+    /// A part of one list, as [a page](Listings::page_viewer) shows it.
+    #[boxed]
+    pub async fn browse_for_page(
+        &self,
+        caller: &Caller,
+        request: v1::BrowseRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        self.browse_for(caller, request, Some(caller)).await
+    }
+
+    async fn browse_for(
+        &self,
+        caller: &Caller,
+        request: v1::BrowseRequest,
+        page_viewer: Option<&Caller>,
+    ) -> Result<v1::BrowseResponse, Failure> {
         let start = usize::try_from(request.offset).unwrap_or(usize::MAX);
         let wanted = start..start.saturating_add(check_limit(request.limit)?);
 
@@ -59,6 +78,7 @@ impl Library {
 
         let mut answer = v1::BrowseResponse { age_ms, ..Default::default() };
         let read_page = |listings: Listings<'_>| {
+            let listings = Listings { page_viewer, ..listings };
             match &mut shelf {
                 Shelf::Folder(path) | Shelf::Subfolders(path) => {
                     *path = listings.find_folder(path).ok_or_else(|| no_folder(path))?;
@@ -161,8 +181,8 @@ impl Library {
         self.describe_neighbours(&state.view(), caller, found)
     }
 
-    /// The clips around a clip, by this node's state: those of its folder in this order, or without
-    /// one those of the timeline.
+    /// The clips around a clip on a page, by this node's state: those of its folder in this order, or
+    /// without one those of the timeline.
     #[boxed]
     pub async fn neighbours_of_clip(
         &self,
@@ -172,7 +192,10 @@ impl Library {
     ) -> Result<v1::Neighbours, Failure> {
         let video = find_playable(&self.meta.local().view(), caller, name)?;
         let order = in_folder.map(|order| order_of(order).unwrap_or(Order::Name));
-        let find = |listings: Listings<'_>| Ok(listings.neighbours_of_clip(video.id, order));
+        let find = |listings: Listings<'_>| {
+            Ok(Listings { page_viewer: Some(caller), ..listings }
+                .neighbours_of_clip(video.id, order))
+        };
         let (state, found) = self.with_listings(caller, &History::new(), find).await?;
         self.describe_neighbours(&state.view(), caller, found)
     }
@@ -250,7 +273,13 @@ impl Library {
         let (state, catalog) = self.meta.catalog().await?;
         let visibility = Visibility::new(&state.view(), caller)?;
         let found = block_in_place(|| {
-            read(Listings { catalog: &catalog, visibility: &visibility, history, zone: &self.zone })
+            read(Listings {
+                catalog: &catalog,
+                visibility: &visibility,
+                history,
+                zone: &self.zone,
+                page_viewer: None,
+            })
         })?;
         Ok((state, found))
     }
@@ -411,7 +440,7 @@ fn group_to_wire(
                 view.video(latest)?.map(|video| view.owner(&video.access)).transpose()?.flatten();
             let title = owner.map_or_else(
                 || "New clips".to_owned(),
-                |owner| format!("Clips of {}", owner.shown_name()),
+                |owner| format!("Added by {}", owner.shown_name()),
             );
             (v1::Shelf::Batch, latest.to_string(), title)
         }

@@ -31,7 +31,7 @@ use super::{
     folders::check_move,
     service::Library,
 };
-use crate::film_ages::update_film_ages;
+use crate::ages::update_ages_or_warn;
 
 /// What is to be done with a video.
 #[derive(Clone, Debug)]
@@ -73,9 +73,12 @@ impl Edit {
         }
     }
 
-    /// Whether the edit may change an age rating, or which film a video belongs to.
-    fn has_details(&self) -> bool {
-        self.title.is_some() || !self.facts.is_empty() || self.patch != VideoPatch::default()
+    /// Whether the edit may change an age rating, or which film or series a video belongs to.
+    fn may_change_ages(&self) -> bool {
+        self.title.is_some()
+            || self.new_folder().is_some()
+            || !self.facts.is_empty()
+            || self.patch != VideoPatch::default()
     }
 
     /// The folder that its tags move the video to, if they do.
@@ -120,6 +123,10 @@ impl Edit {
         // A stored date in the unsigned form would override the new one.
         cleared.extend(self.patch.recorded.and(self.facts.date).map(|_| Field::RecordedAt));
         cleared.extend(&self.patch.absent);
+        // A cut that is rated by hand no longer follows its source.
+        if self.patch.age_rating.is_some() && record.facts.cut_from.is_some() {
+            cleared.insert(Field::AgeRating);
+        }
         cleared.extend(self.facts.revived_in(&record.facts));
         cleared.retain(|field| field.is_set_in(&record.facts));
 
@@ -149,6 +156,9 @@ impl Edit {
         self.facts.check()?;
         if !self.facts.absent.is_empty() {
             view.upgrade()?.require(Feature::AbsentFacts)?;
+        }
+        if !view.upgrade()?.supports(Feature::UnratedFolders) {
+            self.facts.cut_from = None;
         }
         if let Some(marks) = &mut self.facts.marks {
             view.upgrade()?.require(Feature::Playlists)?;
@@ -249,12 +259,10 @@ impl Library {
         dry_run: bool,
     ) -> Result<v1::Video, Failure> {
         let may_change_ages =
-            matches!(&change, Change::Edit(edit) if edit.has_details()) && !dry_run;
+            matches!(&change, Change::Edit(edit) if edit.may_change_ages()) && !dry_run;
         let changed = self.make_change(call, name, change, dry_run).await?;
-
-        // The edit is made, and the next periodic update catches up.
-        if may_change_ages && let Err(failure) = update_film_ages(&self.meta).await {
-            tracing::warn!(%failure, "the age rating of a film has not reached its copies and extras yet");
+        if may_change_ages {
+            update_ages_or_warn(&self.meta).await;
         }
         Ok(changed)
     }

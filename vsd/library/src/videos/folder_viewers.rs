@@ -86,7 +86,7 @@ impl Library {
 }
 
 /// The account whose videos alone the caller's rule for this folder covers. `None` if it covers all.
-fn rule_owner(
+pub fn rule_owner(
     view: &View<'_>,
     caller: &Caller,
     folder: &FolderPath,

@@ -22,7 +22,7 @@ use vsd_core_state::{
 };
 
 use super::{browse::no_folder, find::find_own_video, service::Library};
-use crate::seen_by::names_of;
+use crate::{ages::update_ages_or_warn, seen_by::names_of};
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;
@@ -76,6 +76,9 @@ impl Library {
         }
         let command = LibraryCommand::VideosMove { videos: ids.clone(), folder };
         let state = self.meta.change(call, command, request.dry_run).await?;
+        if !request.dry_run {
+            update_ages_or_warn(&self.meta).await;
+        }
 
         let view = state.view();
         let context = self.describe_context(&view, caller)?;
@@ -147,6 +150,9 @@ impl Library {
                 is_last,
             };
             self.meta.change(&call, command, request.dry_run).await?;
+            if is_last && !request.dry_run {
+                update_ages_or_warn(&self.meta).await;
+            }
         }
         Ok(plan.counts)
     }
@@ -196,7 +202,7 @@ fn rename_for(
     let is_for_all = visibility.governs(&from) && visibility.governs(&to);
 
     let accounts = view.accounts()?;
-    let mut limits = accounts.iter().flat_map(|account| account.only.iter().flatten());
+    let mut limits = accounts.iter().flat_map(|account| account.limit_folders());
     let moves_limits = is_for_all && limits.any(|limit| from.contains(limit));
 
     Ok(FolderRename { from, to, owner: caller.account().filter(|_| !is_for_all), moves_limits })

@@ -72,7 +72,7 @@ pub(super) fn shortfall_of_folder(
     let mut audiences = Audiences::new(view, wall_ms())?;
     audiences.rules.set(folder, rule_owner, viewers.cloned(), 0);
     let access = &VideoAccess { owner: uploader, ..VideoAccess::default() };
-    let video = Placed::unrated(NO_VIDEO, folder, access);
+    let video = Placed::for_all_ages(NO_VIDEO, folder, access);
 
     let Some(what) = describe(&blocked(&audiences.of(video), viewers)) else { return Ok(None) };
 
@@ -96,7 +96,7 @@ pub(super) fn shortfall_of_folder(
 /// every account, except those that an admin has limited.
 fn blocked<'a>(audience: &Audience<'a>, viewers: Option<&Principals>) -> Vec<Blocked<'a>> {
     let is_meant = |(account, denial): &Blocked<'_>| match (viewers, denial) {
-        (None, DenialReason::OutsideLimit | DenialReason::AboveAge(_)) => false,
+        (None, DenialReason::OutsideLimit | DenialReason::AgeLimit(_)) => false,
         (None, _) => true,
         (Some(viewers), _) => account.named_in(viewers).is_some(),
     };

@@ -88,7 +88,9 @@ impl<'a> Listings<'a> {
     }
 
     pub(super) fn is_best_copy(self, video: &'a VideoSummary) -> bool {
-        !self.catalog.has_namesakes(video) || self.better_copies(video).next().is_none()
+        let has_better_copy =
+            self.catalog.has_namesakes(video) && self.better_copies(video).next().is_some();
+        !has_better_copy && self.preferred_equals(video).next().is_none()
     }
 
     /// The copy to play for any video, even for one in the trash. `None` if the caller sees none.

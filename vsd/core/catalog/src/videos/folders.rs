@@ -246,7 +246,8 @@ impl<'a> Listings<'a> {
 
     /// A copy in another folder does not take the place of a video in its own.
     fn is_best_in_folder(self, video: &'a VideoSummary) -> bool {
-        !self.catalog.has_namesakes(video)
-            || self.better_copies(video).all(|better| better.folder != video.folder)
+        let has_better_copy = self.catalog.has_namesakes(video)
+            && self.better_copies(video).any(|better| better.folder == video.folder);
+        !has_better_copy && self.preferred_equals(video).all(|equal| equal.folder != video.folder)
     }
 }

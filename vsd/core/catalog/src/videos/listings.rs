@@ -9,7 +9,10 @@ use vs_library::{
     dates::date::{LocalDate, Zone},
     watching::is_begun,
 };
-use vsd_core_state::{access::visibility::Visibility, meta::table::Progress};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::table::{IngestStatus, Progress},
+};
 
 use super::{
     store::Catalog,
@@ -27,12 +30,26 @@ pub struct Listings<'a> {
     /// The caller's watch history, which only some listings read.
     pub history: &'a History,
     pub zone: &'a dyn Zone,
+    /// The caller, if the lists are for a page. A page shows equal files as one tile, and an
+    /// unplayable video only to those who can fix it.
+    pub page_viewer: Option<&'a Caller>,
 }
 
 impl<'a> Listings<'a> {
     /// Whether the caller sees a video, and it is not in the trash.
     pub(super) fn shows(&self, video: &VideoSummary) -> bool {
-        video.trashed_at.is_none() && self.visibility.sees_placed(video.placed())
+        video.trashed_at.is_none()
+            && self.visibility.sees_placed(video.placed())
+            && !self.is_unplayable_for_page(video)
+    }
+
+    fn is_unplayable_for_page(&self, video: &VideoSummary) -> bool {
+        let Some(viewer) = self.page_viewer else { return false };
+        if self.is_ready(video) || viewer.may_change(&video.access) {
+            return false;
+        }
+        let asset = self.catalog.asset(video.asset);
+        asset.is_some_and(|asset| matches!(asset.status, IngestStatus::Failed { .. }))
     }
 
     /// Lists the videos that the caller sees and that are not in the trash, newest first.

@@ -1,11 +1,13 @@
 //! A summary of the library in memory, so that a search or a status decodes no records. It is not
 //! replicated.
 
+mod ages;
 mod clip_groups;
 mod copies;
 mod copy_index;
 mod date_cache;
 mod episode_query;
+mod equal_files;
 mod films;
 mod folders;
 mod fuzzy_search;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use vs_core::{id::VideoId, natural::NaturalKey};
+use vs_core::natural::NaturalKey;
 use vs_library::naming::VideoKind;
 use vsd_core_state::meta::table::VideoRecord;
 
@@ -54,7 +54,7 @@ impl Catalog {
     /// need not be in the catalog.
     #[must_use]
     pub fn works_of(&self, video: &VideoRecord) -> Vec<&VideoSummary> {
-        self.works_named_by(&VideoSummary::new(video))
+        self.works_named_by(&VideoSummary::new(video, None))
     }
 
     /// Lists the extras of a film, of any owner.
@@ -66,38 +66,7 @@ impl Catalog {
         names.flat_map(|name| self.named(&self.titles.extras, name))
     }
 
-    /// Lists the videos whose `film_age` is out of date, with the right value.
-    #[must_use]
-    pub fn outdated_film_ages(&self) -> Vec<(VideoId, Option<u8>)> {
-        let ages = self.videos().map(|video| (video, self.film_age_for(video)));
-        ages.filter(|(video, age)| video.film_age != *age)
-            .map(|(video, age)| (video.id, age))
-            .collect()
-    }
-
-    fn film_age_for(&self, video: &VideoSummary) -> Option<u8> {
-        match video.kind {
-            VideoKind::Clip => None,
-            VideoKind::Extra => {
-                let works = self.works_named_by(video).into_iter();
-                works
-                    .map(|work| work.own_rating.with_film_age(self.film_age_for(work)))
-                    .max()?
-                    .age()
-            }
-            // Another edition may have another rating.
-            VideoKind::Film | VideoKind::Episode => {
-                let mut same_edition = self.related(video);
-                same_edition
-                    .retain(|(relation, _)| matches!(relation, Relation::Copy | Relation::Part));
-                let strictest =
-                    same_edition.iter().filter_map(|(_, other)| other.own_rating.age()).max();
-                strictest.filter(|_| strictest > video.own_rating.age())
-            }
-        }
-    }
-
-    fn works_named_by(&self, video: &VideoSummary) -> Vec<&VideoSummary> {
+    pub(super) fn works_named_by(&self, video: &VideoSummary) -> Vec<&VideoSummary> {
         let titles = &self.titles;
         let mut works: Vec<_> = match (&video.film, video.kind) {
             (Some(film), _) => self.named(&titles.films, &film.key).collect(),

@@ -10,6 +10,7 @@ use std::{
 
 use vs_core::{id::VideoId, natural::NaturalKey};
 use vs_library::{dates::period::Period, folder::FolderPath, naming::VideoKind};
+use vsd_core_state::meta::table::age_rating::MinimumAge;
 
 use super::{
     listings::Listings,
@@ -153,6 +154,9 @@ impl<'a> Listings<'a> {
             None => (self.clips().collect(), Order::Newest),
         };
         clips.retain(|clip| clip.id != id && clip.kind == VideoKind::Clip && self.is_ready(clip));
+        for equal in self.preferred_equals(video) {
+            clips.retain(|clip| clip.id != equal.id);
+        }
 
         let own = (self.rank(video, order), video);
         let ranked = clips.iter().map(|clip| (self.rank(clip, order), *clip));
@@ -190,6 +194,11 @@ impl<'a> Listings<'a> {
         let begun = best.filter(|video| self.is_begun(video)).filter(is_worth_finishing);
         let begun = begun.filter_map(|video| Some((self.progress(video)?.at_ms, video.id)));
         begun.collect::<BTreeSet<_>>().into_iter()
+    }
+
+    /// Lists the visible videos that have no age rating, newest first.
+    pub fn unrated(self) -> impl Iterator<Item = &'a VideoSummary> {
+        self.videos_where(|video| video.ages.rating.minimum == MinimumAge::Unrated)
     }
 
     /// Lists the best copy of each visible video, newest first, without Live Photos.

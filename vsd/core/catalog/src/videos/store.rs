@@ -37,7 +37,7 @@ use super::{
     limit_index::LimitIndex,
     searchable::WordMatcher,
     title_index::TitleIndex,
-    video::{AgeKey, VideoSummary},
+    video::{AgeKey, ContentKey, VideoSummary, WorkKey},
 };
 
 /// Looking a video up takes longer than passing it in a scan, so a limited account that may see more
@@ -50,7 +50,8 @@ pub struct Catalog {
     videos: BTreeMap<AgeKey, VideoSummary>,
     ages: BTreeMap<VideoId, AgeKey>,
     limit_index: LimitIndex,
-    pub(super) copy_index: CopyIndex,
+    pub(super) copy_index: CopyIndex<WorkKey>,
+    pub(super) content_index: CopyIndex<ContentKey>,
     pub(super) titles: TitleIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     /// The rows of `assets` that do not play. They are few, so a list can look each of its videos up here.
@@ -93,6 +94,7 @@ pub struct AssetSummary {
     pub(super) languages: Box<[String]>,
     pub duration_ms: u64,
     pub(super) dates: AssetDates,
+    content: Option<ContentKey>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -200,10 +202,10 @@ impl Catalog {
             }
             [Assets::TAG, ..] => {
                 let id = id_of::<Assets>(key)?;
-                let dates_before = self.asset(id).map(|asset| asset.dates);
+                let before = self.asset(id).map(|asset| (asset.dates, asset.content));
                 self.set_asset(id, view.asset(id)?.as_ref(), view, layouts)?;
-                if self.asset(id).map(|asset| asset.dates) != dates_before {
-                    // The summaries of its videos cache their dates.
+                if self.asset(id).map(|asset| (asset.dates, asset.content)) != before {
+                    // The summaries of its videos cache both.
                     for video in view.videos_of(id, PAGE_ITEMS_MAX)? {
                         self.set_video(video.id, Some(&video));
                     }
@@ -362,6 +364,9 @@ impl Catalog {
             if let Some(work) = old.work {
                 self.copy_index.remove(work, id);
             }
+            if let Some(content) = old.content {
+                self.content_index.remove(content, id);
+            }
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
             self.change_asset(old.asset, |row| row.usage.remove(&old));
         }
@@ -374,11 +379,15 @@ impl Catalog {
 
     /// Adds a video to the trash, the indexes and its asset, and returns its summary.
     fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
-        let summary = VideoSummary::new(record);
+        let content = self.asset(record.asset).and_then(|asset| asset.content);
+        let summary = VideoSummary::new(record, content);
         self.limit_index.insert(record.position().key(), &summary);
         self.titles.insert(record.position().key(), &summary);
         if let Some(work) = summary.work {
             self.copy_index.insert(work, record.id);
+        }
+        if let Some(content) = content {
+            self.content_index.insert(content, record.id);
         }
         self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
         self.change_asset(summary.asset, |row| row.usage.add(&summary));
@@ -417,6 +426,7 @@ impl Catalog {
                     languages: audio.filter_map(|track| track.language.clone()).collect(),
                     duration_ms: asset.duration_ms(),
                     dates: AssetDates::of(asset),
+                    content: asset.sha256.map(ContentKey::of),
                 })
             }
             None => None,

@@ -10,6 +10,7 @@ use vs_core::{
 };
 use vs_library::{
     LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
+    age::lowest_age,
     camera_names::sort_name,
     folder::FolderPath,
     naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count, year_in},
@@ -17,7 +18,7 @@ use vs_library::{
 use vsd_core_state::{
     meta::table::{
         ClusterTime, Placed, VideoAccess, VideoRecord,
-        age_rating::{AgeRating, LazyRating},
+        age_rating::{AgeRating, LazyRating, MinimumAge},
     },
     recorded::VideoDates,
 };
@@ -38,15 +39,17 @@ pub struct VideoSummary {
     /// The video's file name without an extension: its title if a user has set one, otherwise the
     /// name that it was uploaded with.
     pub file_stem: Box<str>,
-    pub(super) created_ms: u64,
+    pub created_ms: u64,
     pub(super) views: u64,
     /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
     pub(super) dates: VideoDates,
     pub(super) local_date: DateCache,
     pub(super) kind: VideoKind,
-    pub(super) own_rating: AgeRating,
-    pub(super) film_age: Option<u8>,
+    pub(super) ages: Ages,
+    pub(super) cut_from: Option<VideoId>,
+    /// Present if its asset has an original.
+    pub(super) content: Option<ContentKey>,
     pub(super) film: Option<Box<Film>>,
     /// The details of the film, or of the series if the video is an episode.
     pub(super) details: Option<Box<Details>>,
@@ -64,6 +67,42 @@ pub struct VideoSummary {
     has_derived_title: bool,
     /// The searchable words of its title, folder, series and episode, each on a line.
     pub(super) names: Searchable,
+}
+
+/// The age rating of a video, and what it is derived from.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Ages {
+    pub(super) rating: AgeRating,
+    pub(super) stated: MinimumAge,
+    /// The age that the details of its series state.
+    pub(super) of_series: Option<u8>,
+    /// The stored `film_age`, which may be out of date.
+    pub(super) of_film: Option<u8>,
+    /// The stored `inherited_age`, which may be out of date.
+    pub(super) inherited: Option<u8>,
+}
+
+impl Ages {
+    fn of(record: &VideoRecord, kind: VideoKind) -> Self {
+        let series = record.facts.about_series.as_ref();
+        Self {
+            rating: AgeRating::of(record, kind),
+            stated: MinimumAge::stated_by(record),
+            of_series: series.and_then(|about| lowest_age(about.age_rating.as_ref()?)),
+            of_film: record.film_age,
+            inherited: record.inherited_age,
+        }
+    }
+}
+
+/// The first bytes of the SHA-256 of a video's original. [Equal files](super::equal_files) share it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct ContentKey([u8; 12]);
+
+impl ContentKey {
+    pub(super) fn of(sha256: vs_core::hash::Hash) -> Self {
+        Self(std::array::from_fn(|at| sha256.0[at]))
+    }
 }
 
 /// A hash of what makes a video one episode or one cut of a film. [Copies](super::copies) share it.
@@ -159,7 +198,7 @@ pub(crate) struct Step {
 }
 
 impl VideoSummary {
-    pub(super) fn new(record: &VideoRecord) -> Self {
+    pub(super) fn new(record: &VideoRecord, content: Option<ContentKey>) -> Self {
         let naming = record.naming();
         let folder = record.folder();
 
@@ -203,8 +242,9 @@ impl VideoSummary {
             dates: VideoDates::of(record),
             local_date: DateCache::default(),
             kind: naming.kind,
-            own_rating: AgeRating::own(record, naming.kind),
-            film_age: record.film_age,
+            ages: Ages::of(record, naming.kind),
+            cut_from: record.facts.cut_from,
+            content,
             film: Film::of(&naming).map(Box::new),
             details: Details::of(record, &naming).map(Box::new),
             is_live_photo: record.tags.contains_key(LIVE_PHOTO_TAG),
@@ -237,7 +277,7 @@ impl VideoSummary {
     #[must_use]
     pub fn placed(&self) -> Placed<'_> {
         let is_trashed = self.trashed_at.is_some();
-        let rating = LazyRating::Known(self.own_rating.with_film_age(self.film_age));
+        let rating = LazyRating::Known(self.ages.rating);
         Placed { id: self.id, folder: &self.folder, access: &self.access, is_trashed, rating }
     }
 

@@ -161,7 +161,7 @@ impl<'a> Audience<'a> {
     }
 }
 
-/// Stands for any clip with the folder, the owner and the viewers of this video.
+/// Stands for any video with the folder, the owner and the viewers of this one.
 fn without_identity(video: Placed<'_>) -> Placed<'_> {
-    Placed::unrated(VideoId(Uuid::nil()), video.folder, video.access)
+    Placed::for_all_ages(VideoId(Uuid::nil()), video.folder, video.access)
 }

@@ -273,9 +273,12 @@ impl Caller {
     /// A caller that sees the videos that this account sees. It is only for reading.
     #[must_use]
     pub fn looking_as(account: AccountRecord) -> Self {
-        // Operators see everything only with that scope.
-        let scope =
-            if account.role >= AccountRole::Operator { Scope::Operate } else { Scope::Read };
+        // Operators see everything, and editors the trash, only with the scope of their role.
+        let scope = match account.role {
+            AccountRole::Admin | AccountRole::Operator => Scope::Operate,
+            AccountRole::Editor => Scope::Edit,
+            AccountRole::Uploader | AccountRole::Viewer => Scope::Read,
+        };
         let grant = Grant::Api { scopes: [scope].into() };
         let token = TokenRecord::new(Hash([0; 32]), grant, Some(account.id), "");
         Self::Token(Box::new(TokenHolder { token, account }))

@@ -42,7 +42,7 @@ pub fn may_follow(
         folder: &then.folder,
         access: &then.access,
         is_trashed: now.is_none(),
-        rating: now.as_ref().map_or(LazyRating::Known(AgeRating::Unknown), LazyRating::Of),
+        rating: now.as_ref().map_or(LazyRating::Known(AgeRating::UNKNOWN), LazyRating::Of),
     };
     Ok(visibility.sees_placed(placed_then) && now.is_none_or(|video| visibility.sees(&video)))
 }

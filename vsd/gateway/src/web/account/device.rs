@@ -178,10 +178,10 @@ pub(crate) async fn approval_page(
         }
         form.fields method="post" action="/code" {
             input type="hidden" name="code" value=(form.code);
-            p { "Go on only if you can see the code " b { (code) } " on your own screen." }
+            p { "Continue only if you can see the code " b { (code) } " on your own screen." }
             (account_field(&gateway, &call, &asking.account).await?)
             (rights_fields(asking.is_app, has_screens))
-            (buttons("Log it in", "/"))
+            (buttons("Sign in", "/"))
         }
     };
     Ok(Frame::titled("Log this device in?").narrow(&call, content))
@@ -196,7 +196,7 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
     let all = gateway.access.list_accounts().await?;
     Ok(html! {
         label {
-            "Log it in as"
+            "Sign in as"
             select name="account" {
                 @for account in &all {
                     option value=(account.name) selected[account.name == own] {
@@ -272,7 +272,7 @@ fn ask_for_code(call: &Call, typed: &str, note: Markup) -> Response {
                 input name="code" value=(typed) required autofocus autocomplete="off"
                     autocapitalize="characters" spellcheck="false";
             }
-            (buttons("Go on", "/"))
+            (buttons("Continue", "/"))
         }
     };
     Frame::titled(APPROVAL_TITLE).narrow(call, content)

@@ -91,8 +91,8 @@ pub(super) fn tls_note(call: &Call) -> Markup {
     html! {
         @if !call.uses_tls {
             p.muted {
-                "This connection does not use TLS, so use it only at home or on another network "
-                "that you trust."
+                "Others on this network could read your password, so log in only at home or on "
+                "another network that you trust."
             }
         }
     }

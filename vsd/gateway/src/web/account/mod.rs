@@ -1,5 +1,6 @@
 //! The pages for logging in, passwords, people and groups.
 
+mod age_limit;
 pub(super) mod apps;
 pub(super) mod device;
 pub(super) mod devices;

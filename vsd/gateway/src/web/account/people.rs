@@ -13,7 +13,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     unit::{human_bytes, parse_bytes},
 };
-use vs_library::age::AGE_MAX;
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsd_access::{accounts::AccountAction, issue::NewToken};
 use vsd_base::{
@@ -21,7 +20,10 @@ use vsd_base::{
     http::problem::{Reply, invalid},
 };
 
-use super::{groups, preview};
+use super::{
+    age_limit::{AgeFields, notes_on_old_limits},
+    groups, preview,
+};
 use crate::{
     state::{Gateway, Shared},
     web::parts::{
@@ -82,6 +84,12 @@ pub(crate) struct PersonForm {
     /// Further folders, one on each line.
     #[serde(default)]
     only: String,
+    /// The ticked folders in which the age limit allows unrated videos.
+    #[serde(default)]
+    unrated_folder: Vec<String>,
+    /// Further such folders, one on each line.
+    #[serde(default)]
+    unrated_in: String,
     #[serde(default)]
     confirmed: bool,
 }
@@ -92,18 +100,21 @@ struct Household {
     groups: Vec<v1::Group>,
     /// The folders that can be ticked.
     folders: Vec<String>,
+    notes_on_old_limits: Markup,
+}
+
+/// Joins the ticked folders with those that were typed, one on each line.
+fn folders_of(ticked: &[String], typed: &str) -> v1::Folders {
+    let lines = typed.lines().map(str::trim).filter(|line| !line.is_empty());
+    let paths = BTreeSet::from_iter(lines.chain(ticked.iter().map(String::as_str)));
+    v1::Folders { paths: paths.into_iter().map(str::to_owned).collect() }
 }
 
 impl PersonForm {
     /// Builds the request that updates an account. Omits unchanged settings, so that the rest works before an upgrade is finished.
     fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
         let had = before.and_then(|person| person.only.as_ref());
-        let lines = self.only.lines().map(str::trim).filter(|line| !line.is_empty());
-        let only = v1::Folders {
-            paths: BTreeSet::from_iter(lines.map(str::to_owned).chain(self.folder.clone()))
-                .into_iter()
-                .collect(),
-        };
+        let only = folders_of(&self.folder, &self.only);
         let old_name = before.map_or("", |person| &person.display_name);
 
         v1::AccountRequest {
@@ -138,8 +149,10 @@ async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure>
         return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
     }
     let groups = gateway.access.list_groups(&call.caller).await?;
+    let people = gateway.access.list_accounts().await?;
     Ok(Household {
-        people: gateway.access.list_accounts().await?,
+        notes_on_old_limits: notes_on_old_limits(gateway, call, &people).await?,
+        people,
         groups,
         folders: tickable_folders(gateway, call).await?,
     })
@@ -177,12 +190,20 @@ async fn apply(
     let name = form.name.trim();
     let before = people.iter().find(|person| person.name.eq_ignore_ascii_case(name));
     let mut request = form.changes_to(name, before);
-    if let Some(typed) = &form.age
-        && let age = parse_age(typed)?
-        && age != before.and_then(|person| person.age_limit)
-    {
-        request.age_limit = age;
-        request.any_age = age.is_none();
+    if let Some(typed) = &form.age {
+        let age = parse_age(typed)?;
+        if age != before.and_then(|person| person.age_limit) {
+            request.age_limit = age;
+            request.any_age = age.is_none();
+        }
+
+        // Before the upgrade is finished, a form without such folders still has to work.
+        let unrated_in = folders_of(&form.unrated_folder, &form.unrated_in);
+        let is_sent = gateway.access.has_unrated_folders()? || !unrated_in.paths.is_empty();
+        let had = before.and_then(|person| person.unrated_in.as_ref());
+        if age.is_some() && is_sent && had != Some(&unrated_in) {
+            request.unrated_in = Some(unrated_in);
+        }
     }
 
     let action = match form.action {
@@ -277,8 +298,15 @@ async fn invite(
 fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Markup) -> Response {
     let ticked = typed.map(|form| &form.folder[..]).unwrap_or_default();
     let is_limited = typed.is_some_and(|form| form.reach == Some(Reach::Limited));
+    let age_fields = typed.map_or_else(AgeFields::default, |form| AgeFields {
+        age: form.age.clone(),
+        ticked: &form.unrated_folder,
+        typed: &form.unrated_in,
+    });
+
     let content = html! {
         (note)
+        (household.notes_on_old_limits)
         @for person in &household.people { (person_form(person, &household.folders)) }
         h2 { "Invite somebody" }
         form.fields method="post" aria-label="Invite somebody" {
@@ -289,7 +317,7 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
             }
             (role_field(typed.and_then(|form| form.role.as_deref()).unwrap_or_default()))
             (reach_fields(is_limited, &household.folders, ticked, typed.map_or("", |form| &form.only)))
-            (age_field(typed.and_then(|form| form.age.clone())))
+            (age_fields.markup(&household.folders))
             .row { button.primary name="action" value="add" { "Invite" } }
         }
         (groups::section(&household.groups, &household.people))
@@ -320,7 +348,7 @@ fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
                 }
                 (role_field(&person.role))
                 (reach_fields(person.only.is_some(), tickable, folders, ""))
-                (age_field(person.age_limit.map(|age| age.to_string())))
+                (AgeFields::of(person).markup(tickable))
                 label {
                     "Limit for uploads"
                     input name="quota" value=(quota_text(person))
@@ -331,6 +359,9 @@ fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
                     button name="action" value="invite" { "Link for a new password" }
                     button name="action" value="remove" { "Remove" }
                     a.button href=(preview::url(&person.name, 0)) { "See what they see" }
+                    @if person.age_limit.is_some() {
+                        a.button href=(preview::unrated_url(&person.name, 0)) { "Their unrated videos" }
+                    }
                 }
             }
         }
@@ -357,16 +388,6 @@ fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed:
                 p.muted { "They also see the videos for which you choose them by name." }
             }
         }
-    }
-}
-
-fn age_field(age: Option<String>) -> Markup {
-    html! {
-        label {
-            "Films and series up to the age of"
-            input type="number" name="age" min="0" max=(AGE_MAX) value=[age] placeholder="Any";
-        }
-        p.muted { "An age also hides those without a rating. It does not apply to clips." }
     }
 }
 

@@ -26,10 +26,26 @@ use crate::{
     },
 };
 
-#[derive(Debug, Deserialize, JsonSchema)]
+/// Where a new phone sends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+enum Destination {
+    /// A private folder, or the folder that a phone with this name has.
+    Private,
+    /// The folder in the field `folder`. A page first says who sees it.
+    Folder,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub(crate) struct PhoneForm {
     name: String,
+    #[serde(default)]
     folder: String,
+    /// Without it, the phone sends to `folder`, and no page asks.
+    destination: Option<Destination>,
+    #[serde(default)]
+    confirmed: bool,
 }
 
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
@@ -43,6 +59,7 @@ pub(crate) struct RevokedPhone {
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let phones = gateway.access.list_phones(&call.caller).await?.items;
     let folder = folder_field(&gateway, &call, "folder", "").await?;
+    let private_audience = gateway.access.private_phone_seen_by(&call.caller)?;
     let content = html! {
         p {
             "An app that backs up to WebDAV can send a phone's videos here by itself. "
@@ -55,8 +72,19 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         h2 { "Add a phone" }
         form.fields method="post" data-once {
             label { "Name of the phone" input name="name" required maxlength=(PHONE_NAME_CHARS_MAX); }
-            (folder)
-            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent." }
+            fieldset.audience {
+                legend { "Who sees its videos" }
+                label.row {
+                    input type="radio" name="destination" value="private" checked;
+                    span { "Only " (private_audience) ", in a private folder" }
+                }
+                label.row {
+                    input type="radio" name="destination" value="folder";
+                    "Whoever sees the folder that I choose"
+                }
+                .chosen { (folder) }
+            }
+            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent, and its folder unless you choose one." }
             .row { button.primary { "Make its password" } }
         }
     };
@@ -85,16 +113,30 @@ fn removed_files(phone: &v1::Phone) -> Markup {
     }
 }
 
+fn ago(wall_time_ms: u64) -> String {
+    span(Duration::from_millis(wall_ms().saturating_sub(wall_time_ms))) + " ago"
+}
+
+fn report_line(verb: &str, report: Option<&v1::PhoneReport>) -> Markup {
+    html! {
+        @if let Some(report) = report {
+            p { bdi { (report.path) } " was " (verb) " " (ago(report.at_ms)) ": " (with_code(&report.what)) "." }
+        }
+    }
+}
+
 fn line_of(phone: &v1::Phone) -> Markup {
-    let ago = span(Duration::from_millis(wall_ms().saturating_sub(phone.last_sent_at_ms)));
     html! {
         li {
             div {
                 strong dir="auto" { (phone.name) }
                 p.muted {
                     (phone.account) " · into " bdi { (FolderPath::of_tag(&phone.folder)) } " · "
-                    @if phone.last_sent_at_ms == 0 { "has sent nothing yet" } @else { "last sent " (ago) " ago" }
+                    @if phone.last_sent_at_ms == 0 { "has sent nothing yet" } @else { "last sent " (ago(phone.last_sent_at_ms)) }
                 }
+                p.muted { "Its videos are seen by " (phone.seen_by) "." }
+                (report_line("refused", phone.last_refusal.as_ref()))
+                (report_line("stored", phone.last_notice.as_ref()))
                 @if phone.removed_count > 0 { (removed_files(phone)) }
             }
             button name="id" value=(phone.id) aria-label={ "Revoke " (phone.name) } { "Revoke" }
@@ -105,10 +147,26 @@ fn line_of(phone: &v1::Phone) -> Markup {
 pub(crate) async fn add(
     State(gateway): Shared,
     call: Call,
-    Fields(PhoneForm { name, folder }): Fields<PhoneForm>,
+    Fields(form): Fields<PhoneForm>,
 ) -> Reply {
-    let request =
-        v1::AddPhoneRequest { name, folder: folder.trim().to_owned(), ..Default::default() };
+    let request = v1::AddPhoneRequest {
+        name: form.name.clone(),
+        folder: form.folder.trim().to_owned(),
+        default_folder: form.destination == Some(Destination::Private),
+        ..Default::default()
+    };
+    if form.destination == Some(Destination::Folder) && !form.confirmed {
+        let plan = v1::AddPhoneRequest { dry_run: true, ..request };
+        let phone = gateway.access.add_phone(&call, plan).await?.phone.unwrap_or_default();
+        let question = Question {
+            title: "Share all that this phone sends?",
+            consequence: &format!("each of its videos will at once be seen by {}", phone.seen_by),
+            yes: "Make its password",
+            back: "/phones",
+        };
+        return Ok(question.ask(&call, &PhoneForm { confirmed: true, ..form }));
+    }
+
     let new = gateway.access.add_phone(&call, request).await?;
     let phone = new.phone.unwrap_or_default();
 
@@ -119,6 +177,9 @@ pub(crate) async fn add(
             @for (label, value) in [("Address", &new.url), ("User name", &phone.account), ("Password", &new.password)] {
                 label { (label) input readonly value=(value); }
             }
+        }
+        p {
+            "Its videos go into " bdi { (FolderPath::of_tag(&phone.folder)) } ", and are seen by " (phone.seen_by) "."
         }
         p { "Set the app to send only videos, and only from the phone to the server. Photos are not stored here." }
         (deletion_warning())

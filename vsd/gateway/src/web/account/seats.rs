@@ -71,7 +71,7 @@ pub(crate) async fn switch(
         return Ok(ask_for_pin(&call, seat, Markup::default()));
     }
 
-    Ok(match gateway.access.unlock_seat(&call, seat, &form.pin.unwrap_or_default()) {
+    Ok(match gateway.access.unlock_seat(&call, seat, &form.pin.unwrap_or_default()).await {
         Ok(secret) => seated(&call, seat, secret, "/"),
         Err(failure) => form_again(failure, |note| ask_for_pin(&call, seat, note)),
     })
@@ -123,7 +123,7 @@ fn ask_for_pin(call: &Call, seat: &Seat, note: Markup) -> Response {
             (note)
             input type="hidden" name="name" value=(seat.account.name);
             (pin_field("PIN", true))
-            (buttons("Go on", "/who"))
+            (buttons("Continue", "/who"))
         }
     };
     Frame::titled("PIN").around(call, content)

@@ -12,8 +12,12 @@ use vsd_base::{
     http::{problem::Reply, request::Params},
 };
 use vsd_core_state::meta::table::Scope;
+use vsd_library::{open_copies::OpenCopy, videos::equal_files::Coverage};
 
-use super::{read::read_lists, search};
+use super::{
+    read::{read_lists, without_own_tile},
+    search,
+};
 use crate::{
     state::{Gateway, Shared},
     videos::ListParams,
@@ -21,6 +25,7 @@ use crate::{
         cards::{Cards, PAGE_CARDS, Purpose, more_button},
         frame::Frame,
         selection_bar::selection_bar,
+        urls,
         words::span,
     },
 };
@@ -120,8 +125,14 @@ async fn first_page(gateway: &Arc<Gateway>, call: &Call) -> Reply {
         }
     }
 
+    let open_copies = gateway.library().open_copies(&call.caller).await?;
     let content = html! {
         h1.unseen { "Library" }
+        @for OpenCopy { private, what } in open_copies {
+            p.note role="status" {
+                span dir="auto" { (what) } ". " a href=(urls::exposures_page(&private.to_string())) { "Review" }
+            }
+        }
         @if rows.is_empty() { (why_empty(call, &LibraryParams::default())) }
         @for row in rows { (row) }
     };
@@ -130,11 +141,18 @@ async fn first_page(gateway: &Arc<Gateway>, call: &Call) -> Reply {
 
 async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> Reply {
     let query = params.to_params().to_query()?;
-    let listed = gateway.library().list(&call.caller, &query, Consistency::Stale).await?;
+    let mut listed = gateway.library().list(&call.caller, &query, Consistency::Stale).await?;
     let next = listed
         .next
         .map(|next| LibraryParams { page: Some(next.to_text()), ..params.clone() }.url());
     let is_trash = params.tab == TRASH_TAB;
+    if !is_trash {
+        let is_filtered = !params.q.is_empty() || !params.owner.is_empty();
+        let coverage = if is_filtered { Coverage::Filtered } else { Coverage::All };
+        let left_out = without_own_tile(gateway, call, &listed.items, coverage).await?;
+        listed.items.retain(|video| !left_out.contains(&video.id));
+    }
+
     let title = if is_trash { "Trash" } else { "All videos" };
     let keep = span(gateway.library().trash_keep()?);
 
@@ -157,7 +175,7 @@ async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> R
             p.muted { "Videos stay here for " (keep) ", and are then deleted for good." }
         }
         (Cards::new(call, Purpose::Playing).of_videos(&listed.items))
-        @if listed.items.is_empty() { (why_empty(call, params)) }
+        @if listed.items.is_empty() && next.is_none() { (why_empty(call, params)) }
         (more_button(next))
     };
     Ok(Frame { search: &params.q, ..Frame::titled(title) }.around(call, content))

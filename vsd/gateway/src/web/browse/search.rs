@@ -3,7 +3,9 @@
 use maud::html;
 use vs_wire::v1::{self, Consistency};
 use vsd_base::{call::Call, http::problem::Reply};
+use vsd_library::videos::equal_files::Coverage;
 
+use super::read::without_own_tile;
 use crate::{
     state::Gateway,
     web::parts::{
@@ -26,6 +28,13 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
     };
     let mut found = gateway.node.search.find(&call.caller, request).await?;
     let next_offset = found.next_offset(offset);
+
+    let left_out =
+        without_own_tile(gateway, call, Vec::from_iter(found.videos()), Coverage::Filtered).await?;
+    found.entries.retain(|entry| match &entry.item {
+        Some(v1::entry::Item::Video(video)) => !left_out.contains(&video.id),
+        _ => true,
+    });
     if offset == 0 {
         let playlists = gateway.library().playlists_named(&call.caller, text).await?.into_iter();
         found.entries.splice(

@@ -1,4 +1,4 @@
-//! The page of a link to a folder.
+//! The page of a link to a folder: a timeline of its clips, or its subfolders and videos.
 
 use axum::extract::State;
 use maud::{Markup, html};
@@ -15,7 +15,7 @@ use vsd_base::{
     },
 };
 
-use super::read::read_list;
+use super::{read::read_list, timeline::Slice};
 use crate::{
     state::Shared,
     web::parts::{
@@ -26,12 +26,18 @@ use crate::{
     },
 };
 
+const TIMELINE_URL: &str = "?timeline=true&";
+
 /// The query string of the page.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct SharedFolderParams {
-    /// The path of a subfolder, from the shared one on.
-    folder: String,
+    /// The path of a subfolder, from the shared one on. An empty one shows the top as a folder.
+    folder: Option<String>,
+    /// Shows the timeline. Without this and `folder`, the page does so if most videos are clips.
+    timeline: bool,
+    /// For the timeline: the year or the month to begin at, such as `2019-07`.
+    name: String,
     /// How many cards to skip.
     from: u64,
 }
@@ -43,11 +49,15 @@ pub(crate) async fn page(
 ) -> Reply {
     let shared =
         urls::shared_folder(&call).ok_or_else(|| not_found("shared folder without its link"))?;
-    let folder = shared.join(&params.folder);
+    let subfolder = params.folder.as_deref().unwrap_or_default();
+    let folder = shared.join(subfolder);
+
+    // Without a folder, `from` is a position on the timeline.
+    let from = if params.folder.is_some() { params.from } else { 0 };
 
     gateway.library().freshest().await;
     let request = v1::BrowseRequest {
-        offset: params.from,
+        offset: from,
         order: v1::Order::Oldest.into(),
         ..v1::BrowseRequest::of(v1::Shelf::Folder, folder.as_str(), PAGE_CARDS)
     };
@@ -59,25 +69,44 @@ pub(crate) async fn page(
         listed => listed?,
     };
 
-    let next = listed.next_offset(params.from);
-    let url =
-        |from: u64| with_query("", &[("folder", &params.folder), ("from", &from.to_string())]);
-    let content = html! {
-        @if folder != *shared { (way_back(&call, &folder.parent())) }
-        .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }
-        (Cards::new(&call, Purpose::Browsing).of_list(&listed))
-        @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
-        (more_button(next.map(url)))
-    };
-
     // Subfolders come first, so all that further pages have are counted as videos.
     let in_subfolders: u64 = listed.folders().map(|subfolder| subfolder.videos).sum();
-    let count = counted(in_subfolders + listed.total - listed.folders().count() as u64, "video");
+    let count = in_subfolders + listed.total - listed.folders().count() as u64;
     let covers = listed.folders().map(|subfolder| &subfolder.cover);
     let cover = covers.chain(listed.videos().map(|video| &video.id)).find(|id| !id.is_empty());
     let base = gateway.access.link_base(&call);
-    let head = preview(&call, &base, folder.name(), &count, cover.map(String::as_str));
+    let head =
+        preview(&call, &base, folder.name(), &counted(count, "video"), cover.map(String::as_str));
+
+    let timeline = Slice::read(&gateway, &call, TIMELINE_URL, &params.name, params.from).await?;
+    let are_most_clips = timeline.total() * 2 > count;
+    if params.folder.is_none() && (params.timeline || are_most_clips) {
+        let has_more_than_clips = in_subfolders > 0 || timeline.total() < count;
+        let tabs = html! { @if has_more_than_clips { (tabs(true)) } };
+        let frame =
+            Frame { head: html! { (head) (Slice::script()) }, ..Frame::titled(folder.name()) };
+        return Ok(frame.around(&call, timeline.markup(&call, folder.name(), tabs)));
+    }
+
+    let url = |from: u64| with_query("", &[("folder", subfolder), ("from", &from.to_string())]);
+    let content = html! {
+        @if folder != *shared { (way_back(&call, &folder.parent())) }
+        .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }
+        @if folder == *shared && timeline.total() > 0 { (tabs(false)) }
+        (Cards::new(&call, Purpose::Browsing).of_list(&listed))
+        @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
+        (more_button(listed.next_offset(from).map(url)))
+    };
     Ok(Frame { head, ..Frame::titled(folder.name()) }.around(&call, content))
+}
+
+fn tabs(is_timeline: bool) -> Markup {
+    html! {
+        nav.tabs aria-label="View" {
+            a href="?timeline=true" aria-current=[is_timeline.then_some("page")] { "Timeline" }
+            a href="?folder=" aria-current=[(!is_timeline).then_some("page")] { "Folders" }
+        }
+    }
 }
 
 fn way_back(call: &Call, parent: &FolderPath) -> Markup {

@@ -24,7 +24,6 @@ use crate::{
     },
 };
 
-const PATH: &str = "/browse/timeline";
 const PAGE_TILES: u32 = 60;
 const ANNIVERSARY_TILES: u32 = 12;
 
@@ -35,45 +34,93 @@ struct Section {
     clips: u64,
 }
 
+/// One page of the timeline.
+pub(super) struct Slice<'a> {
+    /// The URL of the timeline, up to where a further parameter of its query can follow.
+    base_url: &'a str,
+    sections: Vec<Section>,
+    /// The position of its first clip.
+    from: u64,
+    listed: v1::BrowseResponse,
+}
+
+impl<'a> Slice<'a> {
+    /// Reads the timeline from the section `name` on, or without one from the position `from`.
+    pub(super) async fn read(
+        gateway: &Gateway,
+        call: &Call,
+        base_url: &'a str,
+        name: &str,
+        from: u64,
+    ) -> Result<Self, Failure> {
+        let sections = read_sections(gateway, call).await?;
+        let from = if name.is_empty() { from } else { position_of(period_named(name)?, &sections) };
+        let request = v1::BrowseRequest {
+            offset: from,
+            ..v1::BrowseRequest::of(Shelf::Clips, "", PAGE_TILES)
+        };
+        Ok(Self { base_url, sections, from, listed: read_list(gateway, call, request).await? })
+    }
+
+    /// How many clips the whole timeline has.
+    pub(super) fn total(&self) -> u64 {
+        self.listed.total
+    }
+
+    /// The script that the page needs in its head.
+    pub(super) fn script() -> Markup {
+        html! { script type="module" src=(asset_url("timeline.js")) {} }
+    }
+
+    /// `intro` stands between the index of the years and the clips.
+    pub(super) fn markup(&self, call: &Call, title: &str, intro: Markup) -> Markup {
+        let from = self.from;
+        let clips = Vec::from_iter(self.listed.videos());
+        html! {
+            .heading {
+                h1 dir="auto" { (title) }
+                (play_all_button(call, &self.listed, true))
+            }
+            @if !clips.is_empty() {
+                #years {
+                    (index(&self.sections, self.base_url))
+                    @if call.link.is_none() { (selection_bar(call, &self.url_from(from), false)) }
+                }
+            }
+            (intro)
+            @if from > 0 {
+                p { a.button rel="prev" href=(self.url_from(from.saturating_sub(PAGE_TILES.into()))) { "Show newer" } }
+            }
+            #timeline data-from=(from) {
+                @for clips in clips.chunk_by(|a, b| section_of(a) == section_of(b)) {
+                    section data-period=(section_of(clips[0])) {
+                        h2 { (section_of(clips[0]).title()) }
+                        (Cards::new(call, Purpose::Timeline).of_videos(clips.iter().copied()))
+                    }
+                }
+            }
+            @if clips.is_empty() { p.empty { "There is nothing here yet." } }
+            (more_button(self.listed.next_offset(from).map(|from| self.url_from(from))))
+        }
+    }
+
+    fn url_from(&self, position: u64) -> String {
+        format!("{}from={position}", self.base_url)
+    }
+}
+
 /// Shows the timeline from the section `name` on, or without one from the position `from`.
 pub(super) async fn page(gateway: &Gateway, call: &Call, name: &str, from: u64) -> Reply {
-    let sections = read_sections(gateway, call).await?;
-    let from = if name.is_empty() { from } else { position_of(period_named(name)?, &sections) };
-    let request =
-        v1::BrowseRequest { offset: from, ..v1::BrowseRequest::of(Shelf::Clips, "", PAGE_TILES) };
-    let listed = read_list(gateway, call, request).await?;
+    const TITLE: &str = "Timeline";
+
+    let slice = Slice::read(gateway, call, "/browse/timeline?", name, from).await?;
     let anniversary = if from == 0 && name.is_empty() {
         on_this_day(gateway, call).await?
     } else {
         Markup::default()
     };
-
-    let clips = Vec::from_iter(listed.videos());
-    let content = html! {
-        .heading {
-            h1 { "Timeline" }
-            (play_all_button(call, &listed, true))
-        }
-        @if !clips.is_empty() {
-            #years { (index(&sections)) (selection_bar(call, &url_from(from), false)) }
-        }
-        (anniversary)
-        @if from > 0 {
-            p { a.button rel="prev" href=(url_from(from.saturating_sub(PAGE_TILES.into()))) { "Show newer" } }
-        }
-        #timeline data-from=(from) {
-            @for clips in clips.chunk_by(|a, b| section_of(a) == section_of(b)) {
-                section data-period=(section_of(clips[0])) {
-                    h2 { (section_of(clips[0]).title()) }
-                    (Cards::new(call, Purpose::Timeline).of_videos(clips.iter().copied()))
-                }
-            }
-        }
-        @if clips.is_empty() { p.empty { "There is nothing here yet." } }
-        (more_button(listed.next_offset(from).map(url_from)))
-    };
-    let head = html! { script type="module" src=(asset_url("timeline.js")) {} };
-    Ok(Frame { head, ..Frame::titled("Timeline") }.around(call, content))
+    let frame = Frame { head: Slice::script(), ..Frame::titled(TITLE) };
+    Ok(frame.around(call, slice.markup(call, TITLE, anniversary)))
 }
 
 async fn read_sections(gateway: &Gateway, call: &Call) -> Result<Vec<Section>, Failure> {
@@ -112,12 +159,8 @@ fn section_of(clip: &v1::Video) -> Period {
     Period::section_of(clip.local_date())
 }
 
-fn url_from(position: u64) -> String {
-    format!("{PATH}?from={position}")
-}
-
 /// One tap opens a year, and a second one its month.
-fn index(sections: &[Section]) -> Markup {
+fn index(sections: &[Section], base_url: &str) -> Markup {
     html! {
         nav aria-label="Years" {
             @for year in sections.chunk_by(|a, b| a.period.whole_year() == b.period.whole_year()) {
@@ -125,7 +168,7 @@ fn index(sections: &[Section]) -> Markup {
                     summary { (year[0].period.whole_year().title()) }
                     .months {
                         @for Section { period, clips } in year.iter().rev() {
-                            a href=(with_query(PATH, &[("name", &period.to_string())])) {
+                            a href={ (base_url) "name=" (period) } {
                                 @if let Period::Month { month, .. } = period { (month_name(*month)) } @else { "No month" }
                                 " " span.muted { (clips) }
                             }

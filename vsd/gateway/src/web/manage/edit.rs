@@ -25,7 +25,6 @@ use vsd_core_state::meta::table::groups::GROUP_PREFIX;
 use super::{
     audience::{Audience, audience_fields},
     edit_form::{VideoForm, fact_fields},
-    exposures,
     view_chart::view_chart,
 };
 use crate::{
@@ -168,7 +167,7 @@ async fn page_after(
     if changes_audience
         && !gateway.access.list_exposures(&call.caller, &video.id).await?.items.is_empty()
     {
-        return Ok(exposures::url(&video.id));
+        return Ok(urls::exposures_page(&video.id));
     }
     Ok(urls::watch_page(call, &video.id))
 }
@@ -294,7 +293,7 @@ async fn forms(
             @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
             (seen_by)
             @if exposed > 0 {
-                p.note { "Others can still watch it in " a href=(exposures::url(&video.id)) { (counted(exposed, "way")) } "." }
+                p.note { "Others can still watch it in " a href=(urls::exposures_page(&video.id)) { (counted(exposed, "way")) } "." }
             }
             @if !related.is_empty() {
                 details {

@@ -1,4 +1,5 @@
-//! The page that names the ways in which others can still watch a private video, and closes them.
+//! The page that names the ways in which others can still watch a private, trashed or trimmed
+//! video, and closes them.
 
 use axum::{
     extract::State,
@@ -7,14 +8,18 @@ use axum::{
 use maud::html;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use vs_core::limit::PAGE_ITEMS_MAX;
 use vs_wire::v1;
 use vsd_base::{
     call::Call,
-    http::{problem::Reply, request::InPath},
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
 };
 
 use crate::{
-    state::Shared,
+    state::{Gateway, Shared},
     web::parts::{forms::Fields, frame::Frame, urls},
 };
 
@@ -23,23 +28,45 @@ pub(crate) struct ExposuresForm {
     /// The ids of those to close.
     #[serde(default)]
     close: Vec<String>,
-}
-
-pub(super) fn url(video: &str) -> String {
-    format!("/edit/{video}/exposures")
+    /// The ids of further videos whose exposures are meant. At most 1,000.
+    #[serde(default)]
+    also: Vec<String>,
+    /// The page to return to. By default it is that of the video.
+    back: Option<String>,
 }
 
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
-    let exposures = gateway.access.list_exposures(&call.caller, &video).await?.items;
     let back = urls::watch_page(&call, &video);
-    if exposures.is_empty() {
-        return Ok(Redirect::to(&back).into_response());
+    show_or_return(&gateway, &call, &[video], &back).await
+}
+
+/// Shows the exposures of these videos, or leads to `back` if there are none.
+pub(crate) async fn show_or_return(
+    gateway: &Gateway,
+    call: &Call,
+    videos: &[String],
+    back: &str,
+) -> Reply {
+    let mut exposed = Vec::new();
+    let mut exposures: Vec<v1::Exposure> = Vec::new();
+    for video in videos {
+        let mut own = gateway.access.list_exposures(&call.caller, video).await?.items;
+        own.retain(|new| exposures.iter().all(|known| known.id != new.id));
+        if !own.is_empty() {
+            exposed.push(video);
+            exposures.extend(own);
+        }
     }
+    let Some((first, others)) = exposed.split_first() else {
+        return Ok(Redirect::to(back).into_response());
+    };
 
     let content = html! {
-        form.fields method="post" {
-            @for v1::Exposure { id, what, remedy } in &exposures {
+        form.fields method="post" action=(urls::exposures_page(first)) {
+            input type="hidden" name="back" value=(back);
+            @for video in others { input type="hidden" name="also" value=(video); }
+            @for v1::Exposure { id, what, remedy, .. } in &exposures {
                 .panel {
                     p.sentence dir="auto" { (what) "." }
                     @if remedy.is_empty() {
@@ -50,12 +77,12 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
                 }
             }
             .row {
-                @if exposures.iter().any(|it| !it.remedy.is_empty()) { button.primary { "Close what is ticked" } }
-                a.button href=(back) { "Leave it so" }
+                @if exposures.iter().any(|it| !it.remedy.is_empty()) { button.primary { "Apply selected" } }
+                a.button href=(back) { "Keep" }
             }
         }
     };
-    Ok(Frame::titled("Others can still watch it").narrow(&call, content))
+    Ok(Frame::titled("Others can still watch it").narrow(call, content))
 }
 
 pub(crate) async fn close(
@@ -64,10 +91,16 @@ pub(crate) async fn close(
     InPath(name): InPath,
     Fields(form): Fields<ExposuresForm>,
 ) -> Reply {
-    let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
-    gateway
-        .access
-        .close_exposures(&call, v1::ExposuresRequest { video: video.clone(), ids: form.close })
-        .await?;
-    Ok(Redirect::to(&url(&video)).into_response())
+    if form.also.len() > PAGE_ITEMS_MAX as usize {
+        return Err(invalid(format!("the form names more than {PAGE_ITEMS_MAX} videos")).into());
+    }
+    let first = gateway.library().find(&call.caller, &name).await?.id.to_string();
+    let back = form.back.unwrap_or_else(|| urls::watch_page(&call, &first));
+
+    let videos = Vec::from_iter(std::iter::once(first).chain(form.also));
+    for video in &videos {
+        let request = v1::ExposuresRequest { video: video.clone(), ids: form.close.clone() };
+        gateway.access.close_exposures(&call, request).await?;
+    }
+    show_or_return(&gateway, &call, &videos, urls::on_this_site(&back)).await
 }

@@ -30,7 +30,7 @@ use crate::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
         related::RelatedQuestion,
-        urls::{changed_folder_page, on_this_site},
+        urls::{self, changed_folder_page, on_this_site},
     },
 };
 
@@ -119,9 +119,9 @@ pub(crate) async fn act(
     if own.len() < selection.video.len() {
         let others = counted(selection.video.len() - own.len(), "video");
         let question = Question {
-            title: &format!("Go on with {}?", counted(own.len(), "video")),
+            title: &format!("Continue with {}?", counted(own.len(), "video")),
             consequence: &format!("you cannot change {others} that somebody else has uploaded"),
-            yes: "Go on",
+            yes: "Continue",
             back: &selection.back,
         };
         return Ok(
@@ -271,6 +271,9 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
     for id in &selection.video {
         gateway.library().change(call, id, change.clone(), false).await?;
     }
+    if selection.action == Action::Trash {
+        return exposures::show_or_return(gateway, call, &selection.video, next_page).await;
+    }
     Ok(Redirect::to(next_page).into_response())
 }
 
@@ -317,7 +320,7 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
                     .is_ok_and(|open| !open.items.is_empty()) =>
         {
             let video = gateway.library().find(&call.caller, only).await?.id;
-            Ok(Redirect::to(&exposures::url(&video.to_string())).into_response())
+            Ok(Redirect::to(&urls::exposures_page(&video.to_string())).into_response())
         }
         Ok(_) => {
             Ok(Redirect::to(&changed_folder_page(FolderPath::of_tag(folder).as_str()))

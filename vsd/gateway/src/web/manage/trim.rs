@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use axum::{
-    extract::State,
-    response::{IntoResponse, Redirect, Response},
-};
+use axum::{extract::State, response::Response};
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,7 +23,7 @@ use vsd_base::{
 };
 use vsd_core_state::meta::table::SettingName;
 
-use super::edit::own_video;
+use super::{edit::own_video, exposures};
 use crate::{
     state::{Gateway, Shared},
     web::{
@@ -101,7 +98,8 @@ pub(crate) async fn cut(
         Ok(plan) if form.confirmed.is_empty() => ask(&gateway, &call, &plan, form),
         Ok(clip) => {
             let id = clip.video.unwrap_or_default().id;
-            Ok(Redirect::to(&urls::watch_page(&call, &id)).into_response())
+            let uncut = Vec::from_iter(Some(clip.uncut).filter(|id| !id.is_empty()));
+            exposures::show_or_return(&gateway, &call, &uncut, &urls::watch_page(&call, &id)).await
         }
         // The same marks must not be offered again for a video that they may have trimmed already.
         Err(failure) if failure.code == ErrorCode::Conflict => Err(failure.into()),

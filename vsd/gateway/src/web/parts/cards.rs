@@ -13,7 +13,7 @@ use vs_wire::v1::{self, VideoStatus, entry::Item};
 use vsd_base::call::Call;
 
 use super::{
-    titles::{dotted, season_name, short_title, when_made},
+    titles::{dotted, season_name, short_title, spoken_date, when_made},
     urls::{self, ClipList},
     words::{DAY, date},
 };
@@ -94,15 +94,15 @@ impl Subject<'_> {
         }
     }
 
-    /// `None` for a series, whose episodes may differ, and for a personal playlist, which always is.
-    fn is_private(self) -> Option<bool> {
+    /// False for a series, whose episodes may differ, and for a personal playlist, which needs no reminder.
+    fn is_marked_private(self) -> bool {
         match self {
-            Self::Video(video) | Self::Film(video) => Some(video.private),
-            Self::Folder(folder) | Self::Series(_, Some(folder)) => Some(folder.viewers.is_some()),
-            Self::Playlist(playlist) if playlist.kind() == v1::PlaylistKind::Named => {
-                Some(playlist.viewers.is_some())
+            Self::Video(video) | Self::Film(video) => video.private,
+            Self::Folder(folder) | Self::Series(_, Some(folder)) => folder.viewers.is_some(),
+            Self::Playlist(playlist) => {
+                playlist.kind() == v1::PlaylistKind::Named && playlist.viewers.is_some()
             }
-            Self::Series(_, None) | Self::Playlist(_) | Self::Group(_) => None,
+            Self::Series(_, None) | Self::Group(_) => false,
         }
     }
 }
@@ -184,20 +184,10 @@ impl<'a> Cards<'a> {
     }
 
     fn items(self, subjects: &[Subject<'_>]) -> Markup {
-        // Only those that differ from most others are stamped.
-        let count =
-            |is_private| subjects.iter().filter(|it| it.is_private() == Some(is_private)).count();
-        let are_most_private = count(true) > count(false);
-        let stamp = |subject: &Subject<'_>| match subject.is_private() {
-            _ if self.call.link.is_some() => None,
-            Some(true) if !are_most_private => Some("Private"),
-            Some(false) if are_most_private => Some("Not private"),
-            _ => None,
-        };
-        html! { @for subject in subjects { (self.item(*subject, stamp(subject))) } }
+        html! { @for subject in subjects { (self.item(*subject)) } }
     }
 
-    fn item(self, subject: Subject<'_>, stamp: Option<&str>) -> Markup {
+    fn item(self, subject: Subject<'_>) -> Markup {
         let card = match subject {
             Subject::Video(video) => self.video_card(video),
             Subject::Film(film) => self.film_card(film),
@@ -208,18 +198,22 @@ impl<'a> Cards<'a> {
         };
 
         let is_untitled = self.purpose == Purpose::Timeline && is_camera_name(&card.title);
+        let name = match subject {
+            Subject::Video(video) if is_untitled => spoken_date(video),
+            _ => card.title,
+        };
 
         // The text comes first, so that the name of the link begins with the title.
         html! {
             li class=(subject.shape().class()) {
                 a href=(card.url) {
-                    strong.unseen[is_untitled] dir="auto" { (card.title) }
-                    span.muted dir="auto" { (card.second_line) }
+                    strong.unseen[is_untitled] dir="auto" { (name) }
+                    span.muted dir="auto" aria-hidden=[is_untitled.then_some("true")] { (card.second_line) }
                     .poster.stack[matches!(subject, Subject::Folder(_) | Subject::Playlist(_) | Subject::Group(_))] {
                         @if let Some(picture) = card.picture { img src=(picture) alt="" loading="lazy"; }
                         .marks {
                             @if card.is_watched { span.watched { "Watched" } }
-                            @if let Some(stamp) = stamp { span { (stamp) } }
+                            @if subject.is_marked_private() && self.call.link.is_none() { span { "Private" } }
                         }
                         (card.overlay)
                     }
@@ -229,7 +223,7 @@ impl<'a> Cards<'a> {
                     @if self.call.link.is_none() {
                         label.pick {
                             input type="checkbox" name="video" value=(video.id) form="selection"
-                                aria-label={ "Select " (video.title) };
+                                aria-label={ "Select " (if is_untitled { &name } else { &video.title }) };
                         }
                     }
                 }

@@ -61,7 +61,12 @@ pub(crate) struct Question<'a> {
 impl<'a> Question<'a> {
     /// The question for a move that was refused as not confirmed.
     pub(crate) fn about_move(refusal: &'a Failure, back: &'a str) -> Self {
-        Self { title: "Change who can watch?", consequence: &refusal.what, yes: "Yes, go on", back }
+        Self {
+            title: "Change who can watch?",
+            consequence: &refusal.what,
+            yes: "Yes, continue",
+            back,
+        }
     }
 
     /// The page with the question. Its button posts `confirmed` to the same address.

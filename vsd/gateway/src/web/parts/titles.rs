@@ -1,5 +1,6 @@
 //! What pages call episodes, seasons and films.
 
+use vs_library::dates::date::Precision;
 use vs_wire::v1;
 
 use super::words::{DAY, date};
@@ -31,13 +32,27 @@ pub(crate) fn season_name(season: Option<u32>) -> String {
     }
 }
 
-/// The year of a film, or else the day of the recording or of the upload. A guess has a question mark.
+/// The year of a film, or else the day of the recording or of the upload. A guess says so.
 pub(crate) fn when_made(video: &v1::Video) -> String {
-    let recorded = video
-        .local_date()
-        .map(|date| if date.is_guess() { date.in_words() + "?" } else { date.in_words() });
+    let recorded = video.local_date().map(|date| {
+        if date.is_guess() { format!("Around {}", date.in_words()) } else { date.in_words() }
+    });
     let day = recorded.or_else(|| date(video.created_at_ms, DAY));
     video.year.map(|year| year.to_string()).or(day).unwrap_or_default()
+}
+
+/// Names a clip that has no title for a screen reader: by its date, and by its time if that is known.
+pub(crate) fn spoken_date(clip: &v1::Video) -> String {
+    const MINUTE_MS: i64 = 60_000;
+
+    let day = when_made(clip);
+    match clip.local_date() {
+        Some(date) if date.precision == Precision::Time && !date.is_guess() => {
+            let minutes = date.local_ms.div_euclid(MINUTE_MS).rem_euclid(24 * 60);
+            format!("{day}, {:02}:{:02}", minutes / 60, minutes % 60)
+        }
+        _ => day,
+    }
 }
 
 /// Joins the non-empty texts with middle dots.

@@ -85,6 +85,11 @@ pub(crate) fn film_page(id: &str) -> String {
     format!("/film/{id}")
 }
 
+/// The page that names the ways in which others can still watch a video.
+pub(crate) fn exposures_page(id: &str) -> String {
+    format!("/edit/{id}/exposures")
+}
+
 pub(crate) fn watch_page(call: &Call, id: &str) -> String {
     format!("{}/watch/{id}", call.link.as_deref().unwrap_or_default())
 }

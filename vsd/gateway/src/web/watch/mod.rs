@@ -184,5 +184,10 @@ pub(crate) async fn change(
     };
 
     let video = gateway.library().change(&call, &name, change, false).await?;
-    Ok(Redirect::to(&format!("/watch/{}", video.id)).into_response())
+    if form.action == "trash"
+        && !gateway.access.list_exposures(&call.caller, &video.id).await?.items.is_empty()
+    {
+        return Ok(Redirect::to(&urls::exposures_page(&video.id)).into_response());
+    }
+    Ok(Redirect::to(&urls::watch_page(&call, &video.id)).into_response())
 }

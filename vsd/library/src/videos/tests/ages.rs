@@ -1,16 +1,20 @@
 //! Accounts that are limited by age ratings.
 
-use vs_library::{about::About, patch::VideoPatch};
+use vs_core::id::VideoId;
+use vs_library::{about::About, folder::FolderPath, patch::VideoPatch};
 use vsd_core_state::meta::{AccessCommand, AccountChanges, NewAgeLimit};
 
 use super::{
     household::Household,
     related::Inferno,
-    support::{edit, place},
+    support::{edit, move_of, place, rename_of},
 };
-use crate::videos::change::Edit;
+use crate::{
+    ages::update_ages,
+    videos::change::{Change, Edit},
+};
 
-/// A household whose child is 12.
+/// A household whose child is 12, by a limit that was saved before command version 25.
 async fn household() -> Household {
     let home = Household::new().await;
     let account = home.tom.caller.account().expect("it has an account");
@@ -72,4 +76,131 @@ async fn an_age_limit_only_narrows() {
     home.show_only_to(&inferno.film, &[&home.tom]).await;
 
     assert_eq!(home.library.titles(&home.tom).await, ["Songs"]);
+}
+
+/// Saves the child's limit again, with these folders for unrated videos.
+async fn allow_unrated_in(home: &Household, folders: &[&str]) {
+    let account = home.tom.caller.account().expect("it has an account");
+    let unrated_in = Some(folders.iter().map(|path| FolderPath::of_tag(path)).collect());
+    let changes = AccountChanges { unrated_in, ..AccountChanges::default() };
+    home.propose(AccessCommand::AccountSet { account, changes, by_token: None }).await;
+}
+
+async fn child_sees(home: &Household, video: VideoId) -> bool {
+    home.library.find(&home.tom.caller, &video.to_string()).await.is_ok()
+}
+
+/// Adds the first episode of a series with this rating to `Kids/Morgue/Season 1`.
+async fn add_series(home: &Household, rating: &str) {
+    home.library
+        .add_video_with(|upload| {
+            place(upload, &home.ana, "Kids/Morgue/Season 1/Morgue S01E01");
+            upload.facts.about_series =
+                About { age_rating: Some(rating.to_owned()), ..About::default() }.unless_empty();
+        })
+        .await;
+    update_ages(&home.library.meta).await.expect("the ages are stored");
+}
+
+async fn add_cut(home: &Household, source: VideoId) -> VideoId {
+    home.library
+        .add_video_with(|upload| {
+            place(upload, &home.ana, "Kids/Best bit");
+            upload.facts.cut_from = Some(source);
+        })
+        .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_rating_of_a_clip_counts() {
+    let home = &household().await;
+    let clip = home.library.add_at(&home.ana, "Kids/Slasher").await;
+
+    for (rating, is_seen) in [("NC-17", false), ("G", true), ("Adults only", false)] {
+        rate(home, &clip.to_string(), rating).await;
+        assert_eq!(child_sees(home, clip).await, is_seen, "{rating}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unrated_videos_are_seen_only_in_the_marked_folders() {
+    let home = &household().await;
+    for path in ["Kids/Home/Party", "Kids/Home/Alps (2021)", "Kids/Homework/Essay"] {
+        home.library.add_at(&home.ana, path).await;
+    }
+
+    allow_unrated_in(home, &[]).await;
+    assert!(home.library.titles(&home.tom).await.is_empty());
+
+    allow_unrated_in(home, &["Kids/Home"]).await;
+    assert_eq!(home.library.titles(&home.tom).await, ["Alps (2021)", "Party"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mark_follows_its_folder() {
+    let home = &household().await;
+    let party = home.library.add_at(&home.ana, "Kids/Home/Party").await;
+    allow_unrated_in(home, &["Kids/Home"]).await;
+
+    home.library
+        .rename_folder(&home.ana, rename_of("Kids/Home", "Kids/Ours"))
+        .await
+        .expect("it is renamed");
+
+    assert!(child_sees(home, party).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_video_that_is_moved_into_the_folder_of_a_series_gets_its_rating() {
+    let home = &household().await;
+    add_series(home, "TV-MA").await;
+    let pilot = home.library.add_at(&home.ana, "Kids/Pilot").await;
+    assert!(child_sees(home, pilot).await);
+
+    home.library
+        .move_videos(&home.ana, move_of(&["Pilot"], "Kids/Morgue/Bonus"))
+        .await
+        .expect("it is moved");
+
+    assert!(!child_sees(home, pilot).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_inherited_rating_opens_nothing_until_the_limit_is_saved_again() {
+    let home = &household().await;
+    let film = home.library.add_at(&home.ana, "Kids/Morgue/The Film (2021)").await;
+    add_series(home, "TV-Y").await;
+    assert!(!child_sees(home, film).await);
+
+    allow_unrated_in(home, &[]).await;
+    assert!(child_sees(home, film).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cut_keeps_the_later_rating_of_its_purged_source() {
+    let home = &household().await;
+    let source = home.library.add_at(&home.ana, "Kids/Slasher").await;
+    let cut = add_cut(home, source).await;
+
+    rate(home, &source.to_string(), "R").await;
+    assert!(!child_sees(home, cut).await);
+
+    home.library
+        .change(&home.ana, &source.to_string(), Change::Purge, false)
+        .await
+        .expect("it is purged");
+    update_ages(&home.library.meta).await.expect("the ages are stored");
+    assert!(!child_sees(home, cut).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cut_that_is_rated_by_hand_no_longer_follows_its_source() {
+    let home = &household().await;
+    let source = home.library.add_at(&home.ana, "Kids/Slasher").await;
+    let cut = add_cut(home, source).await;
+    rate(home, &source.to_string(), "R").await;
+
+    rate(home, &cut.to_string(), "G").await;
+
+    assert!(child_sees(home, cut).await);
 }

@@ -57,19 +57,7 @@ pub(super) fn place(upload: &mut UploadBegin, owner: &Call, path: &str) {
 }
 
 fn token(account: AccountId, grant: Grant) -> TokenRecord {
-    TokenRecord {
-        hash: Hash(rand::random()),
-        grant,
-        account: Some(account),
-        label: String::new(),
-        created_ms: 0,
-        expires_ms: None,
-        revoked_ms: None,
-        made_by: None,
-        refreshes: None,
-        frame_sites: Vec::new(),
-        hides_private: false,
-    }
+    TokenRecord::new(Hash(rand::random()), grant, Some(account), "")
 }
 
 impl TempLibrary {

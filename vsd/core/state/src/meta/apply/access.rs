@@ -75,6 +75,7 @@ impl ApplyContext<'_, '_> {
                 return self.viewers_set(*video, viewers.as_ref());
             }
             (AccessCommand::OwnerSet { video, owner }, _) => return self.owner_set(*video, *owner),
+            (AccessCommand::PinAttempt { hash, is_right }, _) => self.pin_attempt(*hash, *is_right),
             (AccessCommand::Audit { entries }, _) => self.audit(entries),
         };
         result.map(|()| Response::Done)

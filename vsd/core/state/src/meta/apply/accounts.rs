@@ -71,6 +71,7 @@ impl ApplyContext<'_, '_> {
             display_name: None,
             only: None,
             age_limit: None,
+            unrated_in: None,
             groups: BTreeSet::new(),
         };
         self.txn.put::<Accounts>(&id, &account);
@@ -98,6 +99,12 @@ impl ApplyContext<'_, '_> {
             Some(NewAgeLimit::UpTo(age)) => account.age_limit = Some(age),
             Some(NewAgeLimit::Lifted) => account.age_limit = None,
             None => {}
+        }
+        if account.age_limit.is_none() {
+            account.unrated_in = None;
+        } else if let Some(folders) = &changes.unrated_in {
+            check_folders(folders)?;
+            account.unrated_in = Some(folders.clone());
         }
         if account.is_limited() && account.role >= AccountRole::Operator {
             return reject(Reason::LimitedOperator);
@@ -282,14 +289,18 @@ impl ApplyContext<'_, '_> {
 }
 
 fn checked_limit(folders: &BTreeSet<FolderPath>) -> Result<BTreeSet<FolderPath>, ApplyError> {
-    check_count(Subject::LimitFolders, folders.len(), LIMIT_FOLDERS_MAX)?;
-    for folder in folders {
-        check_text(Subject::Folder, folder.as_str(), TAG_CHARS_MAX)?;
-        if folder.is_top() {
-            return reject(Reason::LimitedToTop);
-        }
+    check_folders(folders)?;
+    if folders.iter().any(FolderPath::is_top) {
+        return reject(Reason::LimitedToTop);
     }
     Ok(folders.clone())
+}
+
+fn check_folders(folders: &BTreeSet<FolderPath>) -> Result<(), ApplyError> {
+    check_count(Subject::LimitFolders, folders.len(), LIMIT_FOLDERS_MAX)?;
+    folders
+        .iter()
+        .try_for_each(|folder| check_text(Subject::Folder, folder.as_str(), TAG_CHARS_MAX))
 }
 
 fn is_account_name(name: &str) -> bool {

@@ -332,7 +332,11 @@ impl Comparison<'_> {
                     (Changed::Role, old.role != new.role),
                     (Changed::Password, old.password_hash != new.password_hash),
                     (Changed::Quota, old.quota_bytes != new.quota_bytes),
-                    (Changed::Limit, old.only != new.only || old.age_limit != new.age_limit),
+                    (
+                        Changed::Limit,
+                        (&old.only, old.age_limit, &old.unrated_in)
+                            != (&new.only, new.age_limit, &new.unrated_in),
+                    ),
                     (Changed::Groups, old.groups != new.groups),
                     (Changed::DisplayName, old.display_name != new.display_name),
                 ];

@@ -66,6 +66,7 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::PurgedSourcesAdd { sources } => self.purged_sources_add(sources)?,
             LibraryCommand::VideosChange { changes } => return self.videos_change(changes),
             LibraryCommand::FilmAgesSet { ages } => self.film_ages_set(ages)?,
+            LibraryCommand::InheritedAgesSet { ages } => self.inherited_ages_set(ages)?,
             LibraryCommand::ListingRulesSet { upload, rules } => {
                 self.listing_rules_set(*upload, rules)?
             }

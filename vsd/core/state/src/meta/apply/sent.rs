@@ -41,6 +41,15 @@ impl ApplyContext<'_, '_> {
                 self.put_sent(sender, SentName { path: to.clone(), file: Some(file) })?;
                 video.as_ref().map_or(Ok(()), |name| self.give_final_name(file.video, name))
             }
+            SentChange::Report { kind, report } => {
+                check_text(Subject::FileName, &report.path, SENT_PATH_CHARS_MAX)?;
+                check_text(Subject::Message, &report.what, SENT_PATH_CHARS_MAX)?;
+
+                let mut totals = self.view().sender_totals(sender)?;
+                *totals.last_report(*kind) = Some(report.clone());
+                self.txn.put::<Senders>(&sender.key(), &totals);
+                Ok(())
+            }
             SentChange::Restore { names } => {
                 check_count(Subject::SentNames, names.len(), PAGE_ITEMS_MAX as usize)?;
                 for name in names {

@@ -126,6 +126,7 @@ impl ApplyContext<'_, '_> {
 
         self.add_video(&VideoRecord {
             film_age: None,
+            inherited_age: None,
             id: video,
             asset,
             title: new.title.clone(),

@@ -6,7 +6,10 @@ use vs_core::{feature::Feature, hash::Hash, id::AccountId, limit::TITLE_CHARS_MA
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::table::{
     rejection::{Reason, Subject},
-    tokens::{ACCOUNT_TOKENS_MAX, ENDED_KEEP_MS, Grant, TOKENS_MAX, TokenRecord, Tokens},
+    tokens::{
+        ACCOUNT_TOKENS_MAX, ENDED_KEEP_MS, Grant, TOKENS_MAX, TokenRecord, Tokens,
+        WRONG_PINS_PER_HOUR,
+    },
 };
 
 impl ApplyContext<'_, '_> {
@@ -155,6 +158,25 @@ impl ApplyContext<'_, '_> {
             if maker.is_some_and(|maker| maker.account == Some(account) && is_meant(maker)) {
                 self.token_revoke(invitation.hash)?;
             }
+        }
+        Ok(())
+    }
+
+    /// Each wrong PIN counts for its share of an hour, as in [`RateLimit`](crate::access::limits::RateLimit).
+    pub(super) fn pin_attempt(&mut self, hash: Hash, is_right: bool) -> Result<(), ApplyError> {
+        const HOUR_MS: u64 = 3_600_000;
+
+        let Some(mut token) = self.view().token(hash)? else { return reject(Reason::NoToken) };
+        let counted_until_ms = token.wrong_pins_until_ms.unwrap_or(0).max(self.wall_ms);
+        let with_this_one_ms = counted_until_ms.saturating_add(HOUR_MS / WRONG_PINS_PER_HOUR);
+
+        let wait_ms = with_this_one_ms.saturating_sub(self.wall_ms.saturating_add(HOUR_MS));
+        if wait_ms > 0 {
+            return reject(Reason::TooManyWrongPins { wait_ms });
+        }
+        if !is_right {
+            token.wrong_pins_until_ms = Some(with_this_one_ms);
+            self.txn.put::<Tokens>(&hash, &token);
         }
         Ok(())
     }

@@ -108,6 +108,19 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    pub(super) fn inherited_ages_set(
+        &mut self,
+        ages: &[(VideoId, Option<u8>)],
+    ) -> Result<(), ApplyError> {
+        check_count(Subject::Videos, ages.len(), PAGE_ITEMS_MAX as usize)?;
+        for &(id, inherited_age) in ages {
+            if let Some(video) = self.view().video(id)? {
+                self.txn.put::<Videos>(&id, &VideoRecord { inherited_age, ..video });
+            }
+        }
+        Ok(())
+    }
+
     pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&Principals>) -> ApplyResult {
         let mut video = self.require_video(id)?;
         if video.access.viewers.as_ref() == viewers {

@@ -120,12 +120,18 @@ pub enum AccessCommand {
     Audit {
         entries: Vec<AuditEntry>,
     },
+    /// Counts an attempt at the PIN of a log-in on a TV. After too many wrong ones it is rejected, even if it is right.
+    PinAttempt {
+        hash: Hash,
+        is_right: bool,
+    },
 }
 
 impl AccessCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::PinAttempt { .. } => 25,
             Self::GroupAdd { .. }
             | Self::GroupSet { .. }
             | Self::GroupRemove { .. }
@@ -166,11 +172,17 @@ pub struct AccountChanges {
     pub limit: Option<NewLimit>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub age_limit: Option<NewAgeLimit>,
+    /// The folders in which the age limit allows unrated videos. Ignored without an age limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unrated_in: Option<BTreeSet<FolderPath>>,
 }
 
 impl AccountChanges {
     /// The command version that they need.
     pub(super) fn version(&self) -> u32 {
+        if self.unrated_in.is_some() {
+            return 25;
+        }
         if self.age_limit.is_some() {
             return 24;
         }

@@ -24,7 +24,7 @@ use crate::meta::table::{
     edit_basis::EditBasis,
     folders::FolderRename,
     receipts::Receipt,
-    sent::{Sender, SentFile, SentName},
+    sent::{FileReport, ReportKind, Sender, SentFile, SentName},
     sources::PurgedSource,
     uploads::ListingRules,
     watching::{Progress, ViewerId},
@@ -125,6 +125,10 @@ pub enum LibraryCommand {
     ServedBytesAdd {
         bytes: BTreeMap<VideoId, u64>,
     },
+    /// Sets `inherited_age` of at most a page of videos, which is no edit. Deleted videos are ignored.
+    InheritedAgesSet {
+        ages: Vec<(VideoId, Option<u8>)>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -185,6 +189,11 @@ pub enum SentChange {
     Restore {
         names: Vec<SentName>,
     },
+    /// Replaces the sender's last report of this kind.
+    Report {
+        kind: ReportKind,
+        report: FileReport,
+    },
 }
 
 /// What a video is called that was sent under a temporary name. It applies only if the video has not been changed.
@@ -221,9 +230,11 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
-            Self::VideoEdit { facts, .. } if !facts.absent.is_empty() => 25,
-            Self::ContentReplace(new) if !new.facts.absent.is_empty() => 25,
-            Self::ListingRulesSet { rules, .. } if rules.same_as.is_some() => 25,
+            Self::VideoEdit { facts, .. } if facts.needs_version_25() => 25,
+            Self::ContentReplace(new) if new.facts.needs_version_25() => 25,
+            Self::ListingRulesSet { rules, .. } if rules.needs_version_25() => 25,
+            Self::Sent { change, .. } if matches!(**change, SentChange::Report { .. }) => 25,
+            Self::InheritedAgesSet { .. } => 25,
             Self::VideoEdit { cleared, .. } if !cleared.is_empty() => 24,
             Self::DatesSet { .. } | Self::Sent { .. } | Self::ReceiptsAdd { .. } => 24,
             Self::VideosChange { .. } | Self::FilmAgesSet { .. } | Self::ListingRulesSet { .. } => {

@@ -514,8 +514,8 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
-            Self::UploadBegin(begin) if begin.listing.same_as.is_some() => 25,
-            Self::UploadBegin(begin) if !begin.facts.absent.is_empty() => 25,
+            Self::UploadBegin(begin) if begin.listing.needs_version_25() => 25,
+            Self::UploadBegin(begin) if begin.facts.needs_version_25() => 25,
             Self::ClusterSizeAccept => 24,
             Self::UploadBegin(begin) if !begin.listing.is_default() => 24,
             Self::BackupNote(backup) if backup.is_on_own_disk => 24,

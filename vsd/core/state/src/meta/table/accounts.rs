@@ -177,9 +177,13 @@ pub struct AccountRecord {
     /// The groups that it is a member of. They are kept here, so that one read tells what it sees.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub groups: BTreeSet<GroupId>,
-    /// The highest age rating of the films and episodes of others that it sees.
+    /// The highest age rating of the videos of others that it sees.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub age_limit: Option<u8>,
+    /// The folders in which the age limit allows unrated videos. `None` for a limit that was saved
+    /// before command version 25, which allows the unrated clips of all folders.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unrated_in: Option<BTreeSet<FolderPath>>,
 }
 
 impl AccountRecord {
@@ -212,6 +216,11 @@ impl AccountRecord {
     #[must_use]
     pub fn reaches(&self, folder: &FolderPath) -> bool {
         self.only.as_ref().is_none_or(|only| only.iter().any(|own| own.contains(folder)))
+    }
+
+    /// Lists the folders that its limits name.
+    pub fn limit_folders(&self) -> impl Iterator<Item = &FolderPath> {
+        self.only.iter().chain(&self.unrated_in).flatten()
     }
 
     /// Whether the account is limited to folders or by age.

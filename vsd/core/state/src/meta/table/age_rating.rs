@@ -1,48 +1,94 @@
-//! What the age limit of an account goes by.
+//! The age rating of a video, and whether an account with an age limit may see it.
+//!
+//! Invariant: an account whose limit was saved before command version 25 sees nothing that the
+//! rules of that time hid from it.
 
-use vs_library::{age::lowest_age, naming::VideoKind};
+use std::collections::BTreeSet;
+
+use vs_library::{age::lowest_age, folder::FolderPath, naming::VideoKind};
 
 use super::videos::VideoRecord;
 
-/// From which age on a video may be seen. A stricter rating sorts later.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum AgeRating {
-    /// A clip, which is left to the folders.
-    Exempt,
+/// From which age on a video may be seen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum MinimumAge {
     From(u8),
+    /// Nobody has rated the video.
+    Unrated,
+    /// The video has a rating that names no age, such as `NR`.
     Unknown,
 }
 
-impl AgeRating {
-    /// Returns the rating of a video by its own details. An episode falls back to that of its series.
+impl MinimumAge {
+    /// Returns what the details of a video say. Without a rating there, that of its series counts.
     #[must_use]
-    pub fn own(video: &VideoRecord, kind: VideoKind) -> Self {
-        match kind {
-            VideoKind::Clip => Self::Exempt,
-            // A trailer is often rated for everybody, whatever its film is.
-            VideoKind::Extra => Self::Unknown,
-            VideoKind::Film | VideoKind::Episode => {
-                let age = video
-                    .facts
-                    .all_about()
-                    .find_map(|about| lowest_age(about.age_rating.as_ref()?));
-                age.map_or(Self::Unknown, Self::From)
+    pub fn stated_by(video: &VideoRecord) -> Self {
+        let mut stated = Self::Unrated;
+        for rating in video.facts.all_about().filter_map(|about| about.age_rating.as_ref()) {
+            match lowest_age(rating) {
+                Some(age) => return Self::From(age),
+                None if rating.trim().is_empty() => {}
+                None => stated = Self::Unknown,
             }
         }
-    }
-
-    /// Takes [`VideoRecord::film_age`] into account.
-    #[must_use]
-    pub fn with_film_age(self, film_age: Option<u8>) -> Self {
-        match self {
-            Self::Exempt => self,
-            _ => self.age().max(film_age).map_or(Self::Unknown, Self::From),
-        }
+        stated
     }
 
     #[must_use]
-    pub fn age(self) -> Option<u8> {
+    pub fn years(self) -> Option<u8> {
         if let Self::From(age) = self { Some(age) } else { None }
+    }
+}
+
+/// All of a video that an age limit goes by.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct AgeRating {
+    pub minimum: MinimumAge,
+    /// Whether the rules before command version 25 hid the video from every account with an age limit.
+    was_hidden: bool,
+}
+
+impl AgeRating {
+    /// The rating of a new clip.
+    pub const UNRATED: Self = Self { minimum: MinimumAge::Unrated, was_hidden: false };
+    /// The rating that no age limit hides.
+    pub const ALL_AGES: Self = Self { minimum: MinimumAge::From(0), was_hidden: false };
+    /// The rating that every age limit hides.
+    pub const UNKNOWN: Self = Self { minimum: MinimumAge::Unknown, was_hidden: true };
+
+    /// Returns the strictest of the ages that a video states and that other videos give it.
+    #[must_use]
+    pub fn of(video: &VideoRecord, kind: VideoKind) -> Self {
+        let stated = MinimumAge::stated_by(video);
+        let strictest = stated.years().max(video.film_age).max(video.inherited_age);
+
+        let was_hidden = match kind {
+            VideoKind::Clip => false,
+            VideoKind::Extra => video.film_age.is_none(),
+            VideoKind::Film | VideoKind::Episode => stated.years().or(video.film_age).is_none(),
+        };
+        Self { minimum: strictest.map_or(stated, MinimumAge::From), was_hidden }
+    }
+
+    /// Whether an account with this age limit may see a video with this rating in this folder.
+    /// `unrated_in` is [`AccountRecord::unrated_in`](super::AccountRecord::unrated_in).
+    #[must_use]
+    pub fn is_allowed(
+        self,
+        limit: u8,
+        unrated_in: Option<&BTreeSet<FolderPath>>,
+        folder: &FolderPath,
+    ) -> bool {
+        if unrated_in.is_none() && self.was_hidden {
+            return false;
+        }
+
+        match (self.minimum, unrated_in) {
+            (MinimumAge::From(age), _) => age <= limit,
+            (MinimumAge::Unrated, Some(marked)) => marked.iter().any(|mark| mark.contains(folder)),
+            (MinimumAge::Unrated, None) => true,
+            (MinimumAge::Unknown, _) => false,
+        }
     }
 }
 
@@ -54,15 +100,11 @@ pub enum LazyRating<'a> {
 }
 
 impl LazyRating<'_> {
-    pub const EXEMPT: Self = Self::Known(AgeRating::Exempt);
-
     #[must_use]
     pub fn get(self) -> AgeRating {
         match self {
             Self::Known(rating) => rating,
-            Self::Of(video) => {
-                AgeRating::own(video, video.naming().kind).with_film_age(video.film_age)
-            }
+            Self::Of(video) => AgeRating::of(video, video.naming().kind),
         }
     }
 }

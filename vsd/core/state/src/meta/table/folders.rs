@@ -184,23 +184,29 @@ impl FolderRename {
         self.from.way_to(folder).map(|way| self.to.join(way))
     }
 
-    /// Adds the new paths to the limit of an account. The old ones stay until the last step, so that
-    /// the account sees the videos on both sides. Returns whether the limit has changed.
+    /// Adds the new paths to the limits of an account. The old ones stay until the last step, so that
+    /// the account sees the videos on both sides. Returns whether a limit has changed.
     pub fn move_limit(&self, account: &mut AccountRecord, is_last: bool) -> bool {
-        let Some(only) = account.only.as_mut().filter(|_| self.moves_limits) else { return false };
-        let before = only.clone();
-
-        if is_last {
-            only.retain(|folder| !self.from.contains(folder));
+        if !self.moves_limits {
+            return false;
         }
-        only.extend(before.iter().filter_map(|folder| self.new_path(folder)));
-        *only != before
+
+        let mut has_changed = false;
+        for folders in account.only.iter_mut().chain(&mut account.unrated_in) {
+            let before = folders.clone();
+            if is_last {
+                folders.retain(|folder| !self.from.contains(folder));
+            }
+            folders.extend(before.iter().filter_map(|folder| self.new_path(folder)));
+            has_changed |= *folders != before;
+        }
+        has_changed
     }
 
     /// Points a link or a phone to the new path. Returns whether the token has changed.
     pub(crate) fn move_link(&self, token: &mut TokenRecord) -> bool {
         if self.includes(token.account)
-            && let Grant::FolderLink { folder, .. } | Grant::Phone { folder } = &mut token.grant
+            && let Grant::FolderLink { folder, .. } | Grant::Phone { folder, .. } = &mut token.grant
             && let Some(new_path) = self.new_path(folder)
         {
             *folder = new_path;

@@ -78,6 +78,21 @@ impl View<'_> {
         Ok(load::<Receipts>(self.tables, &key.of(owner))?.map(|receipt| receipt.item))
     }
 
+    /// Returns the SHA-256 of each file that a receipt ties to this video, which includes those that it had
+    /// before it was trimmed. This reads all receipts.
+    pub fn files_received_as(&self, id: VideoId) -> Read<Vec<Hash>> {
+        let mut files = Vec::new();
+        self.for_each::<Receipts>(|receipt| {
+            if let Received::File { sha256, video } = receipt.item
+                && video == id
+            {
+                files.push(sha256);
+            }
+            Ok(())
+        })?;
+        Ok(files)
+    }
+
     /// Returns a page of receipts, in the order of their keys.
     pub fn receipts(&self, after: Option<Hash>, limit: u32) -> Read<Vec<Receipt>> {
         self.list::<Receipts>(after, limit)

@@ -85,6 +85,7 @@ reasons! {
     TokenExists = Conflict, "there is a token with this secret";
     TokenRevoked = Unauthenticated, "the token was revoked";
     TokenUsed = Unauthenticated, "another node has used this token";
+    TooManyWrongPins { wait_ms: u64 } = Limited, "too many wrong PINs";
     OverQuota { used: u64, quota: u64 } = NoSpace,
         "the upload does not fit into the quota of its account";
     NodeNotRemoved { node: NodeId } = Conflict,

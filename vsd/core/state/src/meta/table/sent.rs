@@ -46,11 +46,43 @@ impl Sender {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SenderTotals {
     pub names: usize,
     /// The wall time of its last file.
     pub last_sent_ms: Option<u64>,
+    /// The last file of a phone that was refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_refusal: Option<FileReport>,
+    /// The last file of a phone that was stored for fewer people than its folder has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_notice: Option<FileReport>,
+}
+
+/// What a phone's owner should know of a file, since its app does not show it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileReport {
+    /// Wall time.
+    pub at_ms: u64,
+    /// Both texts have at most [`SENT_PATH_CHARS_MAX`] characters.
+    pub path: String,
+    pub what: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReportKind {
+    Refusal,
+    Notice,
+}
+
+impl SenderTotals {
+    pub fn last_report(&mut self, kind: ReportKind) -> &mut Option<FileReport> {
+        match kind {
+            ReportKind::Refusal => &mut self.last_refusal,
+            ReportKind::Notice => &mut self.last_notice,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,6 +23,9 @@ pub const TOKENS_MAX: usize = 20_000;
 pub const ACCOUNT_TOKENS_MAX: usize = 500;
 /// How long a token is remembered after it has ended, so that its holder can be told why.
 pub const ENDED_KEEP_MS: u64 = 30 * 86_400_000;
+/// The wrong PINs that one log-in on a TV may have at once, and in each hour. The state machine uses
+/// it, so another value needs a command version.
+pub const WRONG_PINS_PER_HOUR: u64 = 5;
 
 /// What a token allows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +50,12 @@ pub enum Grant {
     /// The log-in of an app, which works only at `gateway.jellyfin_listen`. It has the scope `read`.
     App,
     /// Lets a phone add videos to a folder over WebDAV. It has no scope. The label is the name of the phone.
-    Phone { folder: FolderPath },
+    Phone {
+        folder: FolderPath,
+        /// Set for the phones that were added from command version 25 on.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        refuses_audio: bool,
+    },
     /// The log-in of one person in the browser of a shared TV. It has the scope `read`, and only watches. `pin` is a keyed hash
     /// of what the TV has to send in order to switch to this person.
     Screen { pin: Option<Hash> },
@@ -91,6 +99,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::Phone { refuses_audio: true, .. } => 25,
             Self::Phone { .. } | Self::Screen { .. } => 24,
             Self::App => 22,
             Self::PlaylistLink { .. } => 21,
@@ -126,6 +135,9 @@ pub struct TokenRecord {
     /// For a TV: it gets nothing that has viewers, is in a folder with viewers, or is in the trash.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hides_private: bool,
+    /// For a TV with a PIN: the time at which its wrong PINs no longer count. Only `PinAttempt` sets it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wrong_pins_until_ms: Option<u64>,
 }
 
 impl TokenRecord {
@@ -143,6 +155,7 @@ impl TokenRecord {
             refreshes: None,
             frame_sites: Vec::new(),
             hides_private: false,
+            wrong_pins_until_ms: None,
         }
     }
 

@@ -105,6 +105,10 @@ impl ListingRules {
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
+
+    pub(crate) fn needs_version_25(&self) -> bool {
+        self.same_as.is_some() || self.confinement == Some(Confinement::Trashed)
+    }
 }
 
 /// Why a new video is private although its upload is not.
@@ -115,6 +119,8 @@ pub enum Confinement {
     AsFilm(Principals),
     /// The file is what a video was before it was trimmed.
     Uncut,
+    /// A video of the same file is in the trash. This needs command version 25.
+    Trashed,
 }
 
 impl Confinement {
@@ -122,7 +128,7 @@ impl Confinement {
     pub fn viewers(&self) -> Principals {
         match self {
             Self::AsFilm(viewers) => viewers.clone(),
-            Self::Uncut => Principals::new(),
+            Self::Uncut | Self::Trashed => Principals::new(),
         }
     }
 }
@@ -285,6 +291,7 @@ impl UploadRecord {
             access: self.access.clone(),
             facts: self.facts.clone(),
             film_age: None,
+            inherited_age: None,
         }
     }
 }

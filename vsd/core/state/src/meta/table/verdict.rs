@@ -8,7 +8,7 @@ use vs_library::folder::FolderPath;
 
 use super::{
     accounts::{AccountRecord, AccountRole, VideoAccess},
-    age_rating::{AgeRating, LazyRating},
+    age_rating::{AgeRating, LazyRating, MinimumAge},
     folders::FolderRule,
     videos::VideoRecord,
 };
@@ -36,10 +36,22 @@ impl<'a> Placed<'a> {
         }
     }
 
-    /// Something that is judged like a clip outside the trash, such as an upload or a channel.
+    /// Something that is judged like a new clip, such as an upload or a channel.
     #[must_use]
     pub fn unrated(id: VideoId, folder: &'a FolderPath, access: &'a VideoAccess) -> Self {
-        Self { id, folder, access, is_trashed: false, rating: LazyRating::EXEMPT }
+        Self {
+            id,
+            folder,
+            access,
+            is_trashed: false,
+            rating: LazyRating::Known(AgeRating::UNRATED),
+        }
+    }
+
+    /// A video that only its folder, its owner and its viewers hide.
+    #[must_use]
+    pub fn for_all_ages(id: VideoId, folder: &'a FolderPath, access: &'a VideoAccess) -> Self {
+        Self { rating: LazyRating::Known(AgeRating::ALL_AGES), ..Self::unrated(id, folder, access) }
     }
 
     #[must_use]
@@ -73,8 +85,8 @@ pub enum DenialReason<'a> {
     NotNamedByFolder(&'a FolderPath),
     /// The account is limited to other folders, and the video does not name it.
     OutsideLimit,
-    /// The account has an age limit, and the video is rated for this higher age or not at all.
-    AboveAge(Option<u8>),
+    /// The age limit of the account hides a video with this minimum age.
+    AgeLimit(MinimumAge),
 }
 
 impl AccountRecord {
@@ -114,9 +126,9 @@ impl AccountRecord {
 
         if let Some(limit) = self.age_limit
             && let rating = video.rating.get()
-            && rating > AgeRating::From(limit)
+            && !rating.is_allowed(limit, self.unrated_in.as_ref(), video.folder)
         {
-            return Err(DenialReason::AboveAge(rating.age()));
+            return Err(DenialReason::AgeLimit(rating.minimum));
         }
         Ok(admission)
     }

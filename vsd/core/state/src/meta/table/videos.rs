@@ -71,6 +71,10 @@ pub struct VideoRecord {
     /// while an account has an age limit, so that one record still tells who sees a video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub film_age: Option<u8>,
+    /// The age of the video that it was cut from, or of the series in whose folder it is. Nodes derive it like `film_age`,
+    /// from command version 25 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inherited_age: Option<u8>,
 }
 
 impl VideoRecord {
@@ -354,6 +358,7 @@ mod tests {
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
             film_age: None,
+            inherited_age: None,
             facts: Default::default(),
             access: Default::default(),
             viewed_ms: None,

@@ -82,7 +82,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         ),
         AccessCommand::TokenAdd(TokenRecord::new(
             sha256,
-            Grant::Phone { folder: path.clone() },
+            Grant::Phone { folder: path.clone(), refuses_audio: false },
             Some(account),
             "p",
         ))

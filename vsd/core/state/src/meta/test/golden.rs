@@ -402,6 +402,10 @@ fn commands_of_all_releases_still_decode() {
         include_bytes!("../golden/commands-v24-served-bytes.bin"),
     );
     assert_written_as(&version_25::entries(), include_bytes!("../golden/commands-v25.bin"));
+    assert_written_as(
+        &version_25::access_entries(),
+        include_bytes!("../golden/commands-v25-access.bin"),
+    );
 }
 
 #[test]

@@ -55,6 +55,7 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
         let (title, description, tags) = Default::default();
         let video = VideoRecord {
             film_age: None,
+            inherited_age: None,
             facts: Default::default(),
             access: Default::default(),
             viewed_ms: None,

@@ -1,11 +1,29 @@
-//! Command version 25: absent facts, and uploads that name their exported video.
+//! Command version 25: absent facts, uploads that name their exported video, folders for unrated
+//! videos, reports of phones, and attempts at a PIN.
 
-use vs_library::{field::Field, naming::VideoFacts};
+use vs_core::{error::ErrorCode, hash::Hash};
+use vs_library::{field::Field, folder::FolderPath, naming::VideoFacts};
 
+use super::access::account;
 use crate::{
-    meta::{Command, CommandEntry, LibraryCommand, UploadBegin, table::uploads::ListingRules},
-    testing::{begin, video_id},
+    meta::{
+        AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, UploadBegin,
+        command::library::SentChange,
+        table::{
+            Grant, TlsStage, TokenRecord, ViewerId,
+            sent::{FileReport, ReportKind, Sender},
+            tokens::WRONG_PINS_PER_HOUR,
+            uploads::{Confinement, ListingRules},
+        },
+    },
+    testing::{TestMeta, begin, code, upgrade::upgraded, video_id},
 };
+
+const LOGIN: Hash = Hash([5; 32]);
+
+fn entry_at(wall_ms: u64, command: Command) -> CommandEntry {
+    CommandEntry { wall_ms, client: None, command }
+}
 
 /// The entries of `golden/commands-v25.bin`.
 pub(super) fn entries() -> Vec<CommandEntry> {
@@ -29,10 +47,80 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         }
         .into(),
     ];
-    commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
+    commands.into_iter().map(|command| entry_at(1, command)).collect()
+}
+
+/// The entries of `golden/commands-v25-access.bin`.
+pub(super) fn access_entries() -> Vec<CommandEntry> {
+    let folder = FolderPath::of_tag("Family");
+    let changes =
+        AccountChanges { unrated_in: Some([folder.clone()].into()), ..AccountChanges::default() };
+    let facts = VideoFacts { cut_from: Some(video_id(2)), ..VideoFacts::default() };
+    let rules = ListingRules { confinement: Some(Confinement::Trashed), ..ListingRules::default() };
+    let phone = Grant::Phone { folder, refuses_audio: true };
+
+    let mut commands = vec![
+        AccessCommand::AccountSet { account: account(2), changes, by_token: None }.into(),
+        AccessCommand::TokenAdd(TokenRecord::new(LOGIN, phone, Some(account(2)), "Pixel")).into(),
+        AccessCommand::PinAttempt { hash: LOGIN, is_right: false }.into(),
+        Command::UploadBegin(Box::new(UploadBegin { facts, ..begin(1) })),
+        LibraryCommand::InheritedAgesSet { ages: vec![(video_id(1), Some(17))] }.into(),
+        LibraryCommand::ListingRulesSet { upload: begin(1).upload, rules }.into(),
+    ];
+    for kind in [ReportKind::Refusal, ReportKind::Notice] {
+        let sender = Sender { owner: ViewerId::FIRST, phone: "pixel".to_owned() };
+        let report =
+            FileReport { at_ms: 1, path: "a.mov".to_owned(), what: "too large".to_owned() };
+        let change = Box::new(SentChange::Report { kind, report });
+        commands.push(LibraryCommand::Sent { sender, change }.into());
+    }
+    commands.into_iter().map(|command| entry_at(1, command)).collect()
 }
 
 #[test]
 fn the_new_commands_wait_for_version_25() {
-    assert!(entries().iter().all(|entry| entry.command.version() == 25));
+    assert!(entries().iter().chain(&access_entries()).all(|entry| entry.command.version() == 25));
+}
+
+/// Returns a library with one log-in on a TV.
+fn library_with_tv() -> TestMeta {
+    let mut meta = upgraded();
+    let login =
+        TokenRecord::new(LOGIN, Grant::Screen { pin: Some(Hash([6; 32])) }, Some(account(1)), "");
+    for command in [
+        AccessCommand::AdminToken { account: account(1), hash: Hash([1; 32]) },
+        AccessCommand::Secure {
+            authority: Hash([9; 32]),
+            replaces: None,
+            goal: TlsStage::Accepting,
+        },
+        AccessCommand::TokenAdd(login),
+    ] {
+        assert_eq!(code(&meta.run(command.into())), None);
+    }
+    meta
+}
+
+fn try_pin(meta: &mut TestMeta, minute: u64, is_right: bool) -> Option<ErrorCode> {
+    let attempt = AccessCommand::PinAttempt { hash: LOGIN, is_right };
+    code(&meta.apply_entry(entry_at(1_800_000_000_000 + minute * 60_000, attempt.into())))
+}
+
+#[test]
+fn after_too_many_wrong_pins_the_right_one_has_to_wait() {
+    let mut meta = library_with_tv();
+    for _ in 0..WRONG_PINS_PER_HOUR {
+        assert_eq!(try_pin(&mut meta, 0, false), None);
+    }
+
+    assert_eq!(try_pin(&mut meta, 11, true), Some(ErrorCode::Limited));
+    assert_eq!(try_pin(&mut meta, 12, true), None);
+}
+
+#[test]
+fn right_pins_are_not_counted() {
+    let mut meta = library_with_tv();
+    for _ in 0..2 * WRONG_PINS_PER_HOUR {
+        assert_eq!(try_pin(&mut meta, 0, true), None);
+    }
 }

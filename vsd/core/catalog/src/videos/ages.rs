@@ -1,0 +1,194 @@
+//! Derives the age ratings that videos get from other videos: from their film, from the source of
+//! a cut, and from the series in whose folder they are.
+//!
+//! All of this includes the trash, and ignores who sees what.
+
+use std::collections::HashMap;
+
+use vs_core::{id::VideoId, text::fold};
+use vs_library::{
+    folder::FolderPath,
+    naming::{VideoKind, season_of_folder},
+};
+use vsd_core_state::meta::table::age_rating::MinimumAge;
+
+use super::{related::Relation, store::Catalog, video::VideoSummary};
+
+/// A cut follows at most so many sources, which also ends a cycle of them.
+const SOURCES_MAX: usize = 8;
+
+/// The strictest rating of the series in each folder that is one's own.
+#[derive(Debug)]
+struct SeriesFolders(HashMap<FolderPath, u8>);
+
+impl SeriesFolders {
+    fn of(catalog: &Catalog) -> Self {
+        let mut folders = HashMap::new();
+        let mut previous = None;
+        for episode in catalog.titles.series.values().flatten() {
+            let Some(episode) = catalog.video_of_age(episode) else { continue };
+            let Some((series, age)) = episode.series().zip(episode.ages.of_series) else {
+                continue;
+            };
+
+            // Most episodes are like the one before.
+            let place = Some((&episode.folder, series, age));
+            if std::mem::replace(&mut previous, place) == place {
+                continue;
+            }
+            if let Some(folder) = folder_of_series(&episode.folder, series) {
+                let strictest = folders.entry(folder).or_insert(age);
+                *strictest = age.max(*strictest);
+            }
+        }
+        Self(folders)
+    }
+
+    /// Returns the rating of the nearest series whose folder contains this one.
+    fn age_in(&self, folder: &FolderPath) -> Option<u8> {
+        if self.0.is_empty() {
+            return None;
+        }
+        enclosing(folder).find_map(|folder| self.0.get(&folder).copied())
+    }
+}
+
+/// Lists a folder and those around it, the nearest first and without the top.
+fn enclosing(folder: &FolderPath) -> impl Iterator<Item = FolderPath> {
+    std::iter::successors(Some(folder.clone()), |folder| Some(folder.parent()))
+        .take_while(|folder| !folder.is_top())
+}
+
+/// Returns the folder around an episode that is named after its series, or else the one that has
+/// its season. Any other folder may have unrelated videos, which must not get the rating.
+fn folder_of_series(of_episode: &FolderPath, series: &str) -> Option<FolderPath> {
+    let without_year = |name: &str| fold(name.split(['(', '[', '{']).next().unwrap_or(name).trim());
+    let wanted = without_year(series);
+    if let Some(named) = enclosing(of_episode).find(|folder| without_year(folder.name()) == wanted)
+    {
+        return Some(named);
+    }
+
+    let season = enclosing(of_episode).find(|folder| season_of_folder(folder.name()).is_some())?;
+    let parent = season.parent();
+    Some(if parent.is_top() { season } else { parent })
+}
+
+impl Catalog {
+    /// Lists the videos whose `film_age` is out of date, with the right value.
+    #[must_use]
+    pub fn outdated_film_ages(&self) -> Vec<(VideoId, Option<u8>)> {
+        let mut outdated = Vec::new();
+        for video in self.videos() {
+            let age = self.film_age_for(video);
+            if age != video.ages.of_film {
+                outdated.push((video.id, age));
+            }
+        }
+        outdated
+    }
+
+    /// Lists the videos whose `inherited_age` is out of date, with the right value.
+    #[must_use]
+    pub fn outdated_inherited_ages(&self) -> Vec<(VideoId, Option<u8>)> {
+        let series = SeriesFolders::of(self);
+        let mut outdated = Vec::new();
+        for video in self.videos() {
+            let age = self.inherited_age_for(video, &series, SOURCES_MAX);
+            if age != video.ages.inherited {
+                outdated.push((video.id, age));
+            }
+        }
+        outdated
+    }
+
+    /// Returns the strictest age that a video states or gets from others. Unlike the stored ages, this
+    /// is also right while no account has an age limit.
+    #[must_use]
+    pub fn minimum_age(&self, id: VideoId) -> Option<u8> {
+        self.strictest_age(self.video(id)?, &SeriesFolders::of(self), SOURCES_MAX)
+    }
+
+    fn strictest_age(
+        &self,
+        video: &VideoSummary,
+        series: &SeriesFolders,
+        sources_left: usize,
+    ) -> Option<u8> {
+        self.age_with_film(video).max(self.inherited_age_for(video, series, sources_left))
+    }
+
+    fn inherited_age_for(
+        &self,
+        video: &VideoSummary,
+        series: &SeriesFolders,
+        sources_left: usize,
+    ) -> Option<u8> {
+        let of_source = match video.cut_from.map(|id| self.video(id)) {
+            Some(Some(source)) if sources_left > 0 => {
+                self.strictest_age(source, series, sources_left - 1)
+            }
+            // Purging the source must not open its cuts.
+            Some(_) => video.ages.inherited,
+            None => None,
+        };
+
+        if video.ages.stated == MinimumAge::Unrated {
+            of_source.max(series.age_in(&video.folder))
+        } else {
+            of_source
+        }
+    }
+
+    fn age_with_film(&self, video: &VideoSummary) -> Option<u8> {
+        video.ages.stated.years().max(self.film_age_for(video))
+    }
+
+    fn film_age_for(&self, video: &VideoSummary) -> Option<u8> {
+        match video.kind {
+            VideoKind::Clip => None,
+            // An extra gets an age only if all that it may belong to has one.
+            VideoKind::Extra => {
+                let mut strictest = None;
+                for work in self.works_named_by(video) {
+                    strictest = strictest.max(Some(self.age_with_film(work)?));
+                }
+                strictest
+            }
+            // Another edition may have another rating.
+            VideoKind::Film | VideoKind::Episode => {
+                let mut same_edition = self.related(video);
+                same_edition
+                    .retain(|(relation, _)| matches!(relation, Relation::Copy | Relation::Part));
+                let strictest =
+                    same_edition.iter().filter_map(|(_, other)| other.ages.stated.years()).max();
+                if strictest > video.ages.stated.years() { strictest } else { None }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn folder(of_episode: &str) -> Option<String> {
+        folder_of_series(&FolderPath::of_tag(of_episode), "Morgue (2019)")
+            .map(|folder| folder.as_str().to_owned())
+    }
+
+    #[test]
+    fn a_series_has_the_folder_with_its_name() {
+        assert_eq!(folder("TV/morgue {tvdb-7}/Disc 1").as_deref(), Some("TV/morgue {tvdb-7}"));
+    }
+
+    #[test]
+    fn a_series_has_the_folder_around_its_season() {
+        assert_eq!(folder("TV/Leichenhalle/Season 1").as_deref(), Some("TV/Leichenhalle"));
+    }
+
+    #[test]
+    fn an_episode_among_other_videos_rates_no_folder() {
+        assert_eq!(folder("Family/Downloads"), None);
+    }
+}

@@ -1,0 +1,97 @@
+//! The parts of the People page about age limits: the fields that set one, and the note on a limit
+//! that still shows all unrated clips.
+
+use std::collections::BTreeSet;
+
+use maud::{Markup, html};
+use vs_core::error::Failure;
+use vs_library::age::AGE_MAX;
+use vs_wire::v1;
+use vsd_base::call::Call;
+
+use super::preview;
+use crate::{state::Gateway, web::parts::seen_by};
+
+/// A note names at most so many clips, and links to the rest.
+const CLIPS_NAMED_MAX: usize = 10;
+
+/// What the fields of an age limit show.
+#[derive(Debug, Default)]
+pub(super) struct AgeFields<'a> {
+    pub(super) age: Option<String>,
+    /// The folders for unrated videos that are ticked.
+    pub(super) ticked: &'a [String],
+    /// Further ones, one on each line.
+    pub(super) typed: &'a str,
+}
+
+impl<'a> AgeFields<'a> {
+    pub(super) fn of(person: &'a v1::Account) -> Self {
+        Self {
+            age: person.age_limit.map(|age| age.to_string()),
+            ticked: person.unrated_in.as_ref().map_or(&[], |folders| &folders.paths),
+            typed: "",
+        }
+    }
+
+    pub(super) fn markup(&self, tickable: &[String]) -> Markup {
+        html! {
+            .age-limit.fields {
+                label {
+                    "Videos up to the age of"
+                    input type="number" name="age" min="0" max=(AGE_MAX) value=[&self.age] placeholder="Any";
+                }
+                fieldset.audience {
+                    legend { "Allow videos without an age rating in" }
+                    p.muted { "Most home videos have no rating. Outside these folders, such videos are hidden." }
+                    @for path in BTreeSet::from_iter(tickable.iter().chain(self.ticked)) {
+                        label.row {
+                            input type="checkbox" name="unrated_folder" value=(path) checked[self.ticked.contains(path)]
+                                aria-label={ "Unrated videos in " (path) };
+                            bdi { (path) }
+                        }
+                    }
+                    label { "More folders, one per line" textarea name="unrated_in" rows="1" { (self.typed) } }
+                }
+            }
+        }
+    }
+}
+
+/// Returns a note for each person whose age limit is from an earlier release, with the clips that they see.
+pub(super) async fn notes_on_old_limits(
+    gateway: &Gateway,
+    call: &Call,
+    people: &[v1::Account],
+) -> Result<Markup, Failure> {
+    let mut notes = Vec::new();
+    for person in people {
+        if person.age_limit.is_some() && person.unrated_in.is_none() {
+            let wanted = 0..CLIPS_NAMED_MAX + 1;
+            let clips =
+                gateway.library().unrated_seen_by(&call.caller, &person.name, wanted).await?;
+            notes.push(note_on_old_limit(person, &clips));
+        }
+    }
+    Ok(html! { @for note in notes { (note) } })
+}
+
+fn note_on_old_limit(person: &v1::Account, clips: &[v1::Video]) -> Markup {
+    html! {
+        .note role="status" {
+            p {
+                strong { (seen_by::person(&person.name, &person.display_name)) }
+                " still sees all clips that have no age rating. "
+                "To hide them, choose the folders that may have such videos below, and save."
+            }
+            ul {
+                @for clip in clips.iter().take(CLIPS_NAMED_MAX) {
+                    li { a href={ "/watch/" (clip.id) } dir="auto" { (clip.title) } }
+                }
+                @if clips.len() > CLIPS_NAMED_MAX {
+                    li { a href=(preview::unrated_url(&person.name, 0)) { "See all" } }
+                }
+            }
+        }
+    }
+}
