@@ -63,6 +63,18 @@ fn equal_files_are_one_tile() {
 }
 
 #[test]
+fn rating_the_one_tile_hides_the_equal_file_too() {
+    let home = Home::start();
+    let [of_ana, _] = home.upload_twice(&[]);
+    must(home.library.admin(), "user set tom --age 8 --unrated-in Family");
+    assert_eq!(home.tom.ls(&[]).len(), 2);
+
+    must(&home.ana, &format!("video edit {of_ana} --age-rating NC-17"));
+
+    assert!(home.tom.ls(&[]).is_empty());
+}
+
+#[test]
 fn the_trash_offers_to_include_the_other_copy() {
     let home = Home::start();
     let [of_ana, of_ben] = home.upload_twice(&[]);

@@ -66,6 +66,12 @@ pub fn is_takeout_name(file_name: &str) -> bool {
     stem.rfind(SHORTEST).is_some_and(|at| SUFFIX.starts_with(&stem[at..]))
 }
 
+/// Whether the name of a file is so long that its JSON has only the start of it, which other files may have too.
+#[must_use]
+pub fn may_share_json(file_name: &str) -> bool {
+    shortened(file_name) != file_name
+}
+
 /// Whether this is the video of a Pixel's motion photo, such as `PXL_1.MP` or `PXL_1.MP~2`.
 #[must_use]
 pub fn is_motion_photo(file_name: &str) -> bool {

@@ -1,4 +1,4 @@
-//! Seeded histories of two editors with phones, a child with an age limit, and a guest with a link.
+//! Seeded histories of two editors with phones, a child, and a guest with a link.
 //!
 //! The seed draws which parent does what, and in which order.
 
@@ -95,6 +95,7 @@ pub(super) fn check_earlier_copies(seed: u64) {
 /// Films and episodes for adults have the names of clips, and a parent cuts them.
 pub(super) fn check_misleading_names(seed: u64) {
     let mut home = Home::start(seed);
+    must(home.library.admin(), "user set tom --age 8");
     let parent = home.draw_parent("upload a collection");
     let tools = &home.parents[parent].tools;
     let names =
@@ -186,7 +187,6 @@ impl Home {
             Parent { name, password: text(&phone["password"]).to_owned(), tools }
         });
         let child_token = token_of(&library.add_user("tom", "viewer"));
-        must(admin, "user set tom --age 8 --unrated-in Family");
 
         let first = admin.upload(&write_video(admin, "First.mp4"), &["--folder", "Family"]).id;
         let link = Issued::by(admin, &["share", "--folder", "Family"]).path().to_owned();

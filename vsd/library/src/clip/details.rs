@@ -67,8 +67,7 @@ impl ClipUpload {
         };
         if !asked.replace {
             let (_, catalog) = clipper.uploader.meta().catalog().await?;
-            let age_rating =
-                rating_for_cut(video, block_in_place(|| catalog.minimum_age(video.id)));
+            let age_rating = rating_for_cut(video, block_in_place(|| catalog.rated_age(video.id)));
             facts.about = About { age_rating, ..About::default() }.unless_empty();
             facts.cut_from = Some(video.id);
         }

@@ -28,6 +28,7 @@ use super::{
     details::{ClipUpload, losses},
     service::{CLIPS_MAX, ClipSource, Clipper},
 };
+use crate::ages::update_ages_for_new;
 use crate::{
     upload::begin::upload_id,
     videos::{find::find_own_video, media::Media},
@@ -167,6 +168,7 @@ impl Clipper {
             clip.uncut = self.take_place_of(call, uncut, new).await?.to_string();
             uncut.video.id
         } else {
+            update_ages_for_new(self.uploader.meta(), new).await;
             let copied = self.copy_messages(uncut, new, kept).await;
             clip.warnings.extend(copied.err().map(|why| format!("it has no messages: {why}")));
             new

@@ -22,14 +22,20 @@ use vsd_base::{boxed, system::wall_ms};
 use vsd_core_state::meta::{
     LibraryCommand,
     command::library::{SentChange, VideoChange},
-    table::sent::{ReportKind, SentFile},
+    table::{
+        sent::{ReportKind, SentFile},
+        uploads::Confinement,
+    },
 };
 
 use super::{
     names::{Inbox, video_name},
     removed::Admission,
 };
-use crate::upload::{handle::UploadHandle, listing::explain_confinement};
+use crate::upload::{
+    handle::UploadHandle,
+    listing::{explain_confinement, is_uncut_file},
+};
 
 /// So many bytes tell a photo from a video.
 const HEAD_BYTES: usize = 512;
@@ -146,10 +152,10 @@ impl Inbox {
             Admission::Refused => {
                 return Err(removed("was sent before, and has since been removed or trimmed"));
             }
-            Admission::IntoTrash | Admission::Private { is_beside_trashed: false } => {
+            Admission::IntoTrash | Admission::Private { is_beside_trashed: false, .. } => {
                 upload.amend(v1::BeginRequest { private: true, ..request }).await?;
             }
-            Admission::Private { is_beside_trashed: true } => {
+            Admission::Private { is_beside_trashed: true, .. } => {
                 let on_duplicate = v1::OnDuplicate::New.into();
                 upload.amend(v1::BeginRequest { private: true, on_duplicate, ..request }).await?;
             }
@@ -169,7 +175,7 @@ impl Inbox {
         if is_trashed || (has_made_video && admission == Admission::IntoTrash) {
             self.trash_from_now(video).await?;
         }
-        if has_made_video && let Some(notice) = self.notice(admission, upload.id)? {
+        if has_made_video && let Some(notice) = self.notice(admission, upload.id, sha256)? {
             self.report(ReportKind::Notice, path, notice).await;
         }
 
@@ -199,18 +205,23 @@ impl Inbox {
         &self,
         admission: Admission,
         upload: UploadId,
+        sha256: Hash,
     ) -> Result<Option<&'static str>, Failure> {
+        let state = self.uploader.meta().local();
+        let Some(record) = state.view().upload(upload)? else { return Ok(None) };
+
         Ok(match admission {
             Admission::IntoTrash => Some("it is in the trash, since it had been removed"),
-            Admission::Private { .. } => {
+            Admission::Private { was_own: true, .. } => {
                 Some("it is private, since the same file had been removed or trimmed")
             }
+            Admission::Private { .. } if is_uncut_file(&state.view(), &record, sha256)? => {
+                Some(explain_confinement(&Confinement::Uncut))
+            }
+            // The reason would tell of a video that the account may never have seen.
+            Admission::Private { .. } => Some("it is private until you choose who sees it"),
             Admission::Normal | Admission::Refused => {
-                let record = self.uploader.meta().local().view().upload(upload)?;
-                record
-                    .and_then(|record| record.listing.confinement)
-                    .as_ref()
-                    .map(explain_confinement)
+                record.listing.confinement.as_ref().map(explain_confinement)
             }
         })
     }

@@ -30,6 +30,8 @@ pub(super) enum Admission {
         /// Whether the account has a video with these bytes in the trash, which must not stand in
         /// for the new one.
         is_beside_trashed: bool,
+        /// Whether the removed video was of the phone's own account.
+        was_own: bool,
     },
 }
 
@@ -57,7 +59,7 @@ impl Admission {
         if is_removed && has_sent(view, sender, path, sha256)? {
             Ok(Self::IntoTrash)
         } else if is_removed || is_removed_by_anyone(view, sha256)? {
-            Ok(Self::Private { is_beside_trashed: is_in_trash })
+            Ok(Self::Private { is_beside_trashed: is_in_trash, was_own: is_removed })
         } else {
             Ok(Self::Normal)
         }

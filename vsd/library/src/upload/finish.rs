@@ -16,7 +16,7 @@ use super::{
     begin::upload_id, listing, service::is_over, sessions::Uploader, sidecar::sidecar_from_wire,
     spool::blocking,
 };
-use crate::ages::update_ages_or_warn;
+use crate::ages::update_ages_for_new;
 
 impl Uploader {
     /// Refused unless exactly `request.size` bytes are durable. The call may be repeated.
@@ -96,7 +96,7 @@ impl Uploader {
 
         let session = self.session(upload).await?;
         if session.is_added {
-            update_ages_or_warn(self.meta()).await;
+            update_ages_for_new(self.meta(), record.video).await;
         }
         if session.deduplicated || is_over(session.state()) {
             self.discard(upload);

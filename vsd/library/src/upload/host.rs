@@ -31,6 +31,7 @@ use super::{
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
 };
+use crate::ages::update_ages_for_new;
 use crate::ffmpeg::runner::Ffmpeg;
 
 /// Connects the processing of one upload to this node.
@@ -235,7 +236,11 @@ impl TrackHost for DaemonUploadHost {
                 self.uploader.inner.head_starts_used.fetch_add(1, Relaxed);
             }
             UploadEvent::Listed(video) => {
-                tracing::debug!(%upload, %video, "the original is stored")
+                tracing::debug!(%upload, %video, "the original is stored");
+
+                // The video is listed from now on, and its conversion may take long.
+                let meta = self.uploader.meta().clone();
+                tokio::spawn(async move { update_ages_for_new(&meta, video).await });
             }
             UploadEvent::Progress(done) => {
                 self.report(|progress| progress.done = done.min(progress.total))

@@ -143,6 +143,16 @@ fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result
     Ok(false)
 }
 
+/// Whether an upload with these bytes is the uncut file of a video that its uploader sees.
+pub(crate) fn is_uncut_file(
+    view: &View<'_>,
+    upload: &UploadRecord,
+    sha256: Hash,
+) -> Result<bool, Failure> {
+    let Some(owner) = view.owner(&upload.access)? else { return Ok(false) };
+    was_trimmed(view, &Visibility::new(view, &Caller::looking_as(owner))?, sha256)
+}
+
 /// Returns how to keep a new video as hidden as the other videos of its file are.
 async fn confinement_of_file(
     meta: &Meta,

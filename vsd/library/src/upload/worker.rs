@@ -137,7 +137,8 @@ impl Uploader {
     async fn join_its_film(&self, upload: UploadId) -> Result<(), Failure> {
         let Some(record) = read_record(self, upload).await? else { return Ok(()) };
         inherit_progress(self.meta(), record.video).await?;
-        update_ages_for_new(self.meta(), record.video).await
+        update_ages_for_new(self.meta(), record.video).await;
+        Ok(())
     }
 
     /// This node has no room for another node's upload: removes its files, so that others may try.

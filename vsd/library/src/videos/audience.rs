@@ -267,7 +267,7 @@ pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
         DenialReason::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
         DenialReason::OutsideLimit => "is limited to other folders".to_owned(),
         DenialReason::AgeLimit(MinimumAge::From(age)) => {
-            format!("has an age limit that hides it (rated {age})")
+            format!("has an age limit below {age}")
         }
         DenialReason::AgeLimit(MinimumAge::Unrated) => {
             "has an age limit that hides unrated videos in this folder".to_owned()

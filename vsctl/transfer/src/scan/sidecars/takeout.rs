@@ -15,7 +15,7 @@ use vs_core::{limit::DESCRIPTION_CHARS_MAX, sync::lock};
 use vs_library::{
     about::{NAME_CHARS_MAX, NAMES_MAX},
     dates::date::{Clock, DateSource, RecordedDate},
-    files::takeout::{is_takeout_name, json_names},
+    files::takeout::{is_takeout_name, json_names, may_share_json},
 };
 
 use super::text::{one_line, read_with};
@@ -28,7 +28,7 @@ pub enum Hiding {
     /// Its JSON says that it was in the trash or in the locked folder.
     WasHidden,
     UnreadableJson,
-    /// It has no JSON, and one that may be of a hidden video belongs to no file of its folder.
+    /// It has no JSON that is surely its own, and one that may be of a hidden video belongs to no file of its folder.
     UnmatchedJson,
 }
 
@@ -70,7 +70,16 @@ impl Findings {
         let Some(json) = json else { return Self::without_json(video) };
         match read(json) {
             Ok(Some(details)) => {
-                let hiding = details.was_hidden.then_some(Hiding::WasHidden);
+                // Several videos may have one shortened name, and only one of them owns this JSON.
+                let is_unsure =
+                    may_share_json(&video.file_name().unwrap_or_default().to_string_lossy());
+                let hiding = if details.was_hidden {
+                    Some(Hiding::WasHidden)
+                } else if is_unsure && FolderSurvey::around(video).has_unmatched_hidden {
+                    Some(Hiding::UnmatchedJson)
+                } else {
+                    None
+                };
                 Self { details: Some(details), hiding, warning: None }
             }
             Ok(None) => {
@@ -81,14 +90,17 @@ impl Findings {
                 findings
             }
             Err(warning) => {
-                Self { details: None, hiding: Some(Hiding::UnreadableJson), warning: Some(warning) }
+                // Cameras and editors write `STEM.json` too.
+                let is_takeout =
+                    json != video.with_extension("json") || FolderSurvey::around(video).is_takeout;
+                let hiding = is_takeout.then_some(Hiding::UnreadableJson);
+                Self { details: None, hiding, warning: Some(warning) }
             }
         }
     }
 
     fn without_json(video: &Path) -> Self {
-        let folder =
-            FolderSurvey::cached(&Path::new(".").join(video.parent().unwrap_or(Path::new(""))));
+        let folder = FolderSurvey::around(video);
         if !folder.is_takeout {
             return Self::default();
         }
@@ -112,11 +124,12 @@ struct FolderSurvey {
 }
 
 impl FolderSurvey {
-    /// Surveys a folder, unless it is the one that was surveyed last and no file was added or removed
+    /// Surveys the folder of a video, unless it is the one that was surveyed last and no file was added or removed
     /// since. A folder may have thousands of JSON files, and each of its videos asks several times.
-    fn cached(folder: &Path) -> Self {
+    fn around(video: &Path) -> Self {
         static LAST: Mutex<Option<(PathBuf, SystemTime, FolderSurvey)>> = Mutex::new(None);
 
+        let folder = &Path::new(".").join(video.parent().unwrap_or(Path::new("")));
         let Ok(modified) = fs::metadata(folder).and_then(|metadata| metadata.modified()) else {
             return Self::of(folder);
         };
@@ -167,7 +180,7 @@ pub(crate) fn find_takeout(video: &Path) -> Option<PathBuf> {
 
     // A link that leads nowhere is a JSON that cannot be read.
     let mut paths = names.into_iter().map(|name| video.with_file_name(name));
-    paths.find(|path| path.is_file() || path.is_symlink())
+    paths.find(|path| path.symlink_metadata().is_ok_and(|entry| !entry.is_dir()))
 }
 
 /// Returns `None` for the JSON of another program. The error is a warning for the user.
@@ -280,7 +293,23 @@ mod tests {
             findings_among(&[("project.json", "{"), ("B.info.json", "{}")]),
             Findings::default()
         );
-        assert_eq!(findings_among(&[("A.json", r#"{"title": "Album"}"#)]).hiding, None);
+        for text in [r#"{"title": "Album"}"#, "{}\n{}"] {
+            assert_eq!(findings_among(&[("A.json", text)]).hiding, None, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_shortened_name_does_not_take_the_open_json_of_another_video() {
+        let dir = tempfile::tempdir().unwrap();
+        let start = "a".repeat(46);
+        for (ending, text) in [("1.mp4", ""), ("2.mp4", ""), (".json", OPEN), ("(1).json", LOCKED)]
+        {
+            fs::write(dir.path().join(format!("{start}{ending}")), text).unwrap();
+        }
+
+        let video = dir.path().join(format!("{start}2.mp4"));
+        let findings = Findings::of(&video, find_takeout(&video).as_deref());
+        assert_eq!(findings.hiding, Some(Hiding::UnmatchedJson));
     }
 
     #[test]

@@ -1,5 +1,5 @@
 //! Derives the age ratings that videos get from other videos: from their film, from the source of
-//! a cut, and from the series in whose folder they are.
+//! a cut, from an equal file, and from the series in whose folder they are.
 //!
 //! All of this includes the trash, and ignores who sees what.
 
@@ -19,7 +19,7 @@ const SOURCES_MAX: usize = 8;
 
 /// The strictest rating of the series in each folder that is one's own.
 #[derive(Debug)]
-struct SeriesFolders(HashMap<FolderPath, u8>);
+struct SeriesFolders(HashMap<String, u8>);
 
 impl SeriesFolders {
     fn of(catalog: &Catalog) -> Self {
@@ -37,7 +37,7 @@ impl SeriesFolders {
                 continue;
             }
             if let Some(folder) = folder_of_series(&episode.folder, series) {
-                let strictest = folders.entry(folder).or_insert(age);
+                let strictest = folders.entry(folder.as_str().to_owned()).or_insert(age);
                 *strictest = age.max(*strictest);
             }
         }
@@ -49,7 +49,9 @@ impl SeriesFolders {
         if self.0.is_empty() {
             return None;
         }
-        enclosing(folder).find_map(|folder| self.0.get(&folder).copied())
+        let path = folder.as_str();
+        let around = path.rmatch_indices('/').map(|(end, _)| &path[..end]);
+        std::iter::once(path).chain(around).find_map(|path| self.0.get(path).copied())
     }
 }
 
@@ -60,7 +62,7 @@ fn enclosing(folder: &FolderPath) -> impl Iterator<Item = FolderPath> {
 }
 
 /// Returns the folder around an episode that is named after its series, or else the one that has
-/// its season. Any other folder may have unrelated videos, which must not get the rating.
+/// its season. Any other folder is likely to have unrelated videos.
 fn folder_of_series(of_episode: &FolderPath, series: &str) -> Option<FolderPath> {
     let without_year = |name: &str| fold(name.split(['(', '[', '{']).next().unwrap_or(name).trim());
     let wanted = without_year(series);
@@ -102,11 +104,34 @@ impl Catalog {
         outdated
     }
 
-    /// Returns the strictest age that a video states or gets from others. Unlike the stored ages, this
-    /// is also right while no account has an age limit.
+    /// Whether a video has an age or gets one from others, so that [`Self::outdated_film_ages`] or
+    /// [`Self::outdated_inherited_ages`] may list it or its relatives.
     #[must_use]
-    pub fn minimum_age(&self, id: VideoId) -> Option<u8> {
-        self.strictest_age(self.video(id)?, &SeriesFolders::of(self), SOURCES_MAX)
+    pub fn has_any_age(&self, id: VideoId) -> bool {
+        let Some(video) = self.video(id) else { return false };
+        self.strictest_age(video, &SeriesFolders::of(self), SOURCES_MAX).is_some()
+    }
+
+    /// Returns the strictest age that a video or its film states. Unlike the stored ages, this is also
+    /// right while no account has an age limit.
+    #[must_use]
+    pub fn rated_age(&self, id: VideoId) -> Option<u8> {
+        self.age_with_film(self.video(id)?)
+    }
+
+    /// Lists the cuts whose source is rated more strictly than they are, each with that age.
+    #[must_use]
+    pub fn outdated_cuts(&self) -> Vec<(VideoId, u8)> {
+        let mut outdated = Vec::new();
+        for cut in self.videos() {
+            let of_source = cut.cut_from.and_then(|source| self.rated_age(source));
+            if let Some(age) = of_source
+                && of_source > cut.ages.stated.years()
+            {
+                outdated.push((cut.id, age));
+            }
+        }
+        outdated
     }
 
     fn strictest_age(
@@ -124,20 +149,29 @@ impl Catalog {
         series: &SeriesFolders,
         sources_left: usize,
     ) -> Option<u8> {
-        let of_source = match video.cut_from.map(|id| self.video(id)) {
-            Some(Some(source)) if sources_left > 0 => {
-                self.strictest_age(source, series, sources_left - 1)
+        let mut strictest = None;
+        if let Some(source) = video.cut_from.and_then(|id| self.video(id))
+            && sources_left > 0
+        {
+            strictest = self.strictest_age(source, series, sources_left - 1);
+        }
+
+        // An extra has no `film_age` while one edition of its film is unrated.
+        if video.kind == VideoKind::Extra {
+            for work in self.works_named_by(video) {
+                strictest = strictest.max(self.age_with_film(work));
             }
-            // Purging the source must not open its cuts.
-            Some(_) => video.ages.inherited,
-            None => None,
-        };
+        }
 
         if video.ages.stated == MinimumAge::Unrated {
-            of_source.max(series.age_in(&video.folder))
-        } else {
-            of_source
+            strictest = strictest.max(series.age_in(&video.folder));
+
+            // The uploader must not learn of a private video by its rating.
+            for equal in self.equal_files(video).filter(|equal| equal.access.viewers.is_none()) {
+                strictest = strictest.max(self.age_with_film(equal));
+            }
         }
+        strictest
     }
 
     fn age_with_film(&self, video: &VideoSummary) -> Option<u8> {

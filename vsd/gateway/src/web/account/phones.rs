@@ -33,7 +33,7 @@ use crate::{
 enum Destination {
     /// A private folder, or the folder that a phone with this name has.
     Private,
-    /// The folder in the field `folder`. A page first says who sees it.
+    /// The folder in the field `folder`.
     Folder,
 }
 
@@ -42,7 +42,7 @@ pub(crate) struct PhoneForm {
     name: String,
     #[serde(default)]
     folder: String,
-    /// Without it, the phone sends to `folder`, and no page asks.
+    /// With it, a page asks before others get to see the phone's videos. Without it, the phone sends to `folder`.
     destination: Option<Destination>,
     #[serde(default)]
     confirmed: bool,
@@ -155,16 +155,24 @@ pub(crate) async fn add(
         default_folder: form.destination == Some(Destination::Private),
         ..Default::default()
     };
-    if form.destination == Some(Destination::Folder) && !form.confirmed {
-        let plan = v1::AddPhoneRequest { dry_run: true, ..request };
+
+    // A phone that gets a new password keeps its folder, which may be open although `private` was chosen.
+    if form.destination.is_some() && !form.confirmed {
+        let plan = v1::AddPhoneRequest { dry_run: true, ..request.clone() };
         let phone = gateway.access.add_phone(&call, plan).await?.phone.unwrap_or_default();
-        let question = Question {
-            title: "Share all that this phone sends?",
-            consequence: &format!("each of its videos will at once be seen by {}", phone.seen_by),
-            yes: "Make its password",
-            back: "/phones",
-        };
-        return Ok(question.ask(&call, &PhoneForm { confirmed: true, ..form }));
+        if phone.seen_by != gateway.access.private_phone_seen_by(&call.caller)? {
+            let folder = FolderPath::of_tag(&phone.folder);
+            let question = Question {
+                title: "Share all that this phone sends?",
+                consequence: &format!(
+                    "it sends to {folder}, where each video is at once seen by {}",
+                    phone.seen_by
+                ),
+                yes: "Make its password",
+                back: "/phones",
+            };
+            return Ok(question.ask(&call, &PhoneForm { confirmed: true, ..form }));
+        }
     }
 
     let new = gateway.access.add_phone(&call, request).await?;

@@ -78,21 +78,26 @@ pub(crate) async fn page(
     let head =
         preview(&call, &base, folder.name(), &counted(count, "video"), cover.map(String::as_str));
 
-    let timeline = Slice::read(&gateway, &call, TIMELINE_URL, &params.name, params.from).await?;
-    let are_most_clips = timeline.total() * 2 > count;
-    if params.folder.is_none() && (params.timeline || are_most_clips) {
-        let has_more_than_clips = in_subfolders > 0 || timeline.total() < count;
-        let tabs = html! { @if has_more_than_clips { (tabs(true)) } };
-        let frame =
-            Frame { head: html! { (head) (Slice::script()) }, ..Frame::titled(folder.name()) };
-        return Ok(frame.around(&call, timeline.markup(&call, folder.name(), tabs)));
+    let mut has_timeline = false;
+    if folder == *shared {
+        let timeline =
+            Slice::read(&gateway, &call, TIMELINE_URL, &params.name, params.from).await?;
+        let are_most_clips = timeline.total() * 2 > count;
+        if params.folder.is_none() && (params.timeline || are_most_clips) {
+            let has_more_than_clips = in_subfolders > 0 || timeline.total() < count;
+            let tabs = html! { @if has_more_than_clips { (tabs(true)) } };
+            let frame =
+                Frame { head: html! { (head) (Slice::script()) }, ..Frame::titled(folder.name()) };
+            return Ok(frame.around(&call, timeline.markup(&call, folder.name(), tabs)));
+        }
+        has_timeline = timeline.total() > 0;
     }
 
     let url = |from: u64| with_query("", &[("folder", subfolder), ("from", &from.to_string())]);
     let content = html! {
         @if folder != *shared { (way_back(&call, &folder.parent())) }
         .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }
-        @if folder == *shared && timeline.total() > 0 { (tabs(false)) }
+        @if has_timeline { (tabs(false)) }
         (Cards::new(&call, Purpose::Browsing).of_list(&listed))
         @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
         (more_button(listed.next_offset(from).map(url)))

@@ -1,13 +1,13 @@
 //! Accounts that are limited by age ratings.
 
-use vs_core::id::VideoId;
+use vs_core::{error::ErrorCode, id::VideoId};
 use vs_library::{about::About, folder::FolderPath, patch::VideoPatch};
 use vsd_core_state::meta::{AccessCommand, AccountChanges, NewAgeLimit};
 
 use super::{
     household::Household,
     related::Inferno,
-    support::{edit, move_of, place, rename_of},
+    support::{edit, move_of, place, refused, rename_of},
 };
 use crate::{
     ages::update_ages,
@@ -166,14 +166,38 @@ async fn a_video_that_is_moved_into_the_folder_of_a_series_gets_its_rating() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_inherited_rating_opens_nothing_until_the_limit_is_saved_again() {
+async fn the_folder_of_a_series_opens_no_video() {
     let home = &household().await;
     let film = home.library.add_at(&home.ana, "Kids/Morgue/The Film (2021)").await;
     add_series(home, "TV-Y").await;
     assert!(!child_sees(home, film).await);
 
     allow_unrated_in(home, &[]).await;
-    assert!(child_sees(home, film).await);
+    assert!(!child_sees(home, film).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_move_out_of_the_folder_of_a_series_has_to_be_confirmed() {
+    let home = &household().await;
+    home.library.add_at(&home.ana, "Kids/Morgue/Bonus").await;
+    add_series(home, "TV-MA").await;
+
+    let moved = home.library.move_videos(&home.ana, move_of(&["Bonus"], "Kids")).await;
+
+    assert!(refused(moved, ErrorCode::NotConfirmed).contains("tom"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unrated_edition_does_not_open_the_extras_of_a_film() {
+    let home = &household().await;
+    let inferno = Inferno::add(home).await;
+    home.library.add_at(&home.ana, "Kids/Inferno (2020) - Extended").await;
+    allow_unrated_in(home, &["Kids"]).await;
+    rate(home, &inferno.trailer, "G").await;
+
+    rate(home, &inferno.film, "NC-17").await;
+
+    assert_eq!(inferno.seen_by(home, &home.tom), [false; 3]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,7 +1,9 @@
 //! The age rating of a video, and whether an account with an age limit may see it.
 //!
-//! Invariant: an account whose limit was saved before command version 25 sees nothing that the
-//! rules of that time hid from it.
+//! Invariants:
+//! - An inherited age only hides a video. It comes from names and folders, which may mislead.
+//! - An account whose limit was saved before command version 25 sees nothing that the rules of that
+//!   time hid from it.
 
 use std::collections::BTreeSet;
 
@@ -43,52 +45,66 @@ impl MinimumAge {
 /// All of a video that an age limit goes by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct AgeRating {
+    /// The strictest of the video's own age and that of its film.
     pub minimum: MinimumAge,
+    /// The video's [`inherited_age`](VideoRecord::inherited_age), or 0.
+    inherited: u8,
     /// Whether the rules before command version 25 hid the video from every account with an age limit.
     was_hidden: bool,
 }
 
 impl AgeRating {
     /// The rating of a new clip.
-    pub const UNRATED: Self = Self { minimum: MinimumAge::Unrated, was_hidden: false };
+    pub const UNRATED: Self =
+        Self { minimum: MinimumAge::Unrated, inherited: 0, was_hidden: false };
     /// The rating that no age limit hides.
-    pub const ALL_AGES: Self = Self { minimum: MinimumAge::From(0), was_hidden: false };
+    pub const ALL_AGES: Self =
+        Self { minimum: MinimumAge::From(0), inherited: 0, was_hidden: false };
     /// The rating that every age limit hides.
-    pub const UNKNOWN: Self = Self { minimum: MinimumAge::Unknown, was_hidden: true };
+    pub const UNKNOWN: Self = Self { minimum: MinimumAge::Unknown, inherited: 0, was_hidden: true };
 
-    /// Returns the strictest of the ages that a video states and that other videos give it.
     #[must_use]
     pub fn of(video: &VideoRecord, kind: VideoKind) -> Self {
         let stated = MinimumAge::stated_by(video);
-        let strictest = stated.years().max(video.film_age).max(video.inherited_age);
+        let strictest = stated.years().max(video.film_age);
 
         let was_hidden = match kind {
             VideoKind::Clip => false,
             VideoKind::Extra => video.film_age.is_none(),
             VideoKind::Film | VideoKind::Episode => stated.years().or(video.film_age).is_none(),
         };
-        Self { minimum: strictest.map_or(stated, MinimumAge::From), was_hidden }
+        Self {
+            minimum: strictest.map_or(stated, MinimumAge::From),
+            inherited: video.inherited_age.unwrap_or(0),
+            was_hidden,
+        }
     }
 
-    /// Whether an account with this age limit may see a video with this rating in this folder.
+    /// Checks that an account with this age limit may see a video with this rating in this folder.
     /// `unrated_in` is [`AccountRecord::unrated_in`](super::AccountRecord::unrated_in).
-    #[must_use]
-    pub fn is_allowed(
+    ///
+    /// # Errors
+    /// The age that keeps the account out.
+    pub fn check(
         self,
         limit: u8,
         unrated_in: Option<&BTreeSet<FolderPath>>,
         folder: &FolderPath,
-    ) -> bool {
+    ) -> Result<(), MinimumAge> {
+        if self.inherited > limit {
+            return Err(MinimumAge::From(self.inherited));
+        }
         if unrated_in.is_none() && self.was_hidden {
-            return false;
+            return Err(MinimumAge::Unrated);
         }
 
-        match (self.minimum, unrated_in) {
+        let is_allowed = match (self.minimum, unrated_in) {
             (MinimumAge::From(age), _) => age <= limit,
             (MinimumAge::Unrated, Some(marked)) => marked.iter().any(|mark| mark.contains(folder)),
             (MinimumAge::Unrated, None) => true,
             (MinimumAge::Unknown, _) => false,
-        }
+        };
+        if is_allowed { Ok(()) } else { Err(self.minimum) }
     }
 }
 

@@ -124,11 +124,11 @@ impl AccountRecord {
             }
         }
 
-        if let Some(limit) = self.age_limit
-            && let rating = video.rating.get()
-            && !rating.is_allowed(limit, self.unrated_in.as_ref(), video.folder)
-        {
-            return Err(DenialReason::AgeLimit(rating.minimum));
+        if let Some(limit) = self.age_limit {
+            let rating = video.rating.get();
+            rating
+                .check(limit, self.unrated_in.as_ref(), video.folder)
+                .map_err(DenialReason::AgeLimit)?;
         }
         Ok(admission)
     }

@@ -71,8 +71,8 @@ pub struct VideoRecord {
     /// while an account has an age limit, so that one record still tells who sees a video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub film_age: Option<u8>,
-    /// The age of the video that it was cut from, or of the series in whose folder it is. Nodes derive it like `film_age`,
-    /// from command version 25 on.
+    /// An age below which it is hidden, although it is not rated so: that of the video that it was cut from, of an equal
+    /// file, or of the series in whose folder it is. Nodes derive it like `film_age`, from command version 25 on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inherited_age: Option<u8>,
 }
