@@ -1,7 +1,8 @@
 // Old clips on a phone: the timeline, a corrected date, and a video that comes through the share sheet.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 
 import { PHONE, accept, awaitReload, press } from './household.js';
 import { Node, clip, until } from './nodes.js';
@@ -72,11 +73,24 @@ async function share(page, clip) {
   assert.equal(await page.locator('[name=folder]').inputValue(), 'Family');
 }
 
+/**
+ * Writes `CLIPS` files with the name and the pictures of a clip. Their bytes differ, since equal files are one tile.
+ *
+ * @param {string} source
+ */
+function differentCopies(source) {
+  return Array.from({ length: CLIPS }, (_, number) => {
+    const path = join(dirname(source), `copy-${number}`, basename(source));
+    mkdirSync(dirname(path));
+    writeFileSync(path, Buffer.concat([readFileSync(source), ...Array(number + 2).fill(EMPTY_BOX)]));
+    return path;
+  });
+}
+
 scenario('a phone finds an old clip, corrects its date, and shares a new one', {}, async () => {
   const node = await Node.withAccounts();
   const source = await clip('IMG_20190714.mp4', 'testsrc2=s=36x64:r=5:d=1', 'sine=d=1');
-  // Duplicates need no processing.
-  await node.vsctl('upload', '--on-duplicate', 'new', ...Array(CLIPS).fill(source));
+  await node.vsctl('upload', ...differentCopies(source));
   await node.vsctl('video', 'date', '@last', '--set', '2024');
 
   await visit(PHONE, async (page) => {

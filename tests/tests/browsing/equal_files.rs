@@ -65,13 +65,23 @@ fn equal_files_are_one_tile() {
 #[test]
 fn rating_the_one_tile_hides_the_equal_file_too() {
     let home = Home::start();
-    let [of_ana, _] = home.upload_twice(&[]);
+    let [of_ana, of_ben] = home.upload_twice(&[]);
     must(home.library.admin(), "user set tom --age 8 --unrated-in Family");
     assert_eq!(home.tom.ls(&[]).len(), 2);
 
     must(&home.ana, &format!("video edit {of_ana} --age-rating NC-17"));
-
     assert!(home.tom.ls(&[]).is_empty());
+
+    // Saving the limit derives all ages again.
+    for (person, line) in [
+        (&home.ana, format!("video viewers {of_ana} --nobody")),
+        (&home.ben, format!("clip {of_ben} --from 2 --to 8")),
+        (&home.ben, format!("clip {of_ben} --from 2 --replace --yes")),
+    ] {
+        must(person, &line);
+        must(home.library.admin(), "user set tom --age 8");
+        assert!(home.tom.ls(&[]).is_empty(), "after {line}");
+    }
 }
 
 #[test]

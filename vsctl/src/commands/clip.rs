@@ -77,7 +77,7 @@ pub(crate) async fn run(args: ClipArgs, app: &App) -> anyhow::Result<Exit> {
     print_outcome(&clip, &uncut, args.replace, app).await;
     output::data(&app.style, &CLIPS, &ClipRow::new(&clip))?;
     if !clip.uncut.is_empty() {
-        open_copies::offer_to_trash(&[clip.uncut], app).await?;
+        open_copies::offer_to_trash(&[clip.uncut], "others can still watch it uncut", app).await?;
     }
     Ok(Exit::Ok)
 }

@@ -13,8 +13,12 @@ use vsctl_terminal::app::App;
 
 use super::widening::agrees;
 
-/// Names the open copies of these videos, which are in the trash. A terminal asks about each.
-pub(super) async fn offer_to_trash(trashed: &[String], app: &App) -> Result<(), Failure> {
+/// Names the open copies of these videos, which are in the trash, below a heading. A terminal asks about each.
+pub(super) async fn offer_to_trash(
+    trashed: &[String],
+    heading: &str,
+    app: &App,
+) -> Result<(), Failure> {
     if app.dry_run {
         return Ok(());
     }
@@ -25,8 +29,11 @@ pub(super) async fn offer_to_trash(trashed: &[String], app: &App) -> Result<(), 
         copies.extend(list(video, app).await?.into_iter().map(|copy| (copy.id.clone(), copy)));
     }
 
+    if !copies.is_empty() {
+        app.ui.message(&format!("! {heading}:"));
+    }
     for (id, copy) in copies {
-        app.ui.message(&format!("! {}", sanitize(&copy.what)));
+        app.ui.message(&format!("  {}", sanitize(&copy.what)));
         if copy.remedy.is_empty() {
             app.ui.message("  only its owner or an admin can change that");
         } else if app.ui.asks() && agrees("move it to the trash too?", app).await? {

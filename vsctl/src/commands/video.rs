@@ -200,7 +200,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
 
     // This comes last, since a copy may be among the named videos.
     let trashed = std::mem::take(&mut *lock(&trashed));
-    open_copies::offer_to_trash(&trashed, app).await?;
+    open_copies::offer_to_trash(&trashed, "others can still watch it", app).await?;
     exit
 }
 

@@ -370,7 +370,7 @@ impl Exposure {
         let remedy = match self.remedy {
             Some(Remedy::EndLink(_)) => "end that link",
             Some(Remedy::LeavePlaylist(..)) => "take it out of that playlist",
-            Some(Remedy::Confine(..)) => "make that video as private",
+            Some(Remedy::Confine(..)) => "restrict that video in the same way",
             Some(Remedy::LeaveFolderLinks(..)) => "hide it from links to its folders",
             Some(Remedy::HideUncut(_)) => "make that video private",
             Some(Remedy::Trash(_)) => "move that video to the trash too",

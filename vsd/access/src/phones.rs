@@ -123,19 +123,20 @@ impl AccessService {
             _ => (None, upgrade.supports(Feature::PrivatePhones)),
         };
 
-        let is_new_private_folder = request.default_folder && known_folder.is_none();
-        let folder = match known_folder {
-            _ if !request.default_folder => {
-                self.library.target_folder(&call.caller, &request.folder).await?
-            }
-            Some(folder) => folder,
-            None => {
-                let name = portable_name(request.name.trim());
-                let path = format!("{PRIVATE_FOLDERS}/{}/{name}", account.name);
-                self.library.target_folder(&call.caller, &path).await?
-            }
-        };
-        Ok(PhonePlan { folder, is_new_private_folder, refuses_audio })
+        if !request.default_folder {
+            let folder = self.library.target_folder(&call.caller, &request.folder).await?;
+            return Ok(PhonePlan { folder, is_new_private_folder: false, refuses_audio });
+        }
+        if let Some(folder) = known_folder
+            && !request.always_private
+        {
+            return Ok(PhonePlan { folder, is_new_private_folder: false, refuses_audio });
+        }
+
+        let name = portable_name(request.name.trim());
+        let path = format!("{PRIVATE_FOLDERS}/{}/{name}", account.name);
+        let folder = self.library.target_folder(&call.caller, &path).await?;
+        Ok(PhonePlan { folder, is_new_private_folder: true, refuses_audio })
     }
 
     #[boxed]

@@ -4573,6 +4573,9 @@ pub struct AddPhoneRequest {
     /// A node before cluster version 25 may ignore this.
     #[prost(bool, tag = "5")]
     pub default_folder: bool,
+    /// With `default_folder`: a phone with this name gets that private folder too.
+    #[prost(bool, tag = "6")]
+    pub always_private: bool,
 }
 /// What has become of a file that a phone has sent.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

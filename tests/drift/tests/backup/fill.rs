@@ -38,6 +38,9 @@ const COMMANDS: &[&str] = &[
     "playlist set Trips --contributors ana",
     "video date Trailer --set 1966-08-13T15:00:00+01:00",
     "rename Pilot S01E01",
+    "user set ana --unrated-in Shelf",
+    "clip Film --to 2s --title Cut",
+    "video edit Cut --year none",
     "share Film --download --label grandma",
     "share --folder Shelf --download",
     "share --playlist Trips --download",
@@ -55,7 +58,7 @@ pub(super) fn fill(library: &Library) {
     let admin = library.admin();
     upload_videos(admin);
 
-    let add_user = "user add ana --role uploader --quota 1GiB --only Shelf --age 12 --unrated-in Shelf --display-name Ana --password-stdin";
+    let add_user = "user add ana --role uploader --quota 1GiB --only Shelf --age 12 --display-name Ana --password-stdin";
     typing(admin, &add_user.split(' ').collect::<Vec<_>>(), "a long enough password\n").ok();
     for line in COMMANDS {
         must(admin, line);

@@ -98,8 +98,12 @@ pub(super) fn check_misleading_names(seed: u64) {
     must(home.library.admin(), "user set tom --age 8");
     let parent = home.draw_parent("upload a collection");
     let tools = &home.parents[parent].tools;
-    let names =
-        ["Films/Slasher.mp4", "Films/Cellar Two/title_t00.mkv", "Series/Morgue/Season 1/Pilot.mp4"];
+    let names = [
+        "Films/Slasher.mp4",
+        "Films/Cellar Two/title_t00.mkv",
+        "Series/Morgue/Season 1/Pilot.mp4",
+        "Series/Morgue/Extras/Gore.mp4",
+    ];
     for name in names {
         write_video(tools, name);
     }
@@ -119,7 +123,17 @@ pub(super) fn check_misleading_names(seed: u64) {
     assert!(home.child_plays(&ids[0]), "{}", home.log);
     let earlier_cut = cut(tools, &ids[0]);
     must(tools, &format!("video edit {} --age-rating NC-17", ids[0]));
-    for id in [&ids[0], &earlier_cut, &cut(tools, &ids[0]), &ids[2], &cut(tools, &ids[2])] {
+    let later = tools.upload(&write_video(tools, "Later.mp4"), &["--folder", "Series/Morgue"]).id;
+    must(home.library.admin(), "user set tom --age 8");
+    for id in [
+        &ids[0],
+        &ids[3],
+        &later,
+        &earlier_cut,
+        &cut(tools, &ids[0]),
+        &ids[2],
+        &cut(tools, &ids[2]),
+    ] {
         assert!(!home.child_plays(id), "{id}\n{}", home.log);
     }
 }
@@ -173,7 +187,8 @@ fn cut(tools: &Tools, id: &str) -> String {
 /// Returns the id of the latest video that was uploaded under the name of this file.
 fn newest_with_file(tools: &Tools, file: &Path) -> String {
     let name = file.file_name().expect("it has a name").to_string_lossy();
-    let found = tools.ls(&[]).into_iter().find(|video| video["file_name"] == *name);
+    let mut videos = tools.ls(&[]).into_iter().map(|video| tools.show(text(&video["id"])));
+    let found = videos.find(|video| video["file_name"] == *name);
     text(&found.unwrap_or_else(|| panic!("{name} is not listed"))["id"]).to_owned()
 }
 

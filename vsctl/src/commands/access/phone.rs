@@ -73,6 +73,7 @@ pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit
                 v1::AddPhoneRequest {
                     name,
                     default_folder: folder.is_none(),
+                    always_private: false,
                     folder: folder.unwrap_or_default(),
                     account: user.unwrap_or_default(),
                     dry_run: app.dry_run,

@@ -73,7 +73,7 @@ pub(crate) struct EditArgs {
     /// The year in which it was made, or none
     #[arg(long, value_parser = number_or_none)]
     pub(super) year: Option<OrNone<u32>>,
-    /// When it was recorded: 2024-07-14, 1987 or none
+    /// When it was recorded, as in 1987-06, or none
     #[arg(long, value_name = "DATE", value_parser = date_or_none)]
     pub(super) recorded: Option<OrNone<RecordedDate>>,
     /// Replace the genres; may be repeated

@@ -157,12 +157,8 @@ impl VideoOptions {
         let by_path = self.naming(file_name);
         if by_path.kind != VideoKind::Extra {
             let is_episode = by_path.kind == VideoKind::Episode || own.episode.is_some();
-
-            // A file in the folder of a series has its rating, even if its name is no episode's.
-            if !is_episode {
-                let age_rating =
-                    of_series.as_ref().and_then(|series| series.about.age_rating.clone());
-                self.facts.about_series = About { age_rating, ..About::default() }.unless_empty();
+            if !is_episode && let Some(series) = &of_series {
+                self.take_rating_of_series(series);
             }
             self.take_place(&own, of_series.filter(|_| is_episode && !own.is_movie), &by_path);
         }
@@ -191,11 +187,21 @@ impl VideoOptions {
 
     /// An extra belongs to its film or series under the name that its `.nfo` gives that.
     fn take_nfo_of_whole(&mut self, whole: Nfo, file_name: &str) {
+        if !whole.is_movie {
+            self.take_rating_of_series(&whole);
+        }
+
         let by_path = self.naming(file_name).extra_of.unwrap_or_default();
         let year = whole.year.or_else(|| year_in(&by_path)).filter(|_| whole.is_movie);
         let name = whole.title.map(|name| full_title(name, &Naming::default(), year));
         self.facts.extra_of =
             name.filter(|name| *name != by_path && !is_short_for(name, &by_path)).map(cut_to_fit);
+    }
+
+    /// A file in the folder of a series has its rating, even if its name is no episode's.
+    fn take_rating_of_series(&mut self, series: &Nfo) {
+        let age_rating = series.about.age_rating.clone();
+        self.facts.about_series = About { age_rating, ..About::default() }.unless_empty();
     }
 
     /// Takes the kind and the edition of a video, or its series and its numbers.

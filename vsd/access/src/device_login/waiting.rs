@@ -225,8 +225,7 @@ impl DeviceLogins {
 
     pub(super) fn refusal(&self, what: &str, wait: Duration) -> Failure {
         self.limited.fetch_add(1, Relaxed);
-        Failure::new(ErrorCode::Limited, what)
-            .hint(format!("try again in {} s", wait.as_secs() + 1))
+        Failure::new(ErrorCode::Limited, what).hint(format!("try again in {}", wait_in_words(wait)))
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
@@ -247,4 +246,12 @@ impl DeviceLogins {
 
 fn has_expired(asked_at_ms: u64, now_ms: u64) -> bool {
     now_ms.saturating_sub(asked_at_ms) >= as_millis(CODE_LIFETIME)
+}
+
+/// Rounds a wait up to whole seconds, or from a minute on to whole minutes.
+fn wait_in_words(wait: Duration) -> String {
+    match wait.as_secs() + 1 {
+        seconds @ ..=60 => format!("{seconds} s"),
+        seconds => format!("{} minutes", seconds.div_ceil(60)),
+    }
 }

@@ -21,6 +21,7 @@ use vsd_core_state::{
         Command, ContentReplacement, LibraryCommand, View,
         table::{
             AssetRecord, Grant, Reason, Rejection, TokenRecord, VideoRecord, ViewerId,
+            age_rating::MinimumAge,
             receipts::{Receipt, Received},
             uploads::FILE_NAME_CHARS_MAX,
         },
@@ -59,13 +60,32 @@ impl Clipper {
                 .view()
                 .video(clip)?
                 .ok_or(Rejection::from(Reason::NoVideo { video: clip }))?;
-            let new = self.replacement(&state.view(), &video, &source, Some(uncut.plan.kept))?;
+            let mut new =
+                self.replacement(&state.view(), &video, &source, Some(uncut.plan.kept))?;
+            self.keep_rating_of_equal_files(&video, &mut new.facts).await?;
             self.remember_uncut(&state.view(), &video, &uncut.asset).await?;
             self.commit(&call.repeatable(), new).await
         };
         replacing.await.map_err(|failure| {
             failure.because(format!("the clip is a private video of its own, {}", clip.short()))
         })
+    }
+
+    /// Gives an unrated video the rating of its equal files, to which a trim leaves it no tie.
+    async fn keep_rating_of_equal_files(
+        &self,
+        video: &VideoRecord,
+        facts: &mut VideoFacts,
+    ) -> Result<(), Failure> {
+        if MinimumAge::stated_by(video) != MinimumAge::Unrated || video.film_age.is_some() {
+            return Ok(());
+        }
+
+        let (_, catalog) = self.uploader.meta().catalog().await?;
+        if let Some(age) = catalog.rated_age(video.id) {
+            facts.about.get_or_insert_default().age_rating = Some(age.to_string());
+        }
+        Ok(())
     }
 
     /// Lets a later upload recognise the uncut file, also once the trash has purged it.

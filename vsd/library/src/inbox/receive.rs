@@ -243,10 +243,10 @@ fn removed(reason: &str) -> Failure {
         .hint("to bring it back, upload it on the page or with vsctl")
 }
 
-/// Whether a file is audio by its name, or by its first bytes if the name says nothing.
+/// Whether a file is audio by its name or its first bytes. Ogg and others begin alike with and without video.
 fn is_audio(name: &str, head: &[u8]) -> bool {
     match SentKind::of(name) {
-        SentKind::Video(name) => has_audio_extension(Path::new(name)),
+        SentKind::Video(name) => has_audio_extension(Path::new(name)) || infer::audio::is_m4a(head),
         _ => infer::is_audio(head),
     }
 }

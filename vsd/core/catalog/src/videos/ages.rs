@@ -25,11 +25,10 @@ impl SeriesFolders {
     fn of(catalog: &Catalog) -> Self {
         let mut folders = HashMap::new();
         let mut previous = None;
-        for episode in catalog.titles.series.values().flatten() {
-            let Some(episode) = catalog.video_of_age(episode) else { continue };
-            let Some((series, age)) = episode.series().zip(episode.ages.of_series) else {
-                continue;
-            };
+        for key in &catalog.titles.rated_by_series {
+            let Some(episode) = catalog.video_of_age(key) else { continue };
+            let Some(age) = episode.ages.of_series else { continue };
+            let series = episode.series();
 
             // Most episodes are like the one before.
             let place = Some((&episode.folder, series, age));
@@ -63,10 +62,11 @@ fn enclosing(folder: &FolderPath) -> impl Iterator<Item = FolderPath> {
 
 /// Returns the folder around an episode that is named after its series, or else the one that has
 /// its season. Any other folder is likely to have unrelated videos.
-fn folder_of_series(of_episode: &FolderPath, series: &str) -> Option<FolderPath> {
+fn folder_of_series(of_episode: &FolderPath, series: Option<&str>) -> Option<FolderPath> {
     let without_year = |name: &str| fold(name.split(['(', '[', '{']).next().unwrap_or(name).trim());
-    let wanted = without_year(series);
-    if let Some(named) = enclosing(of_episode).find(|folder| without_year(folder.name()) == wanted)
+    if let Some(wanted) = series.map(without_year)
+        && let Some(named) =
+            enclosing(of_episode).find(|folder| without_year(folder.name()) == wanted)
     {
         return Some(named);
     }
@@ -112,11 +112,16 @@ impl Catalog {
         self.strictest_age(video, &SeriesFolders::of(self), SOURCES_MAX).is_some()
     }
 
-    /// Returns the strictest age that a video or its film states. Unlike the stored ages, this is also
-    /// right while no account has an age limit.
+    /// Returns the strictest age that a video or its film states, or else an equal file. Unlike the stored
+    /// ages, this is also right while no account has an age limit.
     #[must_use]
     pub fn rated_age(&self, id: VideoId) -> Option<u8> {
-        self.age_with_film(self.video(id)?)
+        let video = self.video(id)?;
+        self.age_with_film(video).or_else(|| self.age_of_equal_files(video))
+    }
+
+    fn age_of_equal_files(&self, video: &VideoSummary) -> Option<u8> {
+        self.equal_files(video).filter_map(|equal| self.age_with_film(equal)).max()
     }
 
     /// Lists the cuts whose source is rated more strictly than they are, each with that age.
@@ -164,12 +169,8 @@ impl Catalog {
         }
 
         if video.ages.stated == MinimumAge::Unrated {
-            strictest = strictest.max(series.age_in(&video.folder));
-
-            // The uploader must not learn of a private video by its rating.
-            for equal in self.equal_files(video).filter(|equal| equal.access.viewers.is_none()) {
-                strictest = strictest.max(self.age_with_film(equal));
-            }
+            strictest =
+                strictest.max(series.age_in(&video.folder)).max(self.age_of_equal_files(video));
         }
         strictest
     }
@@ -207,7 +208,7 @@ mod tests {
     use super::*;
 
     fn folder(of_episode: &str) -> Option<String> {
-        folder_of_series(&FolderPath::of_tag(of_episode), "Morgue (2019)")
+        folder_of_series(&FolderPath::of_tag(of_episode), Some("Morgue (2019)"))
             .map(|folder| folder.as_str().to_owned())
     }
 

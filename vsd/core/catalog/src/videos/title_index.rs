@@ -20,16 +20,22 @@ pub(super) struct TitleIndex {
     pub(super) extras: ByName,
     /// The films whose title differs from the name in their path, by that title.
     pub(super) retitled: ByName,
+    /// The videos of any kind that have the age rating of a series.
+    pub(super) rated_by_series: BTreeSet<AgeKey>,
 }
 
 impl TitleIndex {
     pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
+        if video.ages.of_series.is_some() {
+            self.rated_by_series.insert(age);
+        }
         for (by_name, name) in self.places_of(video) {
             by_name.entry(name.clone()).or_default().insert(age);
         }
     }
 
     pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
+        self.rated_by_series.remove(&age);
         for (by_name, name) in self.places_of(video) {
             if let Some(videos) = by_name.get_mut(name)
                 && videos.remove(&age)

@@ -48,7 +48,7 @@ impl<'a> AgeFields<'a> {
                         label.row {
                             input type="checkbox" name="unrated_folder" value=(path) checked[self.ticked.contains(path)]
                                 aria-label={ "Unrated videos in " (path) };
-                            bdi { (path) }
+                            @if path == "/" { "All folders" } @else { bdi { (path) } }
                         }
                     }
                     label { "More folders, one per line" textarea name="unrated_in" rows="1" { (self.typed) } }

@@ -31,8 +31,9 @@ use crate::{
 #[serde(rename_all = "snake_case")]
 #[schemars(inline)]
 enum Destination {
-    /// A private folder, or the folder that a phone with this name has.
     Private,
+    /// The folder that a phone with this name has, or else a private one.
+    Same,
     /// The folder in the field `folder`.
     Folder,
 }
@@ -78,13 +79,19 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
                     input type="radio" name="destination" value="private" checked;
                     span { "Only " (private_audience) ", in a private folder" }
                 }
+                @if !phones.is_empty() {
+                    label.row {
+                        input type="radio" name="destination" value="same";
+                        "As before, for a phone that gets a new password"
+                    }
+                }
                 label.row {
                     input type="radio" name="destination" value="folder";
                     "Whoever sees the folder that I choose"
                 }
                 .chosen { (folder) }
             }
-            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent, and its folder unless you choose one." }
+            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent." }
             .row { button.primary { "Make its password" } }
         }
     };
@@ -120,7 +127,7 @@ fn ago(wall_time_ms: u64) -> String {
 fn report_line(verb: &str, report: Option<&v1::PhoneReport>) -> Markup {
     html! {
         @if let Some(report) = report {
-            p { bdi { (report.path) } " was " (verb) " " (ago(report.at_ms)) ": " (with_code(&report.what)) "." }
+            p.note { bdi { (report.path) } " was " (verb) " " (ago(report.at_ms)) ": " (with_code(&report.what)) "." }
         }
     }
 }
@@ -152,11 +159,11 @@ pub(crate) async fn add(
     let request = v1::AddPhoneRequest {
         name: form.name.clone(),
         folder: form.folder.trim().to_owned(),
-        default_folder: form.destination == Some(Destination::Private),
+        default_folder: matches!(form.destination, Some(Destination::Private | Destination::Same)),
+        always_private: form.destination == Some(Destination::Private),
         ..Default::default()
     };
 
-    // A phone that gets a new password keeps its folder, which may be open although `private` was chosen.
     if form.destination.is_some() && !form.confirmed {
         let plan = v1::AddPhoneRequest { dry_run: true, ..request.clone() };
         let phone = gateway.access.add_phone(&call, plan).await?.phone.unwrap_or_default();

@@ -107,7 +107,7 @@ pub(crate) async fn page(
 
 fn tabs(is_timeline: bool) -> Markup {
     html! {
-        nav.tabs aria-label="View" {
+        nav.tabs.views aria-label="View" {
             a href="?timeline=true" aria-current=[is_timeline.then_some("page")] { "Timeline" }
             a href="?folder=" aria-current=[(!is_timeline).then_some("page")] { "Folders" }
         }

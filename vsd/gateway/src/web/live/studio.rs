@@ -21,13 +21,13 @@ use super::fields::encoder_settings;
 use crate::{
     caching::NOT_STORED,
     live::streams::NewStream,
-    state::Shared,
+    state::{Gateway, Shared},
     web::parts::{
         assets::asset_url,
         chat,
         forms::{Fields, Question},
         frame::Frame,
-        urls,
+        seen_by, urls,
     },
 };
 
@@ -40,7 +40,7 @@ pub(crate) async fn create(
     Fields(new): Fields<NewStream>,
 ) -> Reply {
     let (stream, key) = gateway.create_stream(&call, new, String::new()).await?;
-    Ok(studio_page(&call, &stream, Some(key)))
+    Ok(studio_page(&gateway, &call, &stream, Some(key)))
 }
 
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
@@ -49,7 +49,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         return Err(Failure::new(ErrorCode::Denied, "this is somebody else's stream").into());
     }
     Ok(if stream.state().is_open() {
-        studio_page(&call, &stream, None)
+        studio_page(&gateway, &call, &stream, None)
     } else {
         to_recording(&stream)
     })
@@ -101,7 +101,7 @@ pub(crate) async fn control(
 
     let (stream, key) = gateway.control_stream(&call, stream.video, action).await?;
     Ok(match action {
-        StreamAction::SetKey => studio_page(&call, &stream, Some(key)),
+        StreamAction::SetKey => studio_page(&gateway, &call, &stream, Some(key)),
         StreamAction::End => to_recording(&stream),
         _ => Redirect::to("/live").into_response(),
     })
@@ -111,11 +111,20 @@ fn to_recording(stream: &v1::Stream) -> Response {
     Redirect::to(&format!("/watch/{}", stream.video)).into_response()
 }
 
-fn studio_page(call: &Call, stream: &v1::Stream, key: Option<Secret>) -> Response {
+fn studio_page(
+    gateway: &Gateway,
+    call: &Call,
+    stream: &v1::Stream,
+    key: Option<Secret>,
+) -> Response {
     let id = &stream.video;
+
+    // The page has the only copy of a new key, and so is shown without the audience if that cannot be read.
+    let audience = gateway.library().audience(&call.caller, id).unwrap_or_default();
 
     // The other pages open beside this one, since leaving it stops the camera.
     let content = html! {
+        (seen_by::audience(audience.as_ref()))
         #studio data-id=(id) {
             video muted playsinline autoplay hidden {}
             p #sending.note.sentence role="status" { "Sending from a browser needs JavaScript." }

@@ -293,7 +293,10 @@ async fn forms(
             @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
             (seen_by)
             @if exposed > 0 {
-                p.note { "Others can still watch it in " a href=(urls::exposures_page(&video.id)) { (counted(exposed, "way")) } "." }
+                p.note {
+                    "Others can still watch it in "
+                    a href=(urls::exposures_page(&video.id)) { (counted(exposed, "way")) } "."
+                }
             }
             @if !related.is_empty() {
                 details {

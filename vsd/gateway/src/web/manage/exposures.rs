@@ -23,6 +23,10 @@ use crate::{
     web::parts::{forms::Fields, frame::Frame, urls},
 };
 
+pub(super) const TRASHED: &str =
+    "What you have chosen is in the trash. Other videos have the same content.";
+pub(super) const TRIMMED: &str = "The video is trimmed. Other videos still have the uncut content.";
+
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ExposuresForm {
     /// The ids of those to close.
@@ -36,16 +40,19 @@ pub(crate) struct ExposuresForm {
 }
 
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
-    let back = urls::watch_page(&call, &video);
-    show_or_return(&gateway, &call, &[video], &back).await
+    let video = gateway.library().find(&call.caller, &name).await?;
+    let id = video.id.to_string();
+    let back = urls::watch_page(&call, &id);
+    let done = if video.trashed.is_some() { TRASHED } else { "" };
+    show_or_return(&gateway, &call, &[id], done, &back).await
 }
 
-/// Shows the exposures of these videos, or leads to `back` if there are none.
+/// Shows the exposures of these videos, or leads to `back` if there are none. `done` says what has just been changed.
 pub(crate) async fn show_or_return(
     gateway: &Gateway,
     call: &Call,
     videos: &[String],
+    done: &str,
     back: &str,
 ) -> Reply {
     let mut exposed = Vec::new();
@@ -63,6 +70,7 @@ pub(crate) async fn show_or_return(
     };
 
     let content = html! {
+        @if !done.is_empty() { p role="status" { (done) } }
         form.fields method="post" action=(urls::exposures_page(first)) {
             input type="hidden" name="back" value=(back);
             @for video in others { input type="hidden" name="also" value=(video); }
@@ -78,7 +86,7 @@ pub(crate) async fn show_or_return(
             }
             .row {
                 @if exposures.iter().any(|it| !it.remedy.is_empty()) { button.primary { "Apply selected" } }
-                a.button href=(back) { "Keep" }
+                a.button href=(back) { "Change nothing more" }
             }
         }
     };
@@ -102,5 +110,5 @@ pub(crate) async fn close(
         let request = v1::ExposuresRequest { video: video.clone(), ids: form.close.clone() };
         gateway.access.close_exposures(&call, request).await?;
     }
-    show_or_return(&gateway, &call, &videos, urls::on_this_site(&back)).await
+    show_or_return(&gateway, &call, &videos, "", urls::on_this_site(&back)).await
 }

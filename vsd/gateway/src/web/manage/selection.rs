@@ -272,7 +272,14 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
         gateway.library().change(call, id, change.clone(), false).await?;
     }
     if selection.action == Action::Trash {
-        return exposures::show_or_return(gateway, call, &selection.video, next_page).await;
+        return exposures::show_or_return(
+            gateway,
+            call,
+            &selection.video,
+            exposures::TRASHED,
+            next_page,
+        )
+        .await;
     }
     Ok(Redirect::to(next_page).into_response())
 }

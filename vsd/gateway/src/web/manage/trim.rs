@@ -99,7 +99,14 @@ pub(crate) async fn cut(
         Ok(clip) => {
             let id = clip.video.unwrap_or_default().id;
             let uncut = Vec::from_iter(Some(clip.uncut).filter(|id| !id.is_empty()));
-            exposures::show_or_return(&gateway, &call, &uncut, &urls::watch_page(&call, &id)).await
+            exposures::show_or_return(
+                &gateway,
+                &call,
+                &uncut,
+                exposures::TRIMMED,
+                &urls::watch_page(&call, &id),
+            )
+            .await
         }
         // The same marks must not be offered again for a video that they may have trimmed already.
         Err(failure) if failure.code == ErrorCode::Conflict => Err(failure.into()),

@@ -23,17 +23,17 @@ const PLAYER_STYLES: &str = include_str!("../../assets/vendor/media-chrome.style
 /// The name and the path of a page in the navigation, and what it needs.
 type Destination = (&'static str, &'static str, Scope);
 
-const MAIN_PAGES: [Destination; 7] = [
+const MAIN_PAGES: [Destination; 6] = [
     ("Library", "/", Scope::Read),
     ("Films", "/browse/films", Scope::Read),
     ("Series", "/browse/series", Scope::Read),
     ("Folders", "/browse/folders", Scope::Read),
     ("Timeline", "/browse/timeline", Scope::Read),
-    ("Playlists", "/playlist", Scope::Read),
     ("Upload", "/upload", Scope::Upload),
 ];
-const MENU_PAGES: [Destination; 4] = [
+const MENU_PAGES: [Destination; 5] = [
     ("All videos", "/?tab=recent", Scope::Read),
+    ("Playlists", "/playlist", Scope::Read),
     ("Live", "/live", Scope::Read),
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),
