@@ -100,6 +100,8 @@ async function watchWithoutAccount(page, link) {
   const preview = await fetch(await page.locator('[property="og:image"]').getAttribute('content'));
   assert.equal(preview.headers.get('Content-Type'), 'image/jpeg');
 
+  await page.getByRole('navigation', { name: 'Years' }).waitFor();
+  await press(page, 'Folders');
   await press(page, /^Day 1/);
   const subfolder = page.url();
   await page.goto(`${await page.getByRole('link', { name: /^beach/ }).evaluate((card) => card.origin + card.pathname)}?t=1:05`);

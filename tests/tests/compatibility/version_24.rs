@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use vs_tests::{
     Tools,
     line::{must, text, vsctl},
-    secured::secure,
+    secured::{secure, token_of},
 };
 
 use super::saved_node;
@@ -61,6 +61,10 @@ fn an_age_limit_keeps_its_unrated_clips_until_it_is_saved_again() {
 
     must(tools, "cluster upgrade finish --yes");
     assert_eq!(seen(), ["VID_20240714_101502"]);
+
+    let login = format!("authorization: Bearer {}", token_of(tools));
+    let people = format!("curl -fsSk -H '{login}' https://{}/people", cluster.node(0).addr());
+    tools.shell(&people).ok().says(&["still sees all clips", "VID_20240714_101502"]);
 
     must(tools, "user set tom --age 8");
     assert!(seen().is_empty());
