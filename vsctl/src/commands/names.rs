@@ -79,7 +79,7 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
 pub(super) async fn for_each_video(
     typed: &[String],
     app: &App,
-    act: impl AsyncFn(String) -> Result<v1::Video, Failure>,
+    mut act: impl AsyncFnMut(String) -> Result<v1::Video, Failure>,
 ) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     confirm_unless_all_found(typed, app).await?;

@@ -1,12 +1,9 @@
 //! `vsctl video …`: list, show, edit, trash, restore and purge videos. `vsctl rm` is the same as
 //! `vsctl video rm`.
 
-use std::sync::Mutex;
-
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
-use vs_core::sync::lock;
 use vs_core::{error::Exit, text::sanitize};
 use vs_wire::v1;
 use vsctl_base::text::short_id;
@@ -157,7 +154,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
 
 /// Moves videos to the trash.
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
-    let trashed = Mutex::new(Vec::new());
+    let mut trashed = Vec::new();
     let exit = for_each_video(&args.ids, app, async |video| {
         let related = args
             .related
@@ -190,16 +187,15 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         );
         related.report(app);
 
-        lock(&trashed).push(video.id.clone());
+        trashed.push(video.id.clone());
         if related.are_meant {
-            lock(&trashed).extend(related.videos.into_iter().map(|video| video.id));
+            trashed.extend(related.videos.into_iter().map(|video| video.id));
         }
         Ok(video)
     })
     .await;
 
     // This comes last, since a copy may be among the named videos.
-    let trashed = std::mem::take(&mut *lock(&trashed));
     open_copies::offer_to_trash(&trashed, "others can still watch it", app).await?;
     exit
 }

@@ -136,8 +136,7 @@ async fn connect(earlier: Option<&ResumeRecord>, context: &Context) -> Result<Cl
 }
 
 fn begin_request(options: &VideoOptions, source: &Source, file_name: &str) -> v1::BeginRequest {
-    let mut request =
-        options.begin(String::new(), file_name, source.size().unwrap_or(0), Vec::new());
+    let mut request = options.begin_request(file_name, source.size().unwrap_or(0));
     if let Source::File(file) = source {
         request.file_modified_ms = file.version.modified_ns / 1_000_000;
     }
@@ -212,7 +211,7 @@ fn open_resume_file(
     let path = file.path.canonicalize()?;
 
     // All options are part of the key, because another title is another upload.
-    let mut request = transfer.options.begin(String::new(), "", 0, Vec::new());
+    let mut request = transfer.options.begin_request("", 0);
     request.same_as.clear();
     let options = stable_text(&request) + transfer.options.base_folder.as_str();
 

@@ -166,24 +166,16 @@ impl VideoOptions {
         self.title.clone().unwrap_or_else(|| stem.chars().take(TITLE_CHARS_MAX).collect())
     }
 
-    /// The request that starts a session, or finds an earlier one.
-    pub fn begin(
-        &self,
-        upload: String,
-        file_name: &str,
-        size: u64,
-        sha256: Vec<u8>,
-    ) -> v1::BeginRequest {
+    /// Returns the request that starts a session, without the upload's id and the file's hash.
+    pub fn begin_request(&self, file_name: &str, size: u64) -> v1::BeginRequest {
         let mut request = v1::BeginRequest {
             facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
-            upload,
             file_name: file_name.to_owned(),
             private: self.private,
             title: self.title_of(file_name),
             description: self.description.clone(),
             tags: self.tags.clone(),
             size,
-            sha256,
             renditions: self.renditions.clone(),
             drop_original: !self.keep_original,
             keep_unplayable: self.keep_unplayable,
