@@ -18,7 +18,8 @@ DEFAULT_BUFFER_KBPS_MIN=9000
 video=${1:-}
 [ -z "$video" ] || video=$(realpath -e -- "$video")
 cd "$(dirname "$0")/../.."
-programs=$(realpath -m -- "${CARGO_TARGET_DIR:-target}/debug")
+built=${CARGO_TARGET_DIR:-target}/debug
+programs=$(realpath -m -- "$built")
 . .dev/demo/narration.sh
 . .dev/demo/cluster.sh
 
@@ -141,7 +142,7 @@ play() {
   say "The player scores the nodes, and fetches up to four chunks at a time. ${pace}A few seconds in, the demo kills the leader."
   show "${player[@]}"
   if has_terminal; then
-    say "Watch Nodes, Consensus and Buffer. Press q to skip the rest of the video."
+    say "Watch Chunks, Consensus and Log. Press q to skip the rest of the video."
     sleep 3
   fi
 
@@ -195,6 +196,9 @@ print_results() {
     say "The whole video was in the buffer when the leader died. To see a failover, use a larger file, or leave FILE out."
   fi
   say "The demo removes its library now. For one of your own, run \`make install\`, and follow \"First use\" in the README."
+  say "To kill, slow down and add nodes yourself, start a playground, and open its console in a second terminal:"
+  show "$built/vsd" dev --nodes 5
+  show "$built/vsctl" top
 }
 
 for program in vsd vsctl vsplay; do

@@ -17,7 +17,7 @@ use crate::{
     commands::{
         about,
         access::{audit, group, login, phone, share, token, user, whoami},
-        backup, chunk, clip, cluster, config, context, disk, doctor, download,
+        backup, chunk, chunk_map, clip, cluster, config, context, disk, doctor, download,
         events::{notify, sink, stream},
         folder, import, job, launch, layout,
         live::{self, channel::ChannelCommand, stream::LiveCommand},
@@ -109,6 +109,7 @@ pub(crate) enum Commands {
     Df(space::DfArgs),
     Status(status::StatusArgs),
     Top(top::TopArgs),
+    Where(chunk_map::WhereArgs),
     Doctor(doctor::DoctorArgs),
     Logs(logs::LogsArgs),
     Events(stream::EventsArgs),
@@ -222,6 +223,7 @@ impl Commands {
                 ..
             })) => true,
             Self::Top(args) => !args.once,
+            Self::Where(args) => args.watch,
             Self::Logs(logs::LogsArgs { tail, .. })
             | Self::Events(stream::EventsArgs { tail, .. }) => tail.follow,
             Self::Scrub(command) => command.waits(),
@@ -248,6 +250,7 @@ impl Commands {
             | Self::Find(_)
             | Self::Search(_)
             | Self::Top(_)
+            | Self::Where(chunk_map::WhereArgs { watch: true, .. })
             | Self::Logs(_)
             | Self::Events(_)
             | Self::Video(video::VideoCommand::Ls(_))
@@ -311,7 +314,8 @@ impl Commands {
             Self::Open(args) => launch::open(args, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
-            Self::Top(args) => top::run(args, app).await,
+            Self::Top(args) => Box::pin(top::run(args, app)).await,
+            Self::Where(args) => Box::pin(chunk_map::run(args, app)).await,
             Self::Doctor(args) => doctor::run(args, app).await,
             Self::Logs(args) => logs::logs(args, app).await,
             Self::Events(args) => stream::run(args, app).await,

@@ -32,7 +32,7 @@ const GROUPS: [Group; 5] = [
     Group {
         heading: "Storage",
         common: "",
-        others: "redundancy tier scrub repair rebalance compact chunk layout",
+        others: "where redundancy tier scrub repair rebalance compact chunk layout",
     },
     Group {
         heading: "Tools",

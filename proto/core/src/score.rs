@@ -42,6 +42,19 @@ impl NodeScore {
         update_ewma(&mut self.reliability, 0.0);
     }
 
+    /// Returns the measurements without the assumed bandwidth, whose weight only fades with each of the
+    /// `transfers` that were recorded. Returns `None` before the first one.
+    #[must_use]
+    pub fn without_prior(self, transfers: u64) -> Option<Self> {
+        if transfers == 0 {
+            return None;
+        }
+        let prior_weight = (1.0 - EWMA_ALPHA).powi(i32::try_from(transfers).unwrap_or(i32::MAX));
+        let measured_mbps =
+            (self.bandwidth_mbps - PRIOR_MBPS * prior_weight) / (1.0 - prior_weight);
+        Some(Self { bandwidth_mbps: measured_mbps.max(0.0), ..self })
+    }
+
     /// The score with nothing in flight.
     #[must_use]
     pub fn score(&self) -> f64 {
@@ -69,6 +82,20 @@ mod tests {
         let node = NodeScore { bandwidth_mbps: 48.2, reliability: 1.0, latency_ms: 18.5 };
         assert!((node.score() - 16.912).abs() < 0.001);
         assert!((node.score_under_load(1) - node.score() / 2.0).abs() < 1e-9);
+    }
+
+    #[test]
+    fn without_the_prior_a_steady_node_has_its_true_bandwidth_from_the_first_transfer() {
+        let mut node = NodeScore::unmeasured(10.0);
+        assert_eq!(node.without_prior(0), None);
+
+        for transfers in 1..5 {
+            node.record_transfer(125_000, 500.0);
+            assert!(
+                (node.without_prior(transfers).expect("it is measured").bandwidth_mbps - 2.0).abs()
+                    < 1e-9
+            );
+        }
     }
 
     #[test]

@@ -466,6 +466,7 @@ test_pages! {
     hardware: "man/guide/operate/hardware.md",
     kubernetes: "man/guide/operate/kubernetes.md",
     labs: "man/guide/operate/labs.md",
+    console: "man/guide/operate/console.md",
     monitoring: "man/guide/operate/monitoring.md",
     production_checklist: "man/guide/operate/production-checklist.md",
     restore: "man/guide/operate/restore.md",

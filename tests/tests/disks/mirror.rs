@@ -163,6 +163,12 @@ fn a_loop_device_dies_under_a_running_mirror() {
     );
     assert_eq!(doctor_check(tools, "disk-read")["status"], "ok");
 
+    let map = tools.items(&["where", &video.id]);
+    assert!(map.len() == disks.len() && map.iter().all(|row| row["kind"] == "disk"), "{map:?}");
+    vsctl(tools, "where @last")
+        .ok()
+        .says(&["survives the failure of 1 disk, but not of the machine"]);
+
     // Without its file, the device has no size, and answers each read with an error.
     let device = format!("/dev/{}", text(&disks[0]["disk"]));
     fs::write(at("large.img"), "").expect("the image is emptied");

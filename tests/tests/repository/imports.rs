@@ -82,6 +82,13 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("vsd/src", &["cli", "commands", "port", "grpc", "dev"]),
     ("vsctl/src", &["cli", "commands", "guess", "help", "completion", "tables"]),
+    (
+        "vsctl/console/src",
+        &[
+            "draw", "input", "console", "layout", "details", "tables", "view", "actions",
+            "cluster", "pane", "map",
+        ],
+    ),
     ("vsctl/transfer/src", &["download", "upload", "scan"]),
     (
         "vsplay/src",
@@ -123,6 +130,7 @@ const FLAT: &[&str] = &[
     "proto/core/src",
     "proto/json/src",
     "proto/library/src",
+    "proto/screen/src",
 ];
 
 type Module = Vec<String>;

@@ -36,8 +36,10 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vsctl-transfer", &["vsctl-base"]),
     ("vsctl-backup", &["vsctl-transfer"]),
     ("vsctl-lab", &["vsctl-terminal", "vsctl-transfer", "vsplay-core"]),
-    ("vsctl", &["vsctl-backup", "vsctl-lab"]),
-    ("vsplay", &["vs-json", "vs-client", "vsplay-core"]),
+    ("vs-screen", &["vs-core"]),
+    ("vsctl-console", &["vs-wire", "vs-screen"]),
+    ("vsctl", &["vsctl-backup", "vsctl-console", "vsctl-lab"]),
+    ("vsplay", &["vs-json", "vs-client", "vs-screen", "vsplay-core"]),
     ("vs-fuzz", &["vsctl-transfer", "vsd-core-media"]),
     ("vs-tests", &["vs-fuzz"]),
     ("vs-drift", &["vs-tests", "vsd", "vsctl", "vsplay"]),
@@ -68,6 +70,8 @@ const CORES: &[(&str, &str)] = &[
     ("vsd-core-cluster", "vsd/core/cluster"),
     ("vsd-core-media", "vsd/core/media"),
     ("vsplay-core", "vsplay/core"),
+    ("vs-screen", "proto/screen"),
+    ("vsctl-console", "vsctl/console"),
 ];
 /// Dependencies that core crates must not have, because they would bring in clocks, sockets and files.
 const NOT_IN_CORES: &[&str] =

@@ -1,6 +1,7 @@
 //! What a person meets in a real terminal.
 
 mod completion;
+mod console;
 mod failures;
 mod guesses;
 mod width;

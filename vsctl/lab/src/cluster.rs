@@ -253,7 +253,7 @@ impl Cluster {
         let mut corrupted = Vec::new();
         for at in targets {
             let client = self.client(*at).await?;
-            let request = v1::CorruptChunksRequest { chunks: count, seed };
+            let request = v1::CorruptChunksRequest { chunks: count, seed, asset: None };
             let items = call(CALL_TIMEOUT, client.fault().corrupt_chunks(request)).await?.items;
 
             let order = v1::OrderCareRequest {

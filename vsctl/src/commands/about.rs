@@ -51,9 +51,9 @@ for how long it has been out of contact.
 
 Without a majority (a partition, two of three voters down) changes and
 ordinary reads end with `no quorum` (VS-E0701, exit 7) within seconds. Reads
-with --stale still work, and so do playing and downloading with it. Nothing
-has to be done when the nodes are back; `vsctl cluster status --stale` shows
-who is missing.
+with --stale still work, and so does downloading with it; vsplay falls back to
+such reads by itself. Nothing has to be done when the nodes are back;
+`vsctl cluster status --stale` shows who is missing.
 
   vsctl ls --stale
   vsctl cluster status --stale -e 10.0.0.12:7400

@@ -1,6 +1,10 @@
 //! `vsctl logs` and `vsctl events`: the last lines, and those that follow.
 
-use std::{collections::BTreeMap, pin::pin, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    pin::pin,
+    time::Duration,
+};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
@@ -81,6 +85,8 @@ row! {
         /// The level of a log line.
         kind: String = line.kind,
         message: String = line.message,
+        #[serde(skip)]
+        sentence: String = line.sentence,
         fields: BTreeMap<String, String> = line.fields.into_iter().collect(),
     }
 }
@@ -97,9 +103,14 @@ static LINES: Schema = Schema {
 };
 
 impl LineRow {
-    /// The line for people, with its time in whole seconds.
+    /// The line for people, with its time in whole seconds. On a terminal an event is a sentence, and in a pipe it keeps the
+    /// fields that scripts look for.
     pub(super) fn text(&self, style: &Style) -> String {
         let at = timestamp(self.at_ms / 1_000 * 1_000).map(|at| at.to_string()).unwrap_or_default();
+        if style.is_on_screen() && !self.sentence.is_empty() {
+            return format!("{at} {}\n", sanitize(&self.sentence));
+        }
+
         let origin = self.node.as_ref().map(|node| {
             format!(
                 "{node} {}{} ",
@@ -126,8 +137,8 @@ struct Source {
     client: FailoverClient,
     /// The sequence number of the last line that was read. `None` before the first answer.
     after: Option<u64>,
-    /// The time of the last incident that was read. `None` for programs, whose lines all have a `seq`.
-    incidents_after_ms: Option<u64>,
+    /// The time and the message of each incident of the last answer. `None` for programs, whose lines all have a `seq`.
+    known_incidents: Option<BTreeSet<(u64, String)>>,
     /// Whether the last request failed.
     is_silent: bool,
 }
@@ -138,7 +149,7 @@ impl Source {
             node: Some(node.id),
             client: FailoverClient::new(app.connector(), vec![node.addr.clone()]),
             after,
-            incidents_after_ms: None,
+            known_incidents: None,
             is_silent: false,
         }
     }
@@ -154,9 +165,11 @@ impl Source {
             self.client.query(timeout, request, list).await?.value;
         self.after = lines.last().map(|line| line.seq).or(self.after).or(Some(0));
 
-        if let Some(after_ms) = &mut self.incidents_after_ms {
-            incidents.retain(|incident| incident.at_ms > *after_ms);
-            *after_ms = incidents.last().map_or(*after_ms, |incident| incident.at_ms);
+        // An incident may be learned after a later one, so its time does not tell whether it is new.
+        if let Some(known) = &mut self.known_incidents {
+            let key = |incident: &v1::Line| (incident.at_ms, incident.message.clone());
+            let before = std::mem::replace(known, incidents.iter().map(key).collect());
+            incidents.retain(|incident| !before.contains(&key(incident)));
             insert_incidents(&mut lines, incidents);
         }
         Ok(lines.into_iter().map(|line| LineRow::new(line, node)).collect())
@@ -194,7 +207,8 @@ pub(super) async fn cluster_lines(args: &TailArgs, app: &App) -> anyhow::Result<
         node: None,
         client: app.cluster().clone(),
         after: None,
-        incidents_after_ms: (app.style.is_on_screen() && app.style.columns.is_empty()).then_some(0),
+        known_incidents: (app.style.is_for_people() && app.style.columns.is_empty())
+            .then(BTreeSet::new),
         is_silent: false,
     };
     tail(vec![source], stream::pending(), args, app.call_timeout(), app).await

@@ -5,6 +5,7 @@ pub(crate) mod access;
 pub(crate) mod backup;
 mod choices;
 pub(crate) mod chunk;
+pub(crate) mod chunk_map;
 pub(crate) mod clip;
 pub(crate) mod cluster;
 pub(crate) mod config;

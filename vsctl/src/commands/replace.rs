@@ -25,7 +25,6 @@ use vsctl_transfer::{
         limits::RateLimiter,
         one_file::upload_file,
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        purpose::Purpose,
         source::FileSource,
         transfer::TransferOptions,
         turn::Turn,
@@ -148,21 +147,11 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
 
     Ok(VideoOptions {
         title: Some(format!("{:.200} (new file)", video.title)),
-        description: String::new(),
-        tags: Vec::new(),
-        keep_original: true,
-        renditions: "none".to_owned(),
         redundancy: redundancy.unwrap_or(Redundancy::Auto),
         on_duplicate: OnDuplicate::New,
         private: !identity(app).await?.authority.is_empty(),
         base_folder: video.folder(),
-        facts: Default::default(),
-        is_watched: false,
-        is_favourite: false,
-        hiding: None,
-        leaves_trashed: false,
-        keep_unplayable: false,
-        purpose: Purpose::New,
+        ..VideoOptions::default()
     })
 }
 

@@ -148,7 +148,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
 }
 
 /// One line on the leader, the voters and the elections.
-pub(super) fn show_quorum(cluster: &v1::ClusterState, style: &Style) -> String {
+fn show_quorum(cluster: &v1::ClusterState, style: &Style) -> String {
     let voters = if style.is_on_screen() {
         cluster.quorum_summary()
     } else {

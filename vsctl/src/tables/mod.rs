@@ -3,6 +3,7 @@
 
 pub(crate) mod access;
 pub(crate) mod chunk;
+pub(crate) mod chunk_map;
 pub(crate) mod clip;
 pub(crate) mod cluster;
 pub(crate) mod disk;

@@ -120,8 +120,15 @@ impl AccessService {
         name: &str,
     ) -> Result<(VideoId, Vec<Exposure>), Failure> {
         let video = find_own_video(&self.meta.read().await?.view(), caller, name)?;
+
+        // This reads all receipts, so it must not hold the lock of the catalog.
+        let earlier_files = match video.facts.replaced_ms {
+            Some(_) => block_in_place(|| self.meta.local().view().files_received_as(video.id))?,
+            None => Vec::new(),
+        };
+
         let (state, catalog) = self.meta.catalog().await?;
-        let others = block_in_place(|| OtherVideos::of(&state.view(), &catalog, &video))?;
+        let others = block_in_place(|| OtherVideos::of(&catalog, &video, &earlier_files));
         drop(catalog);
 
         if video.trashed.is_some() {
@@ -168,24 +175,23 @@ struct OtherVideos {
 }
 
 impl OtherVideos {
-    fn of(view: &View<'_>, catalog: &Catalog, video: &VideoRecord) -> Result<Self, Failure> {
+    /// `earlier_files` has the SHA-256 of each file that the video had before it was trimmed.
+    fn of(catalog: &Catalog, video: &VideoRecord, earlier_files: &[Hash]) -> Self {
         let mut others = Self::default();
-        let Some(summary) = catalog.video(video.id) else { return Ok(others) };
+        let Some(summary) = catalog.video(video.id) else { return others };
         others.equal.extend(catalog.equal_files(summary).map(|other| other.id));
 
-        if video.facts.replaced_ms.is_some() {
-            for sha256 in view.files_received_as(video.id)? {
-                others.uncut.extend(catalog.videos_of_file(sha256).map(|other| other.id));
-            }
-            others.uncut.retain(|id| *id != video.id && !others.equal.contains(id));
+        for sha256 in earlier_files {
+            others.uncut.extend(catalog.videos_of_file(*sha256).map(|other| other.id));
         }
+        others.uncut.retain(|id| *id != video.id && !others.equal.contains(id));
 
         // A private extra says nothing of its film.
         if video.naming().kind != VideoKind::Extra {
             let works = catalog.works_of(video).into_iter().chain(catalog.extras_of(summary));
             others.of_same_work.extend(works.map(|other| other.id));
         }
-        Ok(others)
+        others
     }
 }
 

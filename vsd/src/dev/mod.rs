@@ -3,8 +3,10 @@
 //! The first node begins the cluster and the others join it. It is ready once all nodes serve and
 //! all voters vote: from then on a cluster of three survives the death of a node.
 //!
-//! Only its nodes take faults from labs (`vsctl lab`); the [`supervisor`] kills and freezes them.
+//! Only its nodes take faults from labs (`vsctl lab`) and from the console (`vsctl top`). The [`supervisor`] kills,
+//! freezes, revives and adds them.
 
+mod layout;
 pub(crate) mod node;
 pub(crate) mod supervisor;
 
@@ -21,11 +23,11 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
 use vsd_base::system::{exit_for_signal, print, stop_signal};
 
+use layout::{NODES_MAX, NodeLayout, addr_of, check_free};
 use node::{DevNode, Signals, stop_all};
 use supervisor::supervise;
 use vs_client::connect::Connector;
 
-const NODES_MAX: i64 = 16;
 /// How long the cluster may take to have its voters.
 const VOTERS_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a node may take to become ready.
@@ -34,7 +36,7 @@ const READY_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Debug, Args)]
 pub(crate) struct DevArgs {
     /// Nodes to run, on consecutive ports
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=NODES_MAX))]
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=i64::from(NODES_MAX)))]
     nodes: u16,
     /// Where the data is; a temporary folder by default
     #[arg(long)]
@@ -57,7 +59,8 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
     let failed =
         |what: &str, error: std::io::Error| Failure::new(ErrorCode::LocalFile, what).because(error);
     let signals = signals().map_err(|error| failed("cannot wait for signals", error))?;
-    let addrs = addrs(args)?;
+    let addrs =
+        (0..args.nodes).map(|nth| addr_of(args.port, nth)).collect::<Result<Vec<_>, _>>()?;
     addrs.iter().try_for_each(|addr| check_free(addr))?;
 
     let dir = args
@@ -65,27 +68,22 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
         .clone()
         .unwrap_or_else(|| std::env::temp_dir().join(format!("vsd-dev-{}", std::process::id())));
     let existed = dir.exists();
-    let dirs: Vec<_> = (1..=args.nodes).map(|nth| dir.join(format!("n{nth}"))).collect();
-    // data that existed before is not removed
-    let is_ours = !dirs.iter().any(|dir| dir.exists());
-    for dir in &dirs {
-        std::fs::create_dir_all(dir)
-            .map_err(|error| failed("cannot create the data folder", error))?;
-    }
-
-    let is_new = !dirs[0].join("node.toml").exists();
     let (supervisor, requests) = supervisor::serve()?;
-    let node = |(nth, (addr, dir)): (usize, (&String, &PathBuf))| {
-        let join = (nth > 0).then(|| addrs[0].clone());
-        DevNode::new(addr.clone(), dir.clone(), join, supervisor)
-    };
-    let mut nodes: Vec<_> = addrs.iter().zip(&dirs).enumerate().map(node).collect();
+    let layout = NodeLayout { first_port: args.port, dir: dir.clone(), supervisor };
 
-    let ended = match start(&mut nodes, is_new, &signals) {
+    let kept_dirs = layout.existing_dirs();
+    let existing =
+        (0..args.nodes).take_while(|nth| layout.dir_of(*nth).join("node.toml").exists()).count();
+    // data that existed before is not removed
+    let is_ours = !(0..args.nodes).any(|nth| layout.dir_of(nth).exists());
+    let mut nodes =
+        (0..args.nodes).map(|nth| layout.prepare(nth)).collect::<Result<Vec<_>, _>>()?;
+
+    let ended = match start(&mut nodes, existing, &signals) {
         Ok(Some(signal)) => stop_all(nodes).map(|()| exit_for_signal(signal)),
         Ok(None) => {
             announce_ready(args.port, &nodes, &dir, args.keep || !is_ours);
-            supervise(nodes, &signals, &requests)
+            supervise(nodes, &layout, &signals, &requests)
         }
         Err(failure) => stop_all(nodes).and(Err(failure)),
     };
@@ -93,7 +91,8 @@ pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
     if ended.is_err() {
         eprintln!("the data is kept in {}", dir.display());
     } else if is_ours && !args.keep {
-        let owned = if existed { dirs } else { vec![dir] };
+        let mut owned = if existed { layout.existing_dirs() } else { vec![dir] };
+        owned.retain(|own| !kept_dirs.contains(own));
         for own in owned {
             std::fs::remove_dir_all(own)
                 .map_err(|error| failed("cannot remove the data", error))?;
@@ -120,34 +119,29 @@ fn announce_ready(port: u16, nodes: &[DevNode], dir: &Path, is_data_kept: bool) 
     );
 
     if nodes.len() > 1 {
-        let first = nodes[0].pid().unwrap_or_default();
-        eprintln!("also: vsctl{endpoint} cluster status     or: kill -9 {first}");
+        for node in nodes {
+            let pid = node.pid().unwrap_or_default();
+            eprintln!("node {}  pid {pid}  {}", node.addr, node.dir.display());
+        }
     }
+    eprintln!("also: vsctl{endpoint} top     kills, revives and adds nodes; ? lists its keys");
     if nodes.len() > 2 {
         eprintln!("      vsctl{endpoint} lab chaos");
     }
 }
 
-fn addrs(args: &DevArgs) -> Result<Vec<String>, Failure> {
-    let ports = (0..args.nodes).map(|nth| args.port.checked_add(nth));
-    let ports: Option<Vec<_>> = ports.collect();
-    let ports = ports
-        .ok_or_else(|| Failure::new(ErrorCode::Invalid, "the last port would be above 65535"))?;
-    Ok(ports.into_iter().map(|port| format!("127.0.0.1:{port}")).collect())
-}
-
-/// Starts the nodes and waits until the cluster is ready. Returns a signal that came meanwhile.
+/// Starts the nodes and waits until the cluster is ready. The first `existing` of them have run before. Returns a
+/// signal that came meanwhile.
 fn start(
     nodes: &mut [DevNode],
-    is_new: bool,
+    existing: usize,
     signals: &Signals,
 ) -> Result<Option<Signal>, Failure> {
-    for nth in 0..nodes.len() {
-        nodes[nth].start()?;
-        // the others join a new first node; an old one needs them for a quorum
-        if is_new
-            && nth == 0
-            && let Some(signal) = wait_ready(&mut nodes[0], signals)?
+    for (nth, node) in nodes.iter_mut().enumerate() {
+        node.start()?;
+        // New nodes join one after the other, so that their ids follow their ports. Old ones need each other for a quorum.
+        if nth >= existing
+            && let Some(signal) = wait_ready(node, signals)?
         {
             return Ok(Some(signal));
         }
@@ -216,16 +210,6 @@ fn signals() -> std::io::Result<Signals> {
         });
     })?;
     Ok(receiver)
-}
-
-/// Checks that nothing listens on an address. Another daemon on the port would look like a node
-/// that is ready.
-fn check_free(addr: &str) -> Result<(), Failure> {
-    std::net::TcpListener::bind(addr).map(drop).map_err(|error| {
-        Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
-            .because(error)
-            .hint("name another port with `vsd dev --port 7410`")
-    })
 }
 
 /// Waits until the node is ready. Returns a signal that came meanwhile.

@@ -1,7 +1,7 @@
 //! A node of `vsd dev` as a process, which a lab can kill or freeze for a while.
 //!
 //! Invariants:
-//! - Only a node that a lab killed is restarted. A node killed by hand stays down.
+//! - Only a node that a lab killed restarts by itself. A node killed by hand stays down until it is revived.
 //! - A fault ends when its time is over, and at the latest when the cluster stops.
 
 use std::{
@@ -28,8 +28,9 @@ const PORT_POLL: Duration = Duration::from_millis(100);
 #[derive(Debug)]
 pub(crate) struct DevNode {
     pub(crate) addr: String,
-    dir: PathBuf,
-    join: Option<String>,
+    pub(crate) dir: PathBuf,
+    /// The nodes that it joins through. Empty for the node that begins the cluster.
+    seeds: Vec<String>,
     supervisor: SocketAddr,
     child: Option<Child>,
     /// The fault that a lab injected, and when it ends.
@@ -44,13 +45,13 @@ impl DevNode {
     pub(crate) fn new(
         addr: String,
         dir: PathBuf,
-        join: Option<String>,
+        seeds: Vec<String>,
         supervisor: SocketAddr,
     ) -> Self {
         Self {
             addr,
             dir,
-            join,
+            seeds,
             supervisor,
             child: None,
             active_fault: None,
@@ -74,10 +75,11 @@ impl DevNode {
             .arg(&self.dir)
             .stdin(Stdio::null());
         command.args(["--dev-faults", &self.supervisor.to_string()]);
-        match &self.join {
-            Some(first) => command.args(["--join", first]),
-            None => command.arg("--bootstrap"),
-        };
+        if self.seeds.is_empty() {
+            command.arg("--bootstrap");
+        } else {
+            command.args(["--join", &self.seeds.join(",")]);
+        }
         // in its own group, so that Ctrl-C reaches only this process, which stops the nodes in
         // order
         command.process_group(0);
@@ -92,6 +94,11 @@ impl DevNode {
 
     pub(crate) fn pid(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
+    }
+
+    /// Whether the process runs, but has not been admitted yet, and so has no metadata.
+    pub(crate) fn is_joining(&self) -> bool {
+        self.child.is_some() && !self.dir.join("meta").join("raft").exists()
     }
 
     /// The exit status of the process, if it has ended since the last call.
@@ -142,6 +149,15 @@ impl DevNode {
         }
         self.active_fault = Some((fault, Instant::now() + duration));
         Ok(())
+    }
+
+    /// Makes the node run, however it has stopped.
+    pub(crate) fn revive(&mut self) -> Result<(), Failure> {
+        if self.is_expected() {
+            return self.clear_fault();
+        }
+        self.ended = None;
+        self.start()
     }
 
     /// Ends the fault if its time is over.

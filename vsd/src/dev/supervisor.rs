@@ -1,4 +1,4 @@
-//! Lists, kills and freezes the processes of `vsd dev` for labs (`fault.proto`).
+//! Lists, kills, freezes, revives and adds the processes of `vsd dev`, for labs and the console (`fault.proto`).
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -18,7 +18,10 @@ use vs_wire::{
 };
 use vsd_base::system::exit_for_signal;
 
-use super::node::{DevNode, Signals, stop_all};
+use super::{
+    layout::{NODES_MAX, NodeLayout, addr_of, check_free},
+    node::{DevNode, Signals, stop_all},
+};
 
 /// How often the processes are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -31,6 +34,8 @@ type ReplySender<T> = oneshot::Sender<Result<T, Failure>>;
 pub(crate) enum SupervisorRequest {
     List(ReplySender<v1::ListProcessesResponse>),
     InjectFault(v1::StrikeRequest, ReplySender<v1::StrikeResponse>),
+    Revive(v1::ReviveRequest, ReplySender<v1::NodeProcess>),
+    AddNode(ReplySender<v1::NodeProcess>),
 }
 
 pub(crate) type SupervisorRequests = mpsc::Receiver<SupervisorRequest>;
@@ -70,6 +75,7 @@ pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
 #[allow(clippy::print_stderr, reason = "progress")]
 pub(crate) fn supervise(
     mut nodes: Vec<DevNode>,
+    layout: &NodeLayout,
     signals: &Signals,
     requests: &SupervisorRequests,
 ) -> Result<Exit, Failure> {
@@ -79,7 +85,7 @@ pub(crate) fn supervise(
             return Ok(exit_for_signal(signal));
         }
         match requests.recv_timeout(POLL_INTERVAL) {
-            Ok(ask) => handle_request(ask, &mut nodes),
+            Ok(ask) => handle_request(ask, &mut nodes, layout),
             Err(mpsc::RecvTimeoutError::Timeout) => {}
             Err(mpsc::RecvTimeoutError::Disconnected) => std::thread::sleep(POLL_INTERVAL),
         }
@@ -108,7 +114,7 @@ pub(crate) fn supervise(
 }
 
 /// Answers a lab. A lab that has gone needs no answer.
-fn handle_request(ask: SupervisorRequest, nodes: &mut [DevNode]) {
+fn handle_request(ask: SupervisorRequest, nodes: &mut Vec<DevNode>, layout: &NodeLayout) {
     match ask {
         SupervisorRequest::List(answer) => {
             let items = nodes.iter().map(DevNode::describe).collect();
@@ -118,7 +124,50 @@ fn handle_request(ask: SupervisorRequest, nodes: &mut [DevNode]) {
             let _ =
                 answer.send(inject_process_fault(&request, nodes).map(|()| v1::StrikeResponse {}));
         }
+        SupervisorRequest::Revive(request, answer) => {
+            let _ = answer.send(revive(&request.addr, nodes));
+        }
+        SupervisorRequest::AddNode(answer) => {
+            let _ = answer.send(add_node(nodes, layout));
+        }
     }
+}
+
+fn find_node<'a>(addr: &str, nodes: &'a mut [DevNode]) -> Result<&'a mut DevNode, Failure> {
+    let node = nodes.iter_mut().find(|node| node.addr == addr);
+    node.ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node at {addr}")))
+}
+
+fn revive(addr: &str, nodes: &mut [DevNode]) -> Result<v1::NodeProcess, Failure> {
+    let node = find_node(addr, nodes)?;
+    node.revive()?;
+    Ok(node.describe())
+}
+
+#[allow(clippy::print_stderr, reason = "progress")]
+fn add_node(nodes: &mut Vec<DevNode>, layout: &NodeLayout) -> Result<v1::NodeProcess, Failure> {
+    let index = u16::try_from(nodes.len()).unwrap_or(u16::MAX);
+    if index >= NODES_MAX {
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("`vsd dev` runs at most {NODES_MAX} nodes"),
+        ));
+    }
+
+    // Two nodes that join at the same time could get each other's id.
+    if let Some(last) = nodes.last().filter(|last| last.is_joining()) {
+        return Err(Failure::new(ErrorCode::Conflict, format!("{} is still joining", last.addr))
+            .because("a node needs a quorum to join"));
+    }
+
+    check_free(&addr_of(layout.first_port, index)?)?;
+    let mut node = layout.prepare(index)?;
+    node.start()?;
+    eprintln!("{} is added", node.addr);
+
+    let process = node.describe();
+    nodes.push(node);
+    Ok(process)
 }
 
 #[allow(clippy::print_stderr, reason = "progress")]
@@ -131,14 +180,12 @@ fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> R
         ));
     }
 
-    let node = nodes.iter_mut().find(|node| node.addr == request.addr);
-    let node = node
-        .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node at {}", request.addr)))?;
+    let node = find_node(&request.addr, nodes)?;
     node.inject_fault(request.blow(), duration)?;
     let what = match request.blow() {
-        v1::Blow::Kill if !duration.is_zero() => "is killed by a lab, and restarts later",
-        v1::Blow::Freeze if !duration.is_zero() => "is frozen by a lab, and continues later",
-        _ => "is no longer killed or frozen by a lab",
+        v1::Blow::Kill if !duration.is_zero() => "is killed on request, and restarts later",
+        v1::Blow::Freeze if !duration.is_zero() => "is frozen on request, and continues later",
+        _ => "is no longer killed or frozen",
     };
     eprintln!("{} {what}", node.addr);
     Ok(())
@@ -179,5 +226,20 @@ impl Supervisor for SupervisorService {
     ) -> Result<Response<v1::StrikeResponse>, Status> {
         let request = request.into_inner();
         self.ask(|answer| SupervisorRequest::InjectFault(request, answer)).await
+    }
+
+    async fn revive(
+        &self,
+        request: Request<v1::ReviveRequest>,
+    ) -> Result<Response<v1::NodeProcess>, Status> {
+        let request = request.into_inner();
+        self.ask(|answer| SupervisorRequest::Revive(request, answer)).await
+    }
+
+    async fn add_node(
+        &self,
+        _: Request<v1::AddNodeRequest>,
+    ) -> Result<Response<v1::NodeProcess>, Status> {
+        self.ask(SupervisorRequest::AddNode).await
     }
 }

@@ -95,17 +95,6 @@ pub enum FetchFailure {
     TimedOut,
 }
 
-impl fmt::Display for FetchFailure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Absent => "does not have it",
-            Self::Corrupt => "bad checksum",
-            Self::Unavailable => "failed",
-            Self::TimedOut => "timed out",
-        })
-    }
-}
-
 /// Something that has happened, which the caller passes to the player.
 #[derive(Clone, Debug)]
 pub enum Event {
@@ -266,16 +255,52 @@ pub enum EndReason {
 /// A line of the playback log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LogMessage {
-    GapSkipped { from: Duration, to: Duration },
-    Started { after: Duration },
-    Rebuffering { at: Duration },
-    Resumed { stalled: Duration },
-    Seek { to: Duration },
-    Failover { track: String, segment: u32, chunk: u32, node: NodeId, why: FetchFailure },
-    Excluded { node: NodeId },
-    Hedge { slow: NodeId, other: Option<NodeId> },
-    Switch { track: String, from: Duration },
-    PartRetry { track: String, no: u32 },
+    GapSkipped {
+        from: Duration,
+        to: Duration,
+    },
+    Started {
+        after: Duration,
+    },
+    Rebuffering {
+        at: Duration,
+    },
+    Resumed {
+        stalled: Duration,
+    },
+    Seek {
+        to: Duration,
+    },
+    /// A node has not delivered the chunk that plays at this time.
+    FetchFailed {
+        node: NodeId,
+        why: FetchFailure,
+        at: Duration,
+    },
+    /// A fetch that has failed is repeated on another node.
+    Failover {
+        from: NodeId,
+        to: NodeId,
+    },
+    Rebuilt {
+        from: Duration,
+        to: Duration,
+    },
+    Excluded {
+        node: NodeId,
+    },
+    Hedge {
+        slow: NodeId,
+        other: Option<NodeId>,
+    },
+    Switch {
+        track: String,
+        from: Duration,
+    },
+    PartRetry {
+        track: String,
+        no: u32,
+    },
 }
 
 impl fmt::Display for LogMessage {
@@ -287,17 +312,28 @@ impl fmt::Display for LogMessage {
                 write!(f, "playing again after {}", human_duration(*stalled))
             }
             Self::Seek { to } => write!(f, "seek to {}", format_hms(*to)),
-            Self::Failover { track, segment, chunk, node, why } => {
-                write!(f, "{track} segment {segment} chunk {chunk}: {node} {why}, retrying")
+            Self::FetchFailed { node, why, at } => match why {
+                FetchFailure::Absent => {
+                    write!(f, "{node} does not have the chunk at {}", format_hms(*at))
+                }
+                FetchFailure::Corrupt => {
+                    write!(f, "{node} sent a damaged chunk at {}", format_hms(*at))
+                }
+                FetchFailure::Unavailable => write!(f, "{node} stopped answering"),
+                FetchFailure::TimedOut => write!(f, "{node} timed out"),
+            },
+            Self::Failover { from, to } => write!(f, "a fetch moved from {from} to {to}"),
+            Self::Rebuilt { from, to } => {
+                write!(f, "rebuilt {} to {} from parity", format_hms(*from), format_hms(*to))
             }
             Self::Excluded { node } => {
-                write!(f, "{node} failed repeatedly and is avoided for a while")
+                write!(f, "{node} keeps failing, so it is asked last for now")
             }
             Self::Hedge { slow, other: Some(other) } => {
-                write!(f, "{slow} is too slow for a chunk, asking {other}")
+                write!(f, "{slow} is slow, so {other} is asked too (hedge)")
             }
             Self::Hedge { slow, other: None } => {
-                write!(f, "{slow} is too slow for a chunk, rebuilding it from its stripe")
+                write!(f, "{slow} is slow, so its chunk is rebuilt from parity (hedge)")
             }
             Self::Switch { track, from } => write!(f, "quality {track} from {}", format_hms(*from)),
             Self::GapSkipped { from, to } => {

@@ -133,7 +133,7 @@ impl Player {
             attempts.record_failure(now, fetch.node, why, &plan);
             *slot = BufferSlot::Pending(std::mem::take(attempts));
             if is_first_round {
-                self.log_failover(&fetch, why, effects);
+                self.log_failure(&fetch, why, effects);
             }
         }
     }
@@ -150,16 +150,9 @@ impl Player {
     }
 
     /// Only for the first round: later ones would repeat the same line.
-    fn log_failover(&self, fetch: &Fetch, why: FetchFailure, effects: &mut Vec<Effect>) {
-        let ChunkIndex { track, segment, chunk } = fetch.at;
-        let track = self.tracks[track].timeline.track().name.clone();
-        effects.push(Effect::Log(LogMessage::Failover {
-            track,
-            segment,
-            chunk,
-            node: fetch.node,
-            why,
-        }));
+    fn log_failure(&self, fetch: &Fetch, why: FetchFailure, effects: &mut Vec<Effect>) {
+        let at = self.time_of(fetch.at).unwrap_or_default().start;
+        effects.push(Effect::Log(LogMessage::FetchFailed { node: fetch.node, why, at }));
     }
 
     /// Treats fetches that have received nothing for too long as failed.

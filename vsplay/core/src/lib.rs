@@ -20,6 +20,7 @@ mod fetch;
 mod hedge;
 pub mod lab;
 pub mod live;
+pub mod map;
 pub mod node;
 mod parts;
 pub mod picker;

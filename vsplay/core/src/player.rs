@@ -78,7 +78,7 @@ impl Player {
             Event::ChunkProgress { fetch, bytes } => self.fetch_progressed(now, fetch, bytes),
             Event::ChunkDone { fetch } => self.fetch_completed(now, fetch, effects),
             Event::ChunkFailed { fetch, why } => self.fetch_failed(now, fetch, why, effects),
-            Event::Rebuilt { fetch } => self.rebuilt(now, fetch),
+            Event::Rebuilt { fetch } => self.rebuilt(now, fetch, effects),
             Event::RebuildFailed { fetch } => self.rebuild_failed(fetch),
             Event::Consumed { at, generation } => self.chunk_consumed(at, generation),
             Event::Pong { node, latency } => self.nodes.pong(node, latency),

@@ -18,7 +18,7 @@ use vs_core::{
 
 use crate::{
     buffer::{BufferSlot, FetchAttempts},
-    event::{BufferKey, ChunkIndex, Effect, FetchFailure, FetchId, StripeIndex},
+    event::{BufferKey, ChunkIndex, Effect, FetchFailure, FetchId, LogMessage, StripeIndex},
     picker::fastest,
     player::Player,
     settings::{
@@ -221,8 +221,12 @@ impl Player {
             return;
         };
 
-        if attempts.last_node.is_some_and(|last| last != node) {
+        if let Some(failed) = attempts.last_node.filter(|last| *last != node) {
             self.counters.failovers += 1;
+            // Later rounds would repeat the same line.
+            if attempts.rounds == 0 {
+                effects.push(Effect::Log(LogMessage::Failover { from: failed, to: node }));
+            }
         }
         let fetch = self.start_fetch(
             now,

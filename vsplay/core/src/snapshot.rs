@@ -3,20 +3,9 @@
 use std::time::Duration;
 
 use serde::Serialize;
-use vs_core::{id::NodeId, manifest::TrackKind};
+use vs_core::id::NodeId;
 
-use crate::{
-    buffer::{BufferSlot, TrackBuffer},
-    clock::Phase,
-    node::NodeStats,
-    player::Player,
-    state::Fetch,
-    timeline::{Cursor, SegmentLookup},
-};
-
-/// Most chunks on the map, before the position and from there on.
-const MAP_BEHIND_MAX: usize = 16;
-const MAP_AHEAD_MAX: usize = 240;
+use crate::{clock::Phase, node::NodeStats, player::Player, state::Fetch};
 
 /// The state that the user sees: the phase of the clock, or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -42,22 +31,14 @@ impl PlaybackState {
     }
 }
 
-/// One chunk of the first track.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MapCell {
-    Played,
-    Buffered(NodeId),
-    Fetching(NodeId),
-    /// To be fetched again after a failure.
-    Pending,
-    Ahead,
-}
-
 /// What is measured of one node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodeView {
     pub id: NodeId,
+    /// The score that the scheduler uses. It begins with an assumed bandwidth.
     pub score: f64,
+    /// The score from measurements alone. `None` before the node has sent a chunk.
+    pub measured_score: Option<f64>,
     pub latency_ms: f64,
     pub bandwidth_mbps: f64,
     pub reliability: f64,
@@ -94,7 +75,6 @@ pub struct PlaybackSnapshot {
     pub low_water: Duration,
     pub held_bytes: u64,
     pub memory_bytes_max: u64,
-    pub map: Vec<MapCell>,
     /// Best first.
     pub nodes: Vec<NodeView>,
     pub in_flight: usize,
@@ -139,7 +119,6 @@ impl Player {
             low_water: self.settings.low_water,
             held_bytes: self.reserved_bytes,
             memory_bytes_max: self.settings.memory_bytes_max,
-            map: self.map(),
             nodes: self.node_views(now),
             in_flight: self.fetches.len(),
             concurrency: self.settings.concurrency,
@@ -164,6 +143,7 @@ impl Player {
         let view = |(id, node): (NodeId, &NodeStats)| NodeView {
             id,
             score: node.score.score(),
+            measured_score: node.score.without_prior(node.chunks).map(|measured| measured.score()),
             latency_ms: node.score.latency_ms,
             bandwidth_mbps: node.score.bandwidth_mbps,
             reliability: node.score.reliability,
@@ -177,59 +157,6 @@ impl Player {
         let mut views: Vec<_> = self.nodes.iter().map(view).collect();
         views.sort_by(|a, b| b.score.total_cmp(&a.score).then(a.id.cmp(&b.id)));
         views
-    }
-
-    /// The chunks around the position, of the video track or else of the first selected track.
-    fn map(&self) -> Vec<MapCell> {
-        let track = self.selected_of(TrackKind::Video).or(self.selected().next());
-        let Some(buffer) =
-            track.map(|track| &self.tracks[track]).filter(|buffer| buffer.is_positioned())
-        else {
-            return Vec::new();
-        };
-
-        let position = self.position();
-        let current = match buffer.timeline.segment_at(position) {
-            SegmentLookup::Segment(no) => no,
-            _ => buffer.feed_cursor().segment,
-        };
-        let mut at = Cursor { segment: current.saturating_sub(4), chunk: 0 };
-
-        let mut behind = Vec::new();
-        let mut ahead = Vec::new();
-        while ahead.len() < MAP_AHEAD_MAX
-            && !buffer.timeline.is_past_end(at)
-            && buffer.timeline.chunk(at).is_some()
-        {
-            let next = buffer.timeline.next(at);
-            let ends = buffer
-                .timeline
-                .start_time(next)
-                .unwrap_or_else(|| buffer.timeline.segment_end(at.segment));
-            if ends <= position {
-                behind.push(MapCell::Played);
-            } else {
-                ahead.push(self.cell(buffer, at));
-            }
-            at = next;
-        }
-
-        behind.drain(..behind.len().saturating_sub(MAP_BEHIND_MAX));
-        behind.extend(ahead);
-        behind
-    }
-
-    fn cell(&self, buffer: &TrackBuffer, at: Cursor) -> MapCell {
-        match buffer.slots.get(&at) {
-            Some(BufferSlot::Buffered(node)) => MapCell::Buffered(*node),
-            Some(BufferSlot::Fetching(fetch, _)) => self
-                .fetches
-                .get(fetch)
-                .map_or(MapCell::Pending, |fetch| MapCell::Fetching(fetch.node)),
-            Some(BufferSlot::Pending(_) | BufferSlot::Rebuilding(_)) => MapCell::Pending,
-            None if at < buffer.feed_cursor() => MapCell::Played,
-            None => MapCell::Ahead,
-        }
     }
 
     fn downloads(&self, now: Duration) -> Vec<Download> {

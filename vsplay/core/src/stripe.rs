@@ -26,7 +26,7 @@ use vs_core::{
 
 use crate::{
     buffer::{BufferSlot, FetchAttempts, TrackBuffer},
-    event::{BufferKey, ChunkIndex, Effect, FetchId, StripeIndex, StripeMember},
+    event::{BufferKey, ChunkIndex, Effect, FetchId, LogMessage, StripeIndex, StripeMember},
     player::Player,
     scheduler::FetchRequest,
     settings::RETRY_BACKOFF,
@@ -235,7 +235,7 @@ impl Player {
     }
 
     /// Handles a successful rebuild. The chunk becomes buffered if it is still needed.
-    pub(crate) fn rebuilt(&mut self, now: Duration, fetch: FetchId) {
+    pub(crate) fn rebuilt(&mut self, now: Duration, fetch: FetchId, effects: &mut Vec<Effect>) {
         let chunk = self.rebuilding(fetch);
         let node = self
             .stripes
@@ -245,6 +245,9 @@ impl Player {
         if let Some((chunk, node)) = chunk.zip(node) {
             self.last_progress = now;
             self.mark_buffered(now, chunk, node);
+
+            let time = self.time_of(chunk).unwrap_or_default();
+            effects.push(Effect::Log(LogMessage::Rebuilt { from: time.start, to: time.end }));
         }
     }
 

@@ -12,6 +12,7 @@ use vs_core::{
 };
 use vs_json::video::tag_text;
 use vs_library::{artwork::PictureRole, folder::FOLDER_TAG, watching::is_begun};
+use vs_screen::{text::truncate, theme::Theme};
 use vs_wire::v1;
 
 use super::{
@@ -22,7 +23,6 @@ use super::{
     row_text::{RowText, recorded_day},
     shorten::shorten,
 };
-use crate::ui::theme::{Theme, truncate};
 
 /// The picture is left out where it would leave fewer rows for the text.
 const TEXT_ROWS_MIN: u16 = 8;

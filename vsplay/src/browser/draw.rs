@@ -12,6 +12,7 @@ use vs_core::{
     text::{counted, sanitize},
     unit::format_length,
 };
+use vs_screen::theme::Theme;
 use vs_wire::v1::Shelf;
 use vsplay_core::picture::Palette;
 
@@ -26,7 +27,6 @@ use super::{
     state::{Field, HELP, Mode, State},
     tiles,
 };
-use crate::ui::theme::Theme;
 
 const CHANGE_KEYS: [&str; 10] = [
     "tab select",
@@ -48,7 +48,7 @@ pub(super) fn draw(
     pictures: &mut ScreenPictures<'_>,
     palette: Palette,
 ) -> Buffer {
-    let theme = Theme::of(palette);
+    let theme = Theme::new(palette != Palette::None);
     let viewport = *state.listing.viewport();
     let mut cells = Buffer::empty(viewport.screen);
     let body = viewport.list.union(viewport.details);

@@ -1,8 +1,7 @@
 //! Shortens the titles of a list so that they can still be told apart.
 
 use unicode_width::UnicodeWidthStr;
-
-use crate::ui::theme::truncate;
+use vs_screen::text::truncate;
 
 /// The minimum width that is kept of a common prefix, as a reminder of what it was.
 const START_COLUMNS_MIN: usize = 8;

@@ -8,6 +8,7 @@ use ratatui::{
     widgets::{Block, BorderType, Widget},
 };
 use vs_library::artwork::PictureRole;
+use vs_screen::{text::truncate, theme::Theme};
 
 use super::{
     arrangement::{Band, TILE_GAP, Tile},
@@ -16,7 +17,6 @@ use super::{
     shorten::shorten,
     state::State,
 };
-use crate::ui::theme::{Theme, truncate};
 
 /// A picture that the edge of the screen leaves fewer rows of is not drawn.
 const PICTURE_ROWS_MIN: u16 = 3;

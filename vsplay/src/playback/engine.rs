@@ -49,6 +49,7 @@ use super::{
     clip::{self, ClipBounds},
     keep,
     live::ChatSession,
+    log::PlaybackLog,
     outbox::Outbox,
     outputs::Outputs,
     presenter::Presenter,
@@ -63,12 +64,8 @@ use crate::{
 const QUEUED_EVENTS_MAX: usize = 1024;
 /// How often the core gets an event when nothing else happens.
 const TICK: Duration = Duration::from_millis(20);
-/// Log lines and transfer errors that are kept.
-const LOG_MAX: usize = 200;
+/// Transfer errors that are kept.
 const ERRORS_MAX: usize = 64;
-
-/// Time since the process began, and text.
-pub(crate) type LogLine = (Duration, String);
 
 /// The playback of one video: the core's [`Player`], and the tasks and data that its effects need.
 pub(crate) struct Engine {
@@ -89,7 +86,7 @@ pub(crate) struct Engine {
     pub(crate) notices: VecDeque<String>,
     /// The limit of `--mem`. The core's limit is higher while chunks can be spilled to disk.
     memory_bytes_max: u64,
-    pub(crate) log: VecDeque<LogLine>,
+    pub(crate) log: PlaybackLog,
     pub(crate) reader: Arc<VideoReader>,
     nodes: HashMap<NodeId, NodeInfo>,
     chunks: ChunkClient,
@@ -173,7 +170,7 @@ impl Engine {
             cluster,
             outbox,
             outputs,
-            log: VecDeque::new(),
+            log: PlaybackLog::default(),
             began,
             queue,
             events,
@@ -457,7 +454,10 @@ impl Engine {
             Effect::Log(message @ LogMessage::GapSkipped { .. }) => {
                 self.notify(&message.to_string())
             }
-            Effect::Log(message) => self.add_log_line(&message.to_string()),
+            Effect::Log(message) => {
+                tracing::info!("{}", sanitize(&message.to_string()));
+                self.log.add_message(self.now(), message);
+            }
             Effect::Finish(ending) => self.ending = Some(ending),
         }
         None
@@ -508,10 +508,7 @@ impl Engine {
     pub(crate) fn add_log_line(&mut self, text: &str) {
         let text = sanitize(text);
         tracing::info!("{text}");
-        if self.log.len() == LOG_MAX {
-            self.log.pop_front();
-        }
-        self.log.push_back((self.now(), text));
+        self.log.add_text(self.now(), text);
     }
 
     /// Stops all tasks and returns how the playback ended. The report is complete afterwards.

@@ -14,7 +14,7 @@ use vs_core::{id::NodeId, state::NodeState, text::sanitize};
 use vs_wire::v1::{ClusterState, NodeInfo};
 use vsplay_core::report::{ms, rounded};
 
-use super::engine::Engine;
+use super::{engine::Engine, news::ClusterNews};
 
 const SAMPLES_MAX: usize = 300;
 const SCORES_MAX: usize = 60;
@@ -24,7 +24,7 @@ const SCORES_MAX: usize = 60;
 pub(crate) struct NodeFacts {
     pub(crate) zone: String,
     pub(crate) state: String,
-    /// The node's score in each of the last seconds, latest last.
+    /// The node's measured score in each of the last seconds, latest last.
     pub(crate) scores: VecDeque<f64>,
 }
 
@@ -69,6 +69,7 @@ pub(crate) struct Monitor {
     pub(crate) history: VecDeque<Sample>,
     scores: HashMap<NodeId, VecDeque<f64>>,
     counted_bytes: u64,
+    news: ClusterNews,
 }
 
 impl Monitor {
@@ -79,21 +80,28 @@ impl Monitor {
             history: VecDeque::new(),
             scores: HashMap::new(),
             counted_bytes: 0,
+            news: ClusterNews::default(),
         }
     }
 
-    /// Adds a sample to the history. Called once a second.
-    pub(crate) fn sample(&mut self, engine: &Engine) {
+    /// Adds a sample to the history, and the changes of the cluster to the log. Called once a second.
+    pub(crate) fn sample(&mut self, engine: &mut Engine) {
+        let latest = self.cluster.borrow().clone();
+        if let Some((_, state)) = latest {
+            self.news.observe(&state).iter().for_each(|sentence| engine.add_log_line(sentence));
+        }
+
         let now = engine.snapshot();
         let fetched_bytes = now.bytes_fetched - self.counted_bytes;
         self.counted_bytes = now.bytes_fetched;
 
         for node in &now.nodes {
+            let Some(score) = node.measured_score else { continue };
             let scores = self.scores.entry(node.id).or_default();
             if scores.len() == SCORES_MAX {
                 scores.pop_front();
             }
-            scores.push_back(if node.excluded { 0.0 } else { node.score });
+            scores.push_back(if node.excluded { 0.0 } else { score });
         }
 
         if self.history.len() == SAMPLES_MAX {

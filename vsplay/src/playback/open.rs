@@ -1,19 +1,23 @@
 //! Finds a video by its name, and creates the engine that plays it.
 
 use std::{
-    sync::Arc,
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
 use vs_client::{
     cli,
-    connect::FailoverClient,
+    connect::{
+        FailoverClient,
+        rpc::{Message, Rpc},
+    },
     read::{reader::VideoReader, video::VideoManifest},
     rpc,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
+    sync::lock,
     unit,
 };
 use vs_library::watching::Languages;
@@ -25,6 +29,8 @@ use crate::{options::Options, tracks};
 
 /// How long somebody at the keyboard waits for a list or a change.
 pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+/// After a read without a quorum, reads are stale for this long, so that not each of them waits to fail.
+const STALE_FALLBACK_TIME: Duration = Duration::from_secs(30);
 const FIRST_SLICE_POLL: Duration = Duration::from_millis(300);
 
 /// A cluster that has answered, and the options with which its videos are opened.
@@ -33,7 +39,10 @@ pub(crate) struct Library {
     pub(crate) cluster: FailoverClient,
     pub(crate) outbox: Outbox,
     pub(crate) options: Arc<Options>,
+    /// Whether `--stale` was given.
     pub(crate) stale: bool,
+    /// When a read last failed for lack of a quorum. Clones share it.
+    pub(crate) quorum_lost_at: Arc<Mutex<Option<Instant>>>,
     /// How long connecting took.
     pub(crate) connect: Duration,
     /// What was chosen in this run. It counts more than the account's languages.
@@ -43,16 +52,50 @@ pub(crate) struct Library {
 }
 
 impl Library {
-    pub(crate) fn consistency(&self) -> v1::Consistency {
-        if self.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable }
+    fn is_stale(&self) -> bool {
+        self.stale
+            || lock(&self.quorum_lost_at).is_some_and(|at| at.elapsed() < STALE_FALLBACK_TIME)
+    }
+
+    /// Makes the next reads stale if this failure says that there is no quorum. Returns whether it does.
+    fn note_lost_quorum(&self, failure: &Failure) -> bool {
+        let is_lost = failure.code == ErrorCode::NoQuorum;
+        if is_lost {
+            *lock(&self.quorum_lost_at) = Some(Instant::now());
+        }
+        is_lost
+    }
+
+    /// Reads the latest state, or without a quorum that of the answering node. `request` gets the consistency to ask for.
+    pub(crate) async fn read<Q: Message, T: Message>(
+        &self,
+        timeout: Duration,
+        request: impl Fn(i32) -> Q,
+        rpc: Rpc<Q, T>,
+    ) -> Result<T, Failure> {
+        if !self.is_stale() {
+            match self
+                .cluster
+                .query(timeout, request(v1::Consistency::Linearizable.into()), rpc)
+                .await
+            {
+                Err(failure) if self.note_lost_quorum(&failure) => {}
+                answer => return Ok(answer?.value),
+            }
+        }
+        Ok(self.cluster.query(timeout, request(v1::Consistency::Stale.into()), rpc).await?.value)
     }
 
     pub(crate) async fn browse(
         &self,
-        mut request: v1::BrowseRequest,
+        request: v1::BrowseRequest,
     ) -> Result<v1::BrowseResponse, Failure> {
-        request.set_consistency(self.consistency());
-        Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.browse)).await?.value)
+        self.read(
+            ANSWER_TIMEOUT,
+            |consistency| v1::BrowseRequest { consistency, ..request.clone() },
+            rpc!(library.browse),
+        )
+        .await
     }
 
     /// A playlist by its name or its id, and the ids of all its videos.
@@ -82,10 +125,12 @@ impl Library {
     }
 
     pub(crate) async fn describe(&self, video: &str) -> Result<v1::VideoDetail, Failure> {
-        let consistency = self.consistency().into();
-        let request =
-            v1::GetVideoRequest { video: video.to_owned(), consistency, ..Default::default() };
-        Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await?.value)
+        let request = |consistency| v1::GetVideoRequest {
+            video: video.to_owned(),
+            consistency,
+            ..Default::default()
+        };
+        self.read(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await
     }
 
     /// Fetches a video's record, without the other details that [`Self::describe`] returns.
@@ -100,34 +145,35 @@ impl Library {
     ) -> Result<v1::BrowseResponse, Failure> {
         // Any other order would have to read the record of every match.
         let sort = if request.order() == v1::Order::Added { "-created_at" } else { "" };
-        let ranked = v1::FindRequest {
+        let ranked = |consistency| v1::FindRequest {
             sort: sort.to_owned(),
             fuzzy: true,
             text: request.name.clone(),
             offset: request.offset,
             limit: request.limit,
-            consistency: self.consistency().into(),
+            consistency,
             with_series: true,
             ..Default::default()
         };
-        match self.cluster.query(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await {
+        match self.read(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await {
             // An earlier release searches only names.
             Err(failure)
                 if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>
             {
                 self.browse(request).await
             }
-            found => Ok(found?.value),
+            found => found,
         }
     }
 
     /// For a stream that has just begun, this waits until its first seconds are recorded.
-    async fn load_manifest(&self, id: &str) -> Result<VideoManifest, Failure> {
+    async fn load_manifest(&self, video: &str, stale: bool) -> Result<VideoManifest, Failure> {
         let timeout = self.options.settings.progress_timeout;
+        let id = cli::resolve_video(&self.cluster, video, stale, timeout).await?;
         let began = Instant::now();
 
         loop {
-            let manifest = VideoManifest::load_from(&self.cluster, id, self.stale, timeout).await?;
+            let manifest = VideoManifest::load_from(&self.cluster, &id, stale, timeout).await?;
             let stream = manifest.video.stream();
             if let Some(program) = self.options.player.program().filter(|_| stream.is_open()) {
                 let failure = Failure::new(
@@ -154,15 +200,20 @@ impl Library {
     /// Loads the manifest of a video and prepares its playback. The times of the report count from
     /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
-        let Self { cluster, outbox, options, stale, connect, chosen, moment } = self.clone();
+        let Self { cluster, outbox, options, connect, chosen, moment, .. } = self.clone();
         let mut options = Options::clone(&options);
-        let timeout = options.settings.progress_timeout;
 
-        let id = cli::resolve_video(&cluster, video, stale, timeout).await?;
-        let manifest = self.load_manifest(&id).await?;
+        let mut stale = self.is_stale();
+        let manifest = match self.load_manifest(video, stale).await {
+            Err(failure) if !stale && self.note_lost_quorum(&failure) => {
+                stale = true;
+                self.load_manifest(video, stale).await?
+            }
+            loaded => loaded?,
+        };
         let is_live = manifest.video.stream().is_open();
         cluster.add_endpoints(manifest.nodes.values().map(|node| node.addr.clone()));
-        if let Some(age) = manifest.age.filter(|_| stale && options.headless) {
+        if let Some(age) = manifest.age.filter(|_| self.stale && options.headless) {
             eprintln!("note: stale read, {} old", unit::human_duration(age));
         }
 
@@ -216,6 +267,9 @@ impl Library {
         )
         .await?;
         engine.may_be_lookup = resumed.is_none() && moment.or(left_at).is_some();
+        if stale && !self.stale {
+            engine.notify("no quorum: playing from this node's metadata, which may be out of date");
+        }
         if let Some(position) = resumed {
             engine.notify(&format!(
                 "resumed at {}; --no-resume starts over",

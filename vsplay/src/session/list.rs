@@ -205,7 +205,6 @@ impl PlayList {
 /// The playable videos whose tag `folder` is this one or below it.
 async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failure> {
     let mut request = v1::ListVideosRequest {
-        consistency: library.consistency().into(),
         limit: PAGE_ITEMS_MAX,
         statuses: vec![v1::VideoStatus::Ready.into()],
         ..Default::default()
@@ -214,12 +213,9 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
     let prefix = fold(folder) + "/";
     let mut found = Vec::new();
     loop {
-        let list = rpc!(meta.list_videos);
-        let page = library
-            .cluster
-            .query(library.options.settings.progress_timeout, request.clone(), list)
-            .await?
-            .value;
+        let timeout = library.options.settings.progress_timeout;
+        let next_page = |consistency| v1::ListVideosRequest { consistency, ..request.clone() };
+        let page = library.read(timeout, next_page, rpc!(meta.list_videos)).await?;
 
         for video in page.items {
             let Some(tag) = video.tags.iter().find(|tag| tag.key == "folder") else { continue };

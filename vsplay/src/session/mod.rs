@@ -122,6 +122,7 @@ async fn prepare(
         outbox: outbox.clone(),
         options: options.clone(),
         stale: connection.stale.value,
+        quorum_lost_at: Arc::default(),
         connect: connecting.elapsed(),
         chosen: Default::default(),
         moment: None,

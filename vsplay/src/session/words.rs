@@ -1,10 +1,10 @@
 //! Decides what the words on the command line mean: names of videos, or a search.
 
-use vs_client::{cli::LAST_VIDEO, rpc};
+use vs_client::cli::LAST_VIDEO;
 use vs_core::{error::ErrorCode, id::VideoId, natural::without_case_and_accents};
 use vs_wire::v1::{self, Shelf};
 
-use crate::playback::open::{ANSWER_TIMEOUT, Library};
+use crate::playback::open::Library;
 
 /// The number of search results that are checked for an exact match of the typed name.
 const MATCHES_MAX: u32 = 100;
@@ -50,13 +50,7 @@ pub(super) async fn interpret(library: &Library) -> Start {
 
 async fn all_name_videos(library: &Library, words: &[String]) -> bool {
     for word in words {
-        let request = v1::GetVideoRequest {
-            video: word.clone(),
-            consistency: library.consistency().into(),
-            measure: false,
-            ..Default::default()
-        };
-        let found = library.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await;
+        let found = library.describe(word).await;
         if found.is_err_and(|failure| {
             matches!(failure.code, ErrorCode::NotFound | ErrorCode::Ambiguous)
         }) {

@@ -7,21 +7,29 @@ use super::scene::{Pane, View};
 /// On a smaller screen only two lines are shown.
 const COLUMNS_MIN: u16 = 60;
 const ROWS_MIN: u16 = 15;
-/// From this size on throughput and downloads have their own panes.
+/// From this size on the panes are shown without being asked for.
 const COLUMNS_FULL: u16 = 100;
 const ROWS_FULL: u16 = 30;
 /// Rows of a pane's frame, and most nodes shown together with other panes.
 const FRAME_ROWS: u16 = 2;
 const HEADING_ROWS: u16 = 1;
 const NODE_ROWS_MAX: u16 = 6;
-/// Rows of the bottom panes: room for 5 members of the consensus, or 3, and the frame.
-const BOTTOM_ROWS_FULL: u16 = 7;
-const BOTTOM_ROWS: u16 = 5;
+/// The bottom panes have room for so many nodes, even if there are fewer.
+const BOTTOM_NODE_ROWS_MIN: u16 = 3;
+/// The widths of the consensus with its figures and without them, and the screen from which it has them.
+const CONSENSUS_COLUMNS_FULL: u16 = 52;
+const CONSENSUS_COLUMNS: u16 = 28;
+const CONSENSUS_FULL_FROM_COLUMNS: u16 = 120;
+/// The heights of the buffer with its counters and without them.
+const BUFFER_ROWS_FULL: u16 = 6;
+const BUFFER_ROWS: u16 = 3;
 /// On a larger screen the rest of the width is for the picture, and the rest of the height beside
 /// it for the log.
 const SIDE_COLUMNS_MAX: u16 = 64;
-const THROUGHPUT_ROWS_MAX: u16 = 9;
-const LOG_ROWS_MIN: u16 = 5;
+const THROUGHPUT_ROWS: u16 = 7;
+const LOG_ROWS_MIN: u16 = 4;
+/// The log gets so many rows before the throughput gets any.
+const LOG_ROWS_WANTED: u16 = 8;
 const SUBTITLE_ROWS: u16 = 2;
 const CHAT_COLUMNS_MAX: u16 = 40;
 
@@ -33,15 +41,13 @@ pub(crate) struct Areas {
     pub(crate) buffer: Option<Rect>,
     pub(crate) throughput: Option<Rect>,
     pub(crate) nodes: Option<Rect>,
-    pub(crate) downloads: Option<Rect>,
+    pub(crate) map: Option<Rect>,
     pub(crate) consensus: Option<Rect>,
     pub(crate) log: Option<Rect>,
     pub(crate) chat: Option<Rect>,
     /// The line that stands in for the panes that are not shown.
     pub(crate) summary: Option<Rect>,
     pub(crate) footer: Rect,
-    /// Downloads have no pane and are shown with the nodes.
-    pub(crate) downloads_in_nodes: bool,
 }
 
 /// Whether no pane fits.
@@ -77,7 +83,6 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
         if view.has_chat { (screen.width / 10 * 3).min(CHAT_COLUMNS_MAX) } else { 0 };
     let [body, chat] =
         Layout::horizontal([Constraint::Fill(1), Constraint::Length(chat_columns)]).areas(body);
-    let screen = Rect { width: body.width, ..screen };
     let areas = Areas {
         header,
         footer,
@@ -88,7 +93,7 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     match view.zoom {
         Some(pane) => single_pane(areas, body, pane),
         None if view.is_picture_alone => single_pane(areas, body, Pane::Video),
-        None => all_panes(areas, body, screen, nodes),
+        None => all_panes(areas, body, nodes),
     }
 }
 
@@ -97,7 +102,7 @@ fn single_pane(mut areas: Areas, body: Rect, pane: Pane) -> Areas {
         Pane::Video => &mut areas.video,
         Pane::Buffer => &mut areas.buffer,
         Pane::Nodes => &mut areas.nodes,
-        Pane::Downloads => &mut areas.downloads,
+        Pane::Map => &mut areas.map,
         Pane::Consensus => &mut areas.consensus,
         Pane::Log => &mut areas.log,
     };
@@ -105,49 +110,61 @@ fn single_pane(mut areas: Areas, body: Rect, pane: Pane) -> Areas {
     areas
 }
 
-fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas {
-    let full = has_room_for_all_panes(screen);
-    let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX)
-        + HEADING_ROWS
-        + FRAME_ROWS;
-    let node_rows = if full { node_rows } else { node_rows.min(body.height / 3) };
-    let bottom_rows = if full { BOTTOM_ROWS_FULL } else { BOTTOM_ROWS };
-
+fn all_panes(mut areas: Areas, body: Rect, nodes: usize) -> Areas {
+    let nodes = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX);
+    let node_rows = (nodes + HEADING_ROWS + FRAME_ROWS).min(body.height / 3);
+    let bottom_rows =
+        (nodes.max(BOTTOM_NODE_ROWS_MIN) + HEADING_ROWS + FRAME_ROWS).min(body.height * 2 / 5);
     let [top, middle, bottom] = Layout::vertical([
         Constraint::Fill(1),
         Constraint::Length(node_rows),
         Constraint::Length(bottom_rows),
     ])
     .areas(body);
-    let [left, right] = Layout::horizontal([
-        Constraint::Fill(1),
-        Constraint::Length((top.width.saturating_mul(46) / 100).min(SIDE_COLUMNS_MAX)),
-    ])
-    .areas(top);
-
-    areas.video = Some(left);
     areas.nodes = Some(middle);
-    if full {
-        let [buffer, throughput] =
-            Layout::vertical([Constraint::Length(9), Constraint::Fill(1)]).areas(right);
-        areas.buffer = Some(buffer);
 
-        // The log gets the rows below the throughput, if there are enough of them.
-        let [upper, log] =
-            Layout::vertical([Constraint::Length(THROUGHPUT_ROWS_MAX), Constraint::Fill(1)])
-                .areas(throughput);
-        areas.log = Some(log).filter(|log| log.height >= LOG_ROWS_MIN);
-        areas.throughput = Some(if areas.log.is_some() { upper } else { throughput });
-
-        let [downloads, consensus] =
-            Layout::horizontal([Constraint::Percentage(50), Constraint::Fill(1)]).areas(bottom);
-        areas.downloads = Some(downloads);
-        areas.consensus = Some(consensus);
+    let consensus_columns = if body.width >= CONSENSUS_FULL_FROM_COLUMNS {
+        CONSENSUS_COLUMNS_FULL
     } else {
-        areas.buffer = Some(right);
-        areas.consensus = Some(bottom);
-        areas.downloads_in_nodes = true;
+        CONSENSUS_COLUMNS
+    };
+    let [map, consensus] =
+        Layout::horizontal([Constraint::Fill(1), Constraint::Length(consensus_columns)])
+            .areas(bottom);
+    areas.map = Some(map);
+    areas.consensus = Some(consensus);
+
+    let side_columns = (top.width.saturating_mul(46) / 100).min(SIDE_COLUMNS_MAX);
+    let [video, side] =
+        Layout::horizontal([Constraint::Fill(1), Constraint::Length(side_columns)]).areas(top);
+    areas.video = Some(video);
+    side_panes(areas, side)
+}
+
+/// Stacks the buffer, the throughput and the log. The log matters more than the counters and the graph.
+fn side_panes(mut areas: Areas, side: Rect) -> Areas {
+    if side.height < BUFFER_ROWS + LOG_ROWS_MIN {
+        areas.buffer = Some(side);
+        return areas;
     }
+
+    let buffer_rows = if side.height >= BUFFER_ROWS_FULL + LOG_ROWS_WANTED {
+        BUFFER_ROWS_FULL
+    } else {
+        BUFFER_ROWS
+    };
+    let has_throughput = side.height >= BUFFER_ROWS_FULL + THROUGHPUT_ROWS + LOG_ROWS_WANTED;
+    let throughput_rows = if has_throughput { THROUGHPUT_ROWS } else { 0 };
+    let [buffer, throughput, log] = Layout::vertical([
+        Constraint::Length(buffer_rows),
+        Constraint::Length(throughput_rows),
+        Constraint::Fill(1),
+    ])
+    .areas(side);
+
+    areas.buffer = Some(buffer);
+    areas.throughput = has_throughput.then_some(throughput);
+    areas.log = Some(log);
     areas
 }
 
@@ -183,7 +200,7 @@ mod tests {
                     a.buffer,
                     a.throughput,
                     a.nodes,
-                    a.downloads,
+                    a.map,
                     a.consensus,
                     a.log,
                     a.summary,

@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use ratatui::text::{Line, Span};
 use vs_core::text::sanitize;
+use vs_screen::{text::truncate, theme::Theme};
 use vs_wire::v1;
-
-use super::theme::{Theme, truncate};
 
 /// Later than this into a chapter, the key for the previous one goes back to its start.
 const RESTART_AFTER: Duration = Duration::from_secs(3);
@@ -98,8 +97,6 @@ impl Chapters {
 
 #[cfg(test)]
 mod tests {
-    use vsplay_core::picture::Palette;
-
     use super::*;
 
     #[test]
@@ -120,9 +117,8 @@ mod tests {
             [Some(0), Some(0), Some(40)]
         );
 
-        let timeline = |columns| {
-            chapters.timeline(seconds(50), seconds(100), columns, Theme::of(Palette::None))
-        };
+        let timeline =
+            |columns| chapters.timeline(seconds(50), seconds(100), columns, Theme::new(false));
         assert_eq!(timeline(31).to_string(), "┃━━━━━━━┃━●─────┃──── Storm ");
         assert!(!timeline(0).to_string().contains('●'), "there is no room for a line");
     }

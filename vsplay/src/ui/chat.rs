@@ -12,10 +12,10 @@ use vs_core::{
     limit::MESSAGE_CHARS_MAX,
     text::{counted, sanitize},
 };
+use vs_screen::theme::Theme;
 use vs_wire::v1;
 use vsplay_core::{live::LIVE_DELAY, report::ms};
 
-use super::theme::Theme;
 use crate::playback::engine::Engine;
 
 /// More than fit on any screen.

@@ -9,13 +9,16 @@ use ratatui::{
     widgets::{Paragraph, Widget, Wrap},
 };
 use vs_core::{id::NodeId, text::sanitize, unit::human_duration};
+use vs_screen::theme::Theme;
 use vs_wire::{MemberStatus, v1::Member};
 
-use super::{scene::Scene, theme::Theme};
+use super::scene::{Pane, Scene};
 use crate::playback::monitor::Consensus;
 
 /// The age of a heartbeat is shown in seconds from this value on.
 const HEARTBEAT_SECONDS_FROM_MS: u64 = 10_000;
+/// A narrower pane shows only the role of each member.
+const FIGURES_COLUMNS_MIN: u16 = 50;
 
 /// Says who leads, and how many voters are up unless all are.
 pub(super) fn leader_summary(consensus: &Consensus, theme: Theme) -> Span<'static> {
@@ -43,13 +46,14 @@ fn stale_age(consensus: &Consensus) -> Option<String> {
 
 /// Draws the Raft members and the last election.
 pub(super) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
+    let title = Pane::Consensus.title("Consensus");
     let consensus = &scene.consensus;
     let Some(state) = &consensus.state else {
         let text = Paragraph::new(" waiting for the cluster status; playback does not need it");
         return text
             .style(theme.dim())
             .wrap(Wrap { trim: false })
-            .block(theme.frame("Consensus", ""))
+            .block(theme.frame(&title, ""))
             .render(area, cells);
     };
 
@@ -61,30 +65,39 @@ pub(super) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
         }
     };
 
+    // In a narrow pane the summary stands below the members, so that it does not cover the title.
+    let is_narrow = title.len() + summary.width() + 6 > usize::from(area.width);
+    let frame = if is_narrow {
+        theme.frame(&title, "").title_bottom(Line::from(summary).centered())
+    } else {
+        theme.frame(&title, summary)
+    };
+    let has_figures = area.width >= FIGURES_COLUMNS_MIN;
+
     // Where not all members fit, the leader comes first.
     let hidden = state.members.len().saturating_sub(area.height.saturating_sub(2).into());
     let mut members = Vec::from_iter(&state.members);
     members.sort_by_key(|member| hidden > 0 && state.leader != Some(member.id));
     let mut rows = Vec::from_iter(
-        members.into_iter().map(|member| member_row(member, consensus.is_fresh(), theme)),
+        members
+            .into_iter()
+            .map(|member| member_row(member, consensus.is_fresh(), has_figures, theme)),
     );
 
     if let Some(ago_ms) =
         state.last_election_ms.filter(|_| state.leader.is_some() && consensus.is_fresh())
     {
         let seen = match state.elections {
-            0 | 1 => String::new(),
+            elections if elections < 2 || !has_figures => String::new(),
             elections => format!(", {elections} elections seen"),
         };
         let ago = human_duration(Duration::from_millis(ago_ms));
         rows.push(Line::styled(format!(" elected {ago} ago{seen}"), theme.dim()));
     }
-    Paragraph::new(rows)
-        .block(theme.with_cut_note(theme.frame("Consensus", summary), hidden))
-        .render(area, cells);
+    Paragraph::new(rows).block(theme.with_cut_note(frame, hidden)).render(area, cells);
 }
 
-fn member_row<'a>(member: &Member, is_fresh: bool, theme: Theme) -> Line<'a> {
+fn member_row<'a>(member: &Member, is_fresh: bool, has_figures: bool, theme: Theme) -> Line<'a> {
     let role = sanitize(&member.state).to_uppercase();
     let (role, style) = match member.status() {
         MemberStatus::Down => (format!("✗ {role}"), theme.bad()),
@@ -100,6 +113,7 @@ fn member_row<'a>(member: &Member, is_fresh: bool, theme: Theme) -> Line<'a> {
         Some(ms) => format!("{ms} ms"),
     };
     let figures = match member.status() {
+        _ if !has_figures => String::new(),
         MemberStatus::Leader => format!("commit {:<7} lag {}", member.commit, member.lag),
         MemberStatus::Follower | MemberStatus::Learner => {
             format!("match  {:<7} lag {:<3} hb {heartbeat}", member.r#match, member.lag)

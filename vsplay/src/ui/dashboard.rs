@@ -126,7 +126,7 @@ impl Dashboard {
 
         Ok(Self {
             capabilities: capabilities(&terminal, has_color),
-            painter: Painter::start(line).map_err(failed)?,
+            painter: Painter::start(line, has_unicode()).map_err(failed)?,
             terminal,
             resized: resized?,
             hung_up: hung_up?,
@@ -522,6 +522,7 @@ impl Dashboard {
             chapters: Chapters::of(&engine.manifest.chapters),
             context: sanitize(&self.context.clone().unwrap_or_else(|| engine.cluster.addr())),
             snapshot: engine.snapshot(),
+            map: engine.player.chunk_map(),
             spilled_bytes: engine.spilled_bytes(),
             video: self.picture.filter(|_| self.has_frame).map_or_else(text, VideoContent::Picture),
             may_step_down: self.mode == VideoMode::Auto
@@ -534,7 +535,7 @@ impl Dashboard {
             ping_interval: self.options.settings.ping_interval,
             consensus,
             history: monitor.history.iter().map(|sample| sample.fetched_bytes).collect(),
-            log: engine.log.iter().cloned().collect(),
+            log: engine.log.lines().collect(),
             message: self.message.as_ref().map(|(_, text)| text.clone()).or(offer),
             view: self.view,
             volume: self.volume,
@@ -544,11 +545,20 @@ impl Dashboard {
 }
 
 fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
-    detect(
-        |name| std::env::var(name).ok(),
-        has_color,
-        terminal.has_sixel() && cell_pixels().is_some(),
-    )
+    let has_sixel = terminal.has_sixel() && cell_pixels().is_some();
+    let detected = detect(|name| std::env::var(name).ok(), has_color, has_sixel);
+    if has_unicode() {
+        return detected;
+    }
+
+    // Images need no Unicode.
+    let is_image = matches!(detected.best, VideoMode::Kitty | VideoMode::Sixel);
+    let best = if is_image { detected.best } else { VideoMode::Ascii };
+    Capabilities { best, best_of_characters: VideoMode::Ascii, ..detected }
+}
+
+fn has_unicode() -> bool {
+    vs_screen::ascii::has_unicode(|name| std::env::var(name).ok())
 }
 
 fn screen() -> Rect {

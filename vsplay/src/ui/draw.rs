@@ -8,15 +8,16 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 use vs_core::unit::format_hms;
-use vsplay_core::snapshot::PlaybackState;
+use vs_screen::{text::truncate, theme::Theme};
+use vsplay_core::{picture::Palette, snapshot::PlaybackState};
 
 use super::{
     arrange::{is_tiny, layout_panes},
+    chunk_map::draw_map,
     consensus::{draw_consensus, leader_summary},
     nodes::draw_nodes,
     panes,
     scene::Scene,
-    theme::{Theme, truncate},
 };
 use crate::playback::monitor::NodeFacts;
 
@@ -29,7 +30,7 @@ const TITLE_COLUMNS: usize = 30;
 
 /// Draws everything except the picture into `cells`.
 pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
-    let theme = Theme::of(scene.palette);
+    let theme = Theme::new(scene.palette != Palette::None);
     let screen = cells.area;
     let areas = layout_panes(screen, scene.view, scene.snapshot.nodes.len());
     if let Some(area) = areas.summary {
@@ -48,11 +49,12 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     Paragraph::new(header(scene, theme, screen.width)).render(areas.header, cells);
 
     type DrawPane = fn(&mut Buffer, Rect, &Scene, Theme);
-    let panes: [(Option<Rect>, DrawPane); 6] = [
+    let panes: [(Option<Rect>, DrawPane); 7] = [
         (areas.video, panes::draw_video),
         (areas.buffer, panes::draw_buffer),
         (areas.throughput, panes::draw_throughput),
-        (areas.downloads, panes::draw_downloads),
+        (areas.nodes, draw_nodes),
+        (areas.map, draw_map),
         (areas.consensus, draw_consensus),
         (areas.log, panes::draw_log),
     ];
@@ -63,9 +65,6 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     }
     if let Some(area) = areas.chat {
         scene.chat.draw(cells, area, theme);
-    }
-    if let Some(area) = areas.nodes {
-        draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
     }
 
     footer(cells, areas.footer, scene, theme);

@@ -45,7 +45,7 @@ pub(crate) enum Command {
 pub(crate) const HELP: &[(&str, &str)] = &[
     ("space", "pause or resume"),
     ("← →", "10 seconds back, forth; ↓ ↑ or shift 60"),
-    ("home 1 - 8", "jump to the start, or to 10% - 80% of the video"),
+    ("home 1 - 8", "to the start; with the picture alone, 10% - 80%"),
     ("9 0 m", "quieter, louder, mute"),
     ("f", "the picture full screen, or all panes"),
     (", .", "previous, next chapter"),
@@ -55,7 +55,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("> enter", "next video; skip an intro, credits or the like"),
     ("F +", "a favourite or not; to watch later or not"),
     ("tab", "next pane full screen, then all panes"),
-    ("1 - 6", "after tab, go to the pane with this number"),
+    ("1 - 6", "with panes, the one with this number full screen"),
     ("n c l", "nodes, consensus or log full screen"),
     ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),
     ("t b", "write a message; show or hide the chat"),
@@ -83,15 +83,17 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char(' ') => Command::TogglePause,
         KeyCode::Left => Command::SeekBy(-step),
         KeyCode::Right => Command::SeekBy(step),
-        KeyCode::Char(digit @ '1'..='6') if view.zoom.is_some() => {
-            zoom_to(view, Some(Pane::ALL[usize::from(digit as u8 - b'1')]))
+        KeyCode::Char(digit @ '1'..='6') if view.has_panes() => {
+            toggle(view, Pane::ALL[usize::from(digit as u8 - b'1')])
         }
         KeyCode::Char('9') => Command::Volume(-VOLUME_STEP),
         KeyCode::Char('0') => Command::Volume(VOLUME_STEP),
         KeyCode::Char('m') => Command::ToggleMute,
         KeyCode::Char('f') => toggle_full_screen(view),
         KeyCode::Home => Command::SeekPercent(0),
-        KeyCode::Char(digit @ '1'..='8') => Command::SeekPercent((digit as u8 - b'0') * 10),
+        KeyCode::Char(digit @ '1'..='8') if !view.has_panes() => {
+            Command::SeekPercent((digit as u8 - b'0') * 10)
+        }
         KeyCode::Tab if view.is_picture_alone && view.zoom.is_none() => {
             Command::SetView(View { has_chat: view.has_chat, ..View::default() })
         }
@@ -177,7 +179,6 @@ mod tests {
             Some(Command::SeekBy(60))
         );
         assert_eq!(plain(KeyCode::Home), Some(Command::SeekPercent(0)));
-        assert_eq!(plain(KeyCode::Char('5')), Some(Command::SeekPercent(50)));
         assert_eq!(plain(KeyCode::Char('q')), Some(Command::Quit));
         assert_eq!(plain(KeyCode::Esc), Some(Command::Quit));
         assert_eq!(
@@ -185,6 +186,18 @@ mod tests {
             Some(Command::Interrupt)
         );
         assert_eq!(plain(KeyCode::Char('z')), None);
+    }
+
+    #[test]
+    fn a_digit_seeks_until_tab_has_shown_the_numbered_panes() {
+        let alone = View { is_picture_alone: true, ..View::default() };
+        assert_eq!(command(KeyCode::Char('3').into(), alone), Some(Command::SeekPercent(30)));
+
+        let Some(Command::SetView(panes)) = command(KeyCode::Tab.into(), alone) else { panic!() };
+        assert_eq!(
+            command(KeyCode::Char('3').into(), panes),
+            Some(zoom_to(panes, Some(Pane::Nodes)))
+        );
     }
 
     #[test]

@@ -4,6 +4,7 @@
 pub(crate) mod arrange;
 mod chapters;
 mod chat;
+mod chunk_map;
 mod consensus;
 pub(crate) mod dashboard;
 pub(crate) mod draw;
@@ -17,4 +18,3 @@ pub(crate) mod scene;
 mod skipping;
 #[cfg(test)]
 mod tests;
-pub(crate) mod theme;

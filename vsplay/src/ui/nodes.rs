@@ -6,14 +6,14 @@ use ratatui::{
     text::{Line, Span},
     widgets::{Paragraph, Widget},
 };
-use vs_core::state::NodeState;
+use vs_core::{id::NodeId, state::NodeState};
+use vs_screen::{
+    text::{UNKNOWN, truncate},
+    theme::Theme,
+};
 use vsplay_core::snapshot::NodeView;
 
-use super::{
-    panes::{download_counts, node_position},
-    scene::{Pane, Scene},
-    theme::{Theme, truncate},
-};
+use super::scene::{Pane, Scene};
 use crate::playback::monitor::NodeFacts;
 
 /// The widths of a row without the history of its score: with all columns, and without the zone, reliability and share.
@@ -27,7 +27,6 @@ const HISTORY_COLUMNS_MAX: usize = 60;
 struct Columns {
     is_full: bool,
     history: usize,
-    with_downloads: bool,
 }
 
 /// The pane of the nodes has the first of these titles that fits.
@@ -36,32 +35,26 @@ const NODES_TITLES: [&str; 2] = [
     "Nodes — scored by bandwidth, latency",
 ];
 
-/// Draws one row for each node. With `with_downloads` the rows also show the progress of fetches.
-pub(crate) fn draw_nodes(
-    cells: &mut Buffer,
-    area: Rect,
-    scene: &Scene,
-    theme: Theme,
-    with_downloads: bool,
-) {
+/// Draws one row for each node.
+pub(crate) fn draw_nodes(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let is_alone = scene.view.zoom == Some(Pane::Nodes);
-    let summary = if with_downloads {
-        download_counts(&scene.snapshot)
-    } else if is_alone {
+    let summary = if is_alone {
         "↑↓ mark, x exclude".to_owned()
     } else {
         format!("ping {} s", scene.ping_interval.as_secs_f64())
     };
-    let room = usize::from(area.width).saturating_sub(summary.len() + 8);
+    let room = usize::from(area.width).saturating_sub(summary.len() + 10);
     let name =
         NODES_TITLES.into_iter().find(|title| title.chars().count() < room).unwrap_or("Nodes");
-    let block = theme.frame(name, Line::styled(summary, theme.dim()));
+    let block = theme.frame(&Pane::Nodes.title(name), Line::styled(summary, theme.dim()));
 
     // In the full-screen pane the nodes are sorted by id, so that the mark stays on its node.
     let mut nodes: Vec<_> = scene.snapshot.nodes.iter().collect();
     let marked = is_alone.then_some(scene.marked_node);
     if is_alone {
         nodes.sort_by_key(|node| node.id);
+    } else {
+        nodes.sort_by_key(|node| scene.nodes.get(&node.id).is_some_and(NodeFacts::is_down));
     }
 
     let inner = block.inner(area);
@@ -74,7 +67,6 @@ pub(crate) fn draw_nodes(
     let columns = Columns {
         is_full,
         history: if spare < HISTORY_COLUMNS_MIN { 0 } else { spare.min(HISTORY_COLUMNS_MAX) },
-        with_downloads,
     };
 
     // Scroll just far enough to show the marked row.
@@ -106,14 +98,12 @@ fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, columns: Columns) 
         _ => (facts.state.as_str(), theme.warn()),
     };
 
-    // The last measurements of a node that is down say nothing of it now.
-    let measured = [
-        format!("{:.2}", node.score),
-        format!("{:.1} ms", node.latency_ms),
-        format!("{:.1}", node.bandwidth_mbps),
-    ];
-    let [score, latency, bandwidth] =
-        measured.map(|text| if facts.is_down() { "–".to_owned() } else { text });
+    // The last measurements of a node that is down say nothing of it now, and before its first chunk there are none.
+    let is_unknown = facts.is_down() || node.measured_score.is_none();
+    let [score, bandwidth] = [format!("{:.2}", node.score), format!("{:.1}", node.bandwidth_mbps)]
+        .map(|text| if is_unknown { UNKNOWN.to_owned() } else { text });
+    let latency =
+        if facts.is_down() { UNKNOWN.to_owned() } else { format!("{:.1} ms", node.latency_ms) };
     let counts = if columns.is_full {
         format!(
             "{:>7.3} {:>6} {:>4.0}% {:<8}",
@@ -135,7 +125,7 @@ fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, columns: Columns) 
             theme.node(node_position(scene, node.id)),
         ),
         Span::raw(format!(" {latency:>9} {bandwidth:>8}  {counts}")),
-        fetching(scene, node, theme, columns.with_downloads),
+        fetching(scene, node, theme),
     ])
 }
 
@@ -146,26 +136,21 @@ fn score_history(scene: &Scene, facts: &NodeFacts, columns: usize) -> String {
 
     let mut bars = String::new();
     for score in facts.scores.iter().rev().take(columns).rev() {
-        let bar =
-            ('▁'..='█').zip(1..).find(|(_, eighths)| score / best * 8.0 <= f64::from(*eighths));
-        bars.push(bar.map_or('█', |(bar, _)| bar));
+        let bar = ('▁'..='▇').zip(1..).find(|(_, steps)| score / best * 7.0 <= f64::from(*steps));
+        bars.push(bar.map_or('▇', |(bar, _)| bar));
     }
     format!("{bars:>columns$}")
 }
 
-/// Shows the corrupt copies of a node, or else its fetches: their progress if they have no pane, or their number.
-fn fetching<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bool) -> Span<'a> {
+/// Shows the corrupt copies of a node, or else the number of its fetches.
+fn fetching<'a>(scene: &Scene, node: &NodeView, theme: Theme) -> Span<'a> {
     if node.bad_copies > 0 {
         return Span::styled(format!("{} bad copies", node.bad_copies), theme.bad());
     }
-    if !with_downloads {
-        return Span::raw(format!("{}/{}", node.in_flight, scene.snapshot.concurrency));
-    }
+    Span::raw(format!("{}/{}", node.in_flight, scene.snapshot.concurrency))
+}
 
-    let in_flight =
-        scene.snapshot.downloads.iter().filter(|fetch| fetch.node == node.id && !fetch.done);
-    Span::raw(String::from_iter(
-        in_flight
-            .map(|fetch| format!("{}% ", fetch.received_bytes * 100 / fetch.total_bytes.max(1))),
-    ))
+/// Returns the position of a node in the order of ids, which decides its colour.
+fn node_position(scene: &Scene, node: NodeId) -> usize {
+    scene.snapshot.nodes.iter().filter(|other| other.id < node).count()
 }

@@ -55,12 +55,12 @@ pub(super) struct Painter {
 }
 
 impl Painter {
-    pub(super) fn start(line: Line) -> io::Result<Self> {
+    pub(super) fn start(line: Line, has_unicode: bool) -> io::Result<Self> {
         let shared: Arc<(Mutex<Mailbox>, Condvar)> = Arc::default();
         let own = shared.clone();
         let thread = thread::Builder::new()
             .name("painter".to_owned())
-            .spawn(move || paint(line, &own.0, &own.1))?;
+            .spawn(move || paint(line, has_unicode, &own.0, &own.1))?;
         Ok(Self { shared, thread })
     }
 
@@ -97,8 +97,13 @@ impl Drop for Painter {
 }
 
 /// The loop of the painter's thread.
-fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Result<()> {
-    let mut screen = Screen::default();
+fn paint(
+    mut line: Line,
+    has_unicode: bool,
+    mailbox: &Mutex<Mailbox>,
+    changed: &Condvar,
+) -> io::Result<()> {
+    let mut screen = Screen { is_ascii: !has_unicode, ..Screen::default() };
     let mut out = Vec::new();
 
     loop {
@@ -153,6 +158,7 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
 /// What the terminal shows. For ratatui the area of the picture stays blank.
 #[derive(Debug, Default)]
 struct Screen {
+    is_ascii: bool,
     text: Buffer,
     area: Option<PictureArea>,
     canvas: Option<Canvas>,
@@ -207,7 +213,11 @@ impl Screen {
         }
     }
 
-    fn replace_text(&mut self, text: Buffer, out: &mut Vec<u8>) -> io::Result<()> {
+    fn replace_text(&mut self, mut text: Buffer, out: &mut Vec<u8>) -> io::Result<()> {
+        if self.is_ascii {
+            vs_screen::ascii::convert(&mut text);
+        }
+
         let changes = self.text.diff(&text);
         if !changes.is_empty() {
             CrosstermBackend::new(out).draw(changes.into_iter())?;

@@ -4,7 +4,7 @@ use std::{collections::HashMap, time::Duration};
 
 use ratatui::layout::Rect;
 use vs_core::id::NodeId;
-use vsplay_core::{picture::Palette, snapshot::PlaybackSnapshot};
+use vsplay_core::{map::PlaybackMap, picture::Palette, snapshot::PlaybackSnapshot};
 
 use super::{chapters::Chapters, chat::ChatScene, picture::PictureArea};
 use crate::{
@@ -18,7 +18,7 @@ pub(crate) enum Pane {
     Video,
     Buffer,
     Nodes,
-    Downloads,
+    Map,
     Consensus,
     Log,
 }
@@ -26,7 +26,12 @@ pub(crate) enum Pane {
 impl Pane {
     /// In the order of their number keys, from 1.
     pub(crate) const ALL: [Self; 6] =
-        [Self::Video, Self::Buffer, Self::Nodes, Self::Downloads, Self::Consensus, Self::Log];
+        [Self::Video, Self::Buffer, Self::Nodes, Self::Map, Self::Consensus, Self::Log];
+
+    /// Puts the number of the pane's key before its name.
+    pub(super) fn title(self, name: &str) -> String {
+        format!("{} {name}", self as usize + 1)
+    }
 }
 
 /// What the user has opened.
@@ -38,6 +43,13 @@ pub(crate) struct View {
     /// Without a `zoom`, the picture has the screen instead of all panes.
     pub(crate) is_picture_alone: bool,
     pub(crate) has_chat: bool,
+}
+
+impl View {
+    /// Whether panes are shown, with their numbers, and not the picture alone.
+    pub(super) fn has_panes(self) -> bool {
+        self.zoom.is_some() || !self.is_picture_alone
+    }
 }
 
 /// What the video pane shows.
@@ -62,6 +74,7 @@ pub(crate) struct Scene {
     pub(crate) chat: ChatScene,
     pub(crate) context: String,
     pub(crate) snapshot: PlaybackSnapshot,
+    pub(crate) map: PlaybackMap,
     pub(crate) spilled_bytes: u64,
     pub(crate) video: VideoContent,
     /// The picture is an image, and will be drawn with characters instead if the connection is

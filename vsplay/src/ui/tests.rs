@@ -6,8 +6,9 @@ use ratatui::{Terminal, backend::TestBackend, layout::Rect};
 use vs_core::{id::NodeId, media::picture::Picture};
 use vs_wire::v1::{ClusterState, Member};
 use vsplay_core::{
+    map::{ChunkRole, MapChunk, PlaybackMap},
     picture::Palette,
-    snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState},
+    snapshot::{Download, NodeView, PlaybackSnapshot, PlaybackState},
 };
 
 use super::{
@@ -31,6 +32,7 @@ fn node(
     NodeView {
         id: NodeId(id),
         score,
+        measured_score: Some(score),
         latency_ms,
         bandwidth_mbps,
         reliability: 1.0,
@@ -58,11 +60,6 @@ fn download(segment: u32, chunk: u32, node: u64, received_bytes: u64, done: bool
 }
 
 fn snapshot() -> PlaybackSnapshot {
-    let mut map = vec![MapCell::Played; 9];
-    map.extend([1, 1, 2, 2, 1, 3, 2].map(|id| MapCell::Buffered(NodeId(id))));
-    map.extend([MapCell::Fetching(NodeId(2)), MapCell::Pending]);
-    map.extend([MapCell::Ahead; 60]);
-
     PlaybackSnapshot {
         state: PlaybackState::Playing,
         position: Duration::from_secs(192),
@@ -72,7 +69,6 @@ fn snapshot() -> PlaybackSnapshot {
         low_water: Duration::from_secs(15),
         held_bytes: 45_000_000,
         memory_bytes_max: 500 << 20,
-        map,
         nodes: vec![
             node(2, 16.91, 18.5, 48.2, 2, 31),
             node(1, 15.19, 21.0, 47.1, 1, 27),
@@ -95,6 +91,25 @@ fn snapshot() -> PlaybackSnapshot {
         bytes_fetched: 160_000_000,
         bytes_wasted: 1_200_000,
     }
+}
+
+/// Chunks of four seconds on all three nodes, of which seven are buffered and two on their way.
+fn map() -> PlaybackMap {
+    let chunk = |node, from_s: u64, role| MapChunk {
+        node: NodeId(node),
+        time: Duration::from_secs(from_s)..Duration::from_secs(from_s + 4),
+        role,
+    };
+
+    let mut chunks = Vec::new();
+    for node in 1..=3 {
+        chunks.extend((172..236).step_by(4).map(|from_s| chunk(node, from_s, ChunkRole::Data)));
+    }
+    for (node, from_s) in [3, 1, 2, 2, 1, 1, 2].into_iter().zip((192..).step_by(4)) {
+        chunks.push(chunk(node, from_s, ChunkRole::Buffered));
+    }
+    chunks.extend([chunk(2, 220, ChunkRole::Fetching), chunk(1, 224, ChunkRole::Fetching)]);
+    PlaybackMap { window: Duration::from_secs(175)..Duration::from_secs(235), chunks }
 }
 
 fn member(id: u64, state: &str, lag: u64, heartbeat_ms: Option<u64>) -> Member {
@@ -145,6 +160,7 @@ fn scene() -> Scene {
         quality: "720p auto".to_owned(),
         context: "ctx prod".to_owned(),
         snapshot: snapshot(),
+        map: map(),
         video: VideoContent::Text("audio only".to_owned()),
         nodes: [(NodeId(1), facts("up")), (NodeId(2), facts("up")), (NodeId(3), facts("down"))]
             .into(),

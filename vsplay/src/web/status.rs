@@ -27,7 +27,7 @@ pub(super) fn status(engine: &Engine, monitor: &Monitor) -> Value {
     let nodes: Value =
         snapshot.nodes.iter().map(|node| node_json(node, facts.get(&node.id))).collect();
     let log: Value =
-        engine.log.iter().map(|(at, text)| json!({ "at_ms": ms(*at), "text": text })).collect();
+        engine.log.lines().map(|(at, text)| json!({ "at_ms": ms(at), "text": text })).collect();
 
     let more = json!({
         "title": engine.manifest.video.title,

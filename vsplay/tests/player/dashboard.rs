@@ -125,7 +125,7 @@ fn video_is_drawn_and_every_decoder_is_reaped() {
     // A larger pane and a seek each start a new decoder.
     terminal.press("\t");
     let second = decoder_of(&terminal, &[&first]);
-    terminal.press("8");
+    terminal.press("f8");
     let third = decoder_of(&terminal, &[&first, &second]);
     terminal.press("q");
     assert_eq!(terminal.end().0, Some(0));

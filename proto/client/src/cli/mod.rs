@@ -25,4 +25,6 @@ pub use exit::{
     report_error, report_usage_error, shutdown_signal, with_color,
 };
 pub use hints::{HintTarget, complete_hint};
-pub use resolve::{ClientConfig, LAST_VIDEO, origin_of, read_token, resolve_video};
+pub use resolve::{
+    ClientConfig, EXPECTED_CLUSTER_VAR, LAST_VIDEO, origin_of, read_token, resolve_video,
+};

@@ -28,6 +28,9 @@ use super::{
 };
 use crate::connect::{connector::Connector, failover::FailoverClient, tls::Credentials};
 
+/// The variable by which one of our programs tells another that it starts which cluster the endpoints must belong to.
+pub const EXPECTED_CLUSTER_VAR: &str = "VS_EXPECTED_CLUSTER";
+
 /// The name of the last upload.
 pub const LAST_VIDEO: &str = "@last";
 
@@ -234,7 +237,8 @@ impl ClientConfig {
     /// Gives the connector the token and the authority of the cluster. From then on its calls go to
     /// no other cluster, and neither do the commands in the hints of this process.
     pub fn bind_to_cluster(&self) {
-        if let Some(cluster) = self.pinned_cluster() {
+        let of_parent = std::env::var(EXPECTED_CLUSTER_VAR).ok().and_then(|id| id.parse().ok());
+        if let Some(cluster) = of_parent.or(self.pinned_cluster()) {
             self.connector.expect_cluster(cluster);
         }
         if let Some(authority) = self.authority() {

@@ -17,7 +17,7 @@ use super::{
         CAMCORDER_EXTENSION, EXPORTED_JSON_ENDING, SkippedKind, is_hidden, is_media_extension,
         lowercase_extension,
     },
-    takeout::{is_takeout_name, json_names},
+    takeout::{distinctive_json_names, is_takeout_name},
 };
 
 #[derive(Clone, Debug)]
@@ -68,9 +68,7 @@ impl ListedFile {
             return false;
         }
 
-        // Cameras and editors write `STEM.json` too.
-        let mut names = json_names(&name);
-        names.pop();
+        let names = distinctive_json_names(&name);
         names.iter().any(|json| paths.contains_key(&self.path.with_file_name(json)))
     }
 
@@ -110,9 +108,11 @@ impl UploadPlan {
         let positions: BTreeMap<_, _> = shown.iter().map(|at| (&files[*at].path, *at)).collect();
         let listings = listings_of(positions.keys().map(|path| path.as_path()));
 
+        let has_json = positions.keys().any(|path| path.to_string_lossy().ends_with(".json"));
         let mut exports = BTreeSet::new();
         for file in shown.iter().map(|at| &files[*at]) {
-            if !exports.contains(file.chosen_folder()) && file.is_of_export(&positions) {
+            if has_json && !exports.contains(file.chosen_folder()) && file.is_of_export(&positions)
+            {
                 exports.insert(file.chosen_folder().to_owned());
             }
         }

@@ -1,5 +1,7 @@
 //! The names of the JSON files that Google Takeout puts beside each photo and video.
 
+use std::collections::HashSet;
+
 /// Takeout cuts a name to so many UTF-16 code units before it adds a counter and `.json`.
 const NAME_UNITS_MAX: usize = 46;
 
@@ -21,10 +23,22 @@ const EDITED: [&str; 9] = [
 /// The video of a Live Photo shares the file of its picture.
 const PHOTO_EXTENSIONS: [&str; 8] = ["HEIC", "JPG", "JPEG", "HEIF", "heic", "jpg", "jpeg", "heif"];
 
-/// Lists the names that the JSON of a file may have, the surest first. The last one is the plain
-/// `STEM.json`, which other programs write too.
+/// Lists the names that the JSON of a file may have, the surest first.
 #[must_use]
 pub fn json_names(file_name: &str) -> Vec<String> {
+    let mut names = distinctive_json_names(file_name);
+    names.push(plain_json_name(file_name));
+    names
+}
+
+/// Returns `STEM.json`, which cameras and editors write too.
+fn plain_json_name(file_name: &str) -> String {
+    let stem = file_name.rsplit_once('.').map_or(file_name, |(stem, _)| stem);
+    format!("{stem}.json")
+}
+
+/// Lists those of the [`json_names`] that only Takeout would use.
+pub(super) fn distinctive_json_names(file_name: &str) -> Vec<String> {
     let (stem, extension) = file_name.rsplit_once('.').unwrap_or((file_name, ""));
 
     // The counter of `A(1).mp4` moves to the end, unless it was part of the name before the export.
@@ -39,7 +53,6 @@ pub fn json_names(file_name: &str) -> Vec<String> {
     }
     endings.extend(PHOTO_EXTENSIONS.map(|photo| format!(".{photo}")));
 
-    let plain_name = format!("{stem}.json");
     let mut names = Vec::new();
     for ending in endings {
         for (stem, counter) in &stems {
@@ -49,9 +62,9 @@ pub fn json_names(file_name: &str) -> Vec<String> {
             }
         }
     }
-    names.retain(|name| *name != plain_name);
-    names.push(plain_name);
-    names.dedup();
+
+    let mut seen = HashSet::from([plain_json_name(file_name)]);
+    names.retain(|name| seen.insert(name.clone()));
     names
 }
 

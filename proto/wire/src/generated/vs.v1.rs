@@ -7918,6 +7918,23 @@ pub struct StatusResponse {
     /// For an admin: the most urgent problem and the number of the others, in one line. Empty if all is well.
     #[prost(string, tag = "18")]
     pub banner: ::prost::alloc::string::String,
+    /// The problems among `notes`, in the same order. Earlier releases send none.
+    #[prost(message, repeated, tag = "19")]
+    pub problems: ::prost::alloc::vec::Vec<Problem>,
+}
+/// One thing that is wrong with the cluster.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Problem {
+    /// It endangers videos, or keeps the library from working. Otherwise it is a warning.
+    #[prost(bool, tag = "1")]
+    pub is_failure: bool,
+    #[prost(string, tag = "2")]
+    pub what: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub remedy: ::prost::alloc::string::String,
+    /// Set if the problem is that this node does not answer.
+    #[prost(uint64, optional, tag = "4")]
+    pub silent_node: ::core::option::Option<u64>,
 }
 /// Bytes that videos share count once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8618,6 +8635,9 @@ pub struct CheckChunksRequest {
     /// Also sum up all chunks that the node has of the asset.
     #[prost(bool, tag = "5")]
     pub with_tally: bool,
+    /// Also report the known state of the chunks in each chunk directory.
+    #[prost(bool, tag = "6")]
+    pub with_dirs: bool,
 }
 /// A chunk that is in two directories of the node counts twice.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8628,7 +8648,7 @@ pub struct ChunkTally {
     #[prost(fixed64, tag = "2")]
     pub hash_sum: u64,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CheckChunksResponse {
     /// One byte per chunk, in request order: 0 missing, 1 stored, 2 damaged (put it again), 3 currently unreadable.
     #[prost(bytes = "vec", tag = "1")]
@@ -8638,6 +8658,17 @@ pub struct CheckChunksResponse {
     /// Absent if a chunk of the asset may be damaged or is being deleted, and from older nodes.
     #[prost(message, optional, tag = "3")]
     pub tally: ::core::option::Option<ChunkTally>,
+    /// Empty from older nodes.
+    #[prost(message, repeated, tag = "4")]
+    pub dirs: ::prost::alloc::vec::Vec<DirChunkStates>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DirChunkStates {
+    #[prost(uint64, tag = "1")]
+    pub dir: u64,
+    /// As in CheckChunksResponse. The chunks of a failed directory are unreadable.
+    #[prost(bytes = "vec", tag = "2")]
+    pub states: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCareRequest {
@@ -17618,6 +17649,9 @@ pub struct CorruptChunksRequest {
     /// Selects the chunks.
     #[prost(uint64, tag = "2")]
     pub seed: u64,
+    /// Only chunks of this asset.
+    #[prost(uint64, optional, tag = "3")]
+    pub asset: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CorruptChunksResponse {
@@ -17704,6 +17738,13 @@ pub struct StrikeRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StrikeResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviveRequest {
+    #[prost(string, tag = "1")]
+    pub addr: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddNodeRequest {}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Blow {
@@ -18398,6 +18439,44 @@ pub mod supervisor_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "Strike"));
             self.inner.unary(req, path, codec).await
         }
+        /// Starts a node that is not running, also one that was killed by hand, or continues a frozen one.
+        pub async fn revive(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReviveRequest>,
+        ) -> std::result::Result<tonic::Response<super::NodeProcess>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Supervisor/Revive");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "Revive"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Starts one more node, on the next port. It joins the cluster by itself.
+        pub async fn add_node(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddNodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::NodeProcess>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Supervisor/AddNode");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Supervisor", "AddNode"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -18425,6 +18504,16 @@ pub mod supervisor_server {
             &self,
             request: tonic::Request<super::StrikeRequest>,
         ) -> std::result::Result<tonic::Response<super::StrikeResponse>, tonic::Status>;
+        /// Starts a node that is not running, also one that was killed by hand, or continues a frozen one.
+        async fn revive(
+            &self,
+            request: tonic::Request<super::ReviveRequest>,
+        ) -> std::result::Result<tonic::Response<super::NodeProcess>, tonic::Status>;
+        /// Starts one more node, on the next port. It joins the cluster by itself.
+        async fn add_node(
+            &self,
+            request: tonic::Request<super::AddNodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::NodeProcess>, tonic::Status>;
     }
     /// Served by `vsd dev`, which owns the node processes.
     #[derive(Debug)]
@@ -18576,6 +18665,94 @@ pub mod supervisor_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StrikeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Supervisor/Revive" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReviveSvc<T: Supervisor>(pub Arc<T>);
+                    impl<T: Supervisor> tonic::server::UnaryService<super::ReviveRequest>
+                    for ReviveSvc<T> {
+                        type Response = super::NodeProcess;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReviveRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Supervisor>::revive(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReviveSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Supervisor/AddNode" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddNodeSvc<T: Supervisor>(pub Arc<T>);
+                    impl<
+                        T: Supervisor,
+                    > tonic::server::UnaryService<super::AddNodeRequest>
+                    for AddNodeSvc<T> {
+                        type Response = super::NodeProcess;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AddNodeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Supervisor>::add_node(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddNodeSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -20272,7 +20449,7 @@ pub struct TailRequest {
 pub struct Lines {
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<Line>,
-    /// From ListEvents: the last failures of nodes and elections that the answering node has seen since it started.
+    /// From ListEvents: the last failures of nodes and elections. They have no `seq`, and may arrive out of order.
     #[prost(message, repeated, tag = "2")]
     pub incidents: ::prost::alloc::vec::Vec<Line>,
 }
@@ -21499,11 +21676,23 @@ pub struct HeartbeatRequest {
     pub member: ::core::option::Option<Member>,
     #[prost(message, optional, tag = "2")]
     pub node: ::core::option::Option<NodeInfo>,
+    /// SHA-256 of the incidents that the node knows. Earlier releases leave it out.
+    #[prost(bytes = "vec", tag = "3")]
+    pub incidents_digest: ::prost::alloc::vec::Vec<u8>,
+    /// The node's incidents, encoded like `kept`. Set only if the leader's last response missed some.
+    #[prost(bytes = "vec", tag = "4")]
+    pub incidents: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeartbeatResponse {
     #[prost(message, optional, tag = "1")]
     pub state: ::core::option::Option<ClusterState>,
+    /// The leader's incidents, if their digest differs from that of the request.
+    #[prost(bytes = "vec", tag = "2")]
+    pub incidents: ::prost::alloc::vec::Vec<u8>,
+    /// For how long the leader has had its quorum without a break. Earlier releases, which record no incidents, leave it out.
+    #[prost(uint64, optional, tag = "3")]
+    pub leading_ms: ::core::option::Option<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DigestRequest {

@@ -4,8 +4,8 @@
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
 //! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `journal`,
-//! `mirror`, `people`, `timeline`, `apps`, `events`, `search`) to run only those. The last two install RabbitMQ and
-//! OpenSearch.
+//! `mirror`, `people`, `timeline`, `apps`, `console`, `events`, `search`) to run only those. The last two install
+//! RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -33,6 +33,7 @@ mod common;
 mod apps;
 mod browsing;
 mod calls;
+mod console;
 mod dialogue;
 mod etcd;
 mod events;
@@ -41,6 +42,7 @@ mod journal;
 mod library;
 mod load;
 mod lone_node;
+mod many_nodes;
 mod mirror;
 mod parts;
 mod people;
@@ -98,9 +100,9 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 11] = [
+const PARTS: [&str; 12] = [
     "calls", "parts", "death", "library", "journal", "mirror", "people", "timeline", "apps",
-    "events", "search",
+    "console", "events", "search",
 ];
 
 fn main() -> ExitCode {
@@ -131,6 +133,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("apps") {
         apps::measure(&mut lab)?;
+    }
+    if options.wants("console") {
+        console::measure(&mut lab)?;
     }
     if options.wants("journal") {
         journal::measure(&mut lab)?;

@@ -13,17 +13,33 @@ use nix::pty::{Winsize, openpty};
 
 use crate::common::BenchResult;
 
+/// The player ends each update with this, and waits for the answer.
 const STATUS_REQUEST: &str = "\x1b[5n";
+/// The console ends each update with this.
+const HIDE_CURSOR: &str = "\x1b[?25l";
 
 pub(crate) struct Terminal {
     pub(crate) child: Child,
     keys: File,
-    /// All that came before each status request.
+    /// All that the program has drawn, update by update.
     pub(crate) updates: mpsc::Receiver<String>,
 }
 
 impl Terminal {
+    /// Runs the player.
     pub(crate) fn open(command: &mut Command, bytes_per_s: f64) -> BenchResult<Self> {
+        Self::open_with(command, bytes_per_s, STATUS_REQUEST)
+    }
+
+    pub(crate) fn open_console(command: &mut Command) -> BenchResult<Self> {
+        Self::open_with(command, f64::INFINITY, HIDE_CURSOR)
+    }
+
+    fn open_with(
+        command: &mut Command,
+        bytes_per_s: f64,
+        update_end: &'static str,
+    ) -> BenchResult<Self> {
         let pty = openpty(
             Some(&Winsize { ws_row: 50, ws_col: 200, ws_xpixel: 1600, ws_ypixel: 800 }),
             None,
@@ -37,13 +53,13 @@ impl Terminal {
         let (buffer, line) = mpsc::channel::<Vec<u8>>();
         let (shown, updates) = mpsc::channel();
 
-        // Split the output into updates, each of which ends with a status request.
+        // Split the output into updates.
         thread::spawn(move || {
             let mut block = vec![0; 1 << 16];
             let mut update = Vec::new();
             while let Ok(count @ 1..) = output.read(&mut block) {
                 update.extend_from_slice(&block[..count]);
-                if update.ends_with(STATUS_REQUEST.as_bytes()) {
+                if update.ends_with(update_end.as_bytes()) {
                     let _ = buffer.send(std::mem::take(&mut update));
                 }
             }
@@ -53,7 +69,9 @@ impl Terminal {
         thread::spawn(move || {
             for update in line {
                 thread::sleep(Duration::from_secs_f64(update.len() as f64 / bytes_per_s));
-                let _ = answers.write_all(b"\x1b[0n");
+                if update_end == STATUS_REQUEST {
+                    let _ = answers.write_all(b"\x1b[0n");
+                }
                 let _ = shown.send(String::from_utf8(update).unwrap_or_default());
             }
         });
@@ -83,7 +101,7 @@ impl Terminal {
                 return Ok(());
             }
         }
-        Err("the player has ended, or does not answer".into())
+        Err("the program has ended, or does not answer".into())
     }
 }
 

@@ -174,7 +174,7 @@ pub(super) const PRINT: &str = "
     redundancy efficiency, redundancy recommend, redundancy show, repair status, scrub status,
     search, search-index status, series ls, session ls, settings get, settings ls, share ls, show,
     sink ls, status, tier ls, token ls, top, track ls, user ls, version, video ls, video show,
-    video stats, whoami";
+    video stats, where, whoami";
 
 /// These make one change, or hand their work to a node as one request or job, and report its result.
 pub(super) const ONE_STEP: &str = "

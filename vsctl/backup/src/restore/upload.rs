@@ -174,19 +174,11 @@ fn plain_options(record: &Record, purpose: Purpose) -> VideoOptions {
     VideoOptions {
         title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
         facts: record.own.facts.known.clone(),
-        is_watched: false,
-        is_favourite: false,
-        hiding: None,
-        leaves_trashed: false,
         keep_unplayable: record.is_unplayable,
-        base_folder: Default::default(),
         description: record.description.clone(),
         tags: record.tags_to_wire(),
         keep_original: record.original().is_some(),
-        renditions: "none".to_owned(),
-        redundancy: Redundancy::Auto,
-        on_duplicate: OnDuplicate::Skip,
-        private: false,
         purpose,
+        ..VideoOptions::default()
     }
 }

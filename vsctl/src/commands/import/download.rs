@@ -4,7 +4,7 @@ use std::path::Path;
 
 use vs_client::rpc;
 use vs_core::error::{ErrorCode, Failure};
-use vs_library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG, folder::FolderPath};
+use vs_library::{CHANNEL_ID_TAG, SOURCE_ID_TAG, SOURCE_TAG};
 use vs_wire::v1;
 use vsctl_base::ui::ProgressTask;
 use vsctl_transfer::{
@@ -12,8 +12,7 @@ use vsctl_transfer::{
     upload::{
         limits::RateLimiter,
         one_file::upload_file,
-        options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
-        purpose::Purpose,
+        options::{OnDuplicate, VideoOptions, WaitUntil},
         resume::delete_finished,
         spelling::existing_spelling,
         transfer::{TransferOptions, UploadOutcome},
@@ -241,22 +240,5 @@ pub(super) fn tags_of(source: &Source) -> Vec<v1::Tag> {
 }
 
 pub(super) fn video_options(tags: Vec<v1::Tag>) -> VideoOptions {
-    VideoOptions {
-        title: None,
-        description: String::new(),
-        tags,
-        keep_original: true,
-        renditions: "none".to_owned(),
-        redundancy: Redundancy::Auto,
-        on_duplicate: OnDuplicate::Leave,
-        private: false,
-        base_folder: FolderPath::default(),
-        facts: Default::default(),
-        is_watched: false,
-        is_favourite: false,
-        hiding: None,
-        leaves_trashed: false,
-        keep_unplayable: false,
-        purpose: Purpose::New,
-    }
+    VideoOptions { tags, on_duplicate: OnDuplicate::Leave, ..VideoOptions::default() }
 }

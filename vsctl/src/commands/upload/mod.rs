@@ -31,7 +31,6 @@ use vsctl_transfer::{
         beside,
         limits::RateLimiter,
         options::{OnDuplicate, Redundancy, VideoOptions},
-        purpose::Purpose,
         spelling::existing_spelling,
         transfer::TransferOptions,
     },
@@ -244,10 +243,6 @@ impl UploadArgs {
     fn video_options(&self, on_trashed: Option<OnTrashed>) -> Result<VideoOptions, Failure> {
         Ok(VideoOptions {
             base_folder: FolderPath::parse(self.folder.as_deref().unwrap_or_default())?,
-            facts: Default::default(),
-            is_watched: false,
-            is_favourite: false,
-            hiding: None,
             leaves_trashed: matches!(on_trashed, Some(OnTrashed::Ask | OnTrashed::Skip)),
             keep_unplayable: self.keep_unplayable,
             title: self.title.clone(),
@@ -258,7 +253,7 @@ impl UploadArgs {
             redundancy: self.redundancy.clone(),
             on_duplicate: if self.watch { OnDuplicate::Leave } else { self.on_duplicate },
             private: self.private,
-            purpose: Purpose::New,
+            ..VideoOptions::default()
         })
     }
 

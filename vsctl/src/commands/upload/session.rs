@@ -19,12 +19,7 @@ use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output};
 use vsctl_transfer::{
     scan::files::{FolderOptions, collect_inputs},
-    upload::{
-        limits::RateLimiter,
-        options::{OnDuplicate, Redundancy, VideoOptions},
-        purpose::Purpose,
-        transfer::TransferOptions,
-    },
+    upload::{limits::RateLimiter, options::VideoOptions, transfer::TransferOptions},
 };
 
 use super::{
@@ -155,24 +150,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
 
     UPLOAD_OUTCOMES.check(&app.style)?;
     // The session exists already and keeps the options that it began with.
-    let options = VideoOptions {
-        title: non_empty(&session.title),
-        description: String::new(),
-        tags: Vec::new(),
-        renditions: "none".to_owned(),
-        keep_original: true,
-        redundancy: Redundancy::Auto,
-        on_duplicate: OnDuplicate::Skip,
-        private: false,
-        purpose: Purpose::New,
-        base_folder: Default::default(),
-        facts: Default::default(),
-        is_watched: false,
-        is_favourite: false,
-        hiding: None,
-        leaves_trashed: false,
-        keep_unplayable: false,
-    };
+    let options = VideoOptions { title: non_empty(&session.title), ..VideoOptions::default() };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
 
     if app.dry_run {

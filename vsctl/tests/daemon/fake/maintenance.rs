@@ -132,7 +132,7 @@ impl FakeDaemon {
         let state = self.state();
         let held = |hash: &[u8]| u8::from(state.storage.held.iter().any(|held| held.0 == hash));
         let states = request.hashes.chunks(32).map(held).collect();
-        Ok(Response::new(v1::CheckChunksResponse { states, node: 1, tally: None }))
+        Ok(Response::new(v1::CheckChunksResponse { states, node: 1, ..Default::default() }))
     }
 
     pub(super) fn redundancies(

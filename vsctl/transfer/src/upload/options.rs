@@ -126,6 +126,30 @@ pub struct VideoOptions {
     pub purpose: Purpose,
 }
 
+/// The options of a plain `vsctl upload FILE`.
+impl Default for VideoOptions {
+    fn default() -> Self {
+        Self {
+            title: None,
+            description: String::new(),
+            tags: Vec::new(),
+            keep_original: true,
+            renditions: "none".to_owned(),
+            redundancy: Redundancy::Auto,
+            on_duplicate: OnDuplicate::Skip,
+            private: false,
+            purpose: Purpose::New,
+            base_folder: FolderPath::default(),
+            facts: VideoFacts::default(),
+            is_watched: false,
+            is_favourite: false,
+            hiding: None,
+            leaves_trashed: false,
+            keep_unplayable: false,
+        }
+    }
+}
+
 impl VideoOptions {
     /// Refuses what the server would refuse, before any byte is sent.
     pub fn check(&self) -> Result<(), Failure> {
@@ -193,27 +217,6 @@ impl VideoOptions {
 pub(super) mod tests {
     use super::*;
 
-    pub(crate) fn plain() -> VideoOptions {
-        VideoOptions {
-            title: None,
-            description: String::new(),
-            tags: Vec::new(),
-            keep_original: true,
-            renditions: "none".to_owned(),
-            redundancy: Redundancy::Auto,
-            on_duplicate: OnDuplicate::Skip,
-            private: false,
-            purpose: Purpose::New,
-            base_folder: Default::default(),
-            facts: Default::default(),
-            is_watched: false,
-            is_favourite: false,
-            hiding: None,
-            leaves_trashed: false,
-            keep_unplayable: false,
-        }
-    }
-
     #[test]
     fn redundancy_is_read_and_normalised() {
         for (text, normal) in [
@@ -232,7 +235,7 @@ pub(super) mod tests {
 
     #[test]
     fn titles_come_from_names() {
-        let mut options = plain();
+        let mut options = VideoOptions::default();
         for (name, title) in
             [("video.mp4", "video"), (".mp4", ".mp4"), ("a.b.mkv", "a.b"), ("video", "video")]
         {

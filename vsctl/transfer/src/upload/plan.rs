@@ -132,10 +132,7 @@ impl SidecarPlan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::upload::{
-        options::tests::plain,
-        purpose::{ExportedIdentity, SavedFile},
-    };
+    use crate::upload::purpose::{ExportedIdentity, SavedFile};
 
     const VIDEO: &str = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35";
 
@@ -155,12 +152,13 @@ mod tests {
     fn read_back(identity: ExportedIdentity) -> VideoOptions {
         let purpose =
             Purpose::ReadBack { file: SavedFile::default(), identity, viewers: Vec::new() };
-        VideoOptions { purpose, ..plain() }
+        VideoOptions { purpose, ..VideoOptions::default() }
     }
 
     #[test]
     fn a_hidden_video_is_private_without_closing_its_duplicate() {
-        let mut options = VideoOptions { hiding: Some(Hiding::WasHidden), ..plain() };
+        let mut options =
+            VideoOptions { hiding: Some(Hiding::WasHidden), ..VideoOptions::default() };
         assert!(reason_to_hide(&options).is_some());
 
         keep_hidden(&mut options, Hiding::WasHidden, true);
@@ -170,22 +168,23 @@ mod tests {
 
     #[test]
     fn without_accounts_a_hidden_video_only_gets_a_warning() {
-        let mut options = VideoOptions { hiding: Some(Hiding::WasHidden), ..plain() };
+        let mut options =
+            VideoOptions { hiding: Some(Hiding::WasHidden), ..VideoOptions::default() };
         assert!(keep_hidden(&mut options, Hiding::WasHidden, false).contains("no accounts"));
         assert!(!options.private);
     }
 
     #[test]
     fn only_a_terminal_is_answered_with_the_video_of_another_account() {
-        assert_eq!(on_duplicate(&plain(), true), OnDuplicate::Show);
-        assert_eq!(on_duplicate(&plain(), false), OnDuplicate::Skip);
+        assert_eq!(on_duplicate(&VideoOptions::default(), true), OnDuplicate::Show);
+        assert_eq!(on_duplicate(&VideoOptions::default(), false), OnDuplicate::Skip);
         assert_eq!(on_duplicate(&read_back(ExportedIdentity::Replaced), true), OnDuplicate::Skip);
     }
 
     #[test]
     fn a_duplicate_gets_missing_details_unless_it_is_to_be_left() {
-        let leave = VideoOptions { on_duplicate: OnDuplicate::Leave, ..plain() };
-        assert!(Conclusion::of(&duplicate(), &plain()).may_change_video);
+        let leave = VideoOptions { on_duplicate: OnDuplicate::Leave, ..VideoOptions::default() };
+        assert!(Conclusion::of(&duplicate(), &VideoOptions::default()).may_change_video);
         assert!(!Conclusion::of(&duplicate(), &leave).may_change_video);
         assert!(Conclusion::of(&new_video(), &leave).may_change_video);
     }
@@ -193,20 +192,23 @@ mod tests {
     #[test]
     fn a_repair_adds_nothing_to_its_video() {
         let purpose = Purpose::Repair { video: Some(VIDEO.to_owned()), file: None };
-        let repair = VideoOptions { on_duplicate: OnDuplicate::Leave, purpose, ..plain() };
+        let repair =
+            VideoOptions { on_duplicate: OnDuplicate::Leave, purpose, ..VideoOptions::default() };
         assert!(!Conclusion::of(&new_video(), &repair).may_change_video);
     }
 
     #[test]
     fn a_video_in_the_trash_is_not_changed() {
         let trashed = v1::Session { is_trashed: true, ..duplicate() };
-        assert!(!Conclusion::of(&trashed, &plain()).may_change_video);
+        assert!(!Conclusion::of(&trashed, &VideoOptions::default()).may_change_video);
     }
 
     #[test]
     fn the_video_of_another_account_is_not_changed() {
-        let conclusion =
-            Conclusion::of(&v1::Session { is_of_another: true, ..duplicate() }, &plain());
+        let conclusion = Conclusion::of(
+            &v1::Session { is_of_another: true, ..duplicate() },
+            &VideoOptions::default(),
+        );
         assert!(!conclusion.may_change_video);
         assert!(conclusion.notice.unwrap().contains("of another account"));
     }
@@ -220,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_duplicate_that_has_become_private_is_announced() {
-        let private = VideoOptions { private: true, ..plain() };
+        let private = VideoOptions { private: true, ..VideoOptions::default() };
         assert!(Conclusion::of(&duplicate(), &private).notice.unwrap().contains("is private now"));
 
         let added = v1::Session { is_added: true, ..duplicate() };
@@ -229,17 +231,19 @@ mod tests {
 
     #[test]
     fn an_unplayable_file_fails_unless_it_was_to_be_kept() {
-        assert!(Conclusion::of(&unplayable(), &plain()).failure.is_some());
+        assert!(Conclusion::of(&unplayable(), &VideoOptions::default()).failure.is_some());
 
-        let kept =
-            Conclusion::of(&unplayable(), &VideoOptions { keep_unplayable: true, ..plain() });
+        let kept = Conclusion::of(
+            &unplayable(),
+            &VideoOptions { keep_unplayable: true, ..VideoOptions::default() },
+        );
         assert!(kept.failure.is_none() && kept.warning.is_some());
     }
 
     #[test]
     fn a_rejected_file_always_fails() {
         let rejected = v1::Session { state: SessionState::Rejected.into(), ..duplicate() };
-        let options = VideoOptions { keep_unplayable: true, ..plain() };
+        let options = VideoOptions { keep_unplayable: true, ..VideoOptions::default() };
         assert!(Conclusion::of(&rejected, &options).failure.is_some());
     }
 

@@ -27,6 +27,7 @@ use vsd_core_engine::{
     maintenance::ChunkCursor,
     storage::{ChunkKey, ChunkReadError},
 };
+use vsd_store::storage::store::ChunkStore;
 
 use crate::service::AdminService;
 
@@ -54,6 +55,8 @@ impl AdminService {
         let tally =
             tally.map(|tally| v1::ChunkTally { chunks: tally.chunks, hash_sum: tally.hash_sum });
 
+        let dirs = if request.with_dirs { self.states_by_dir(&keys) } else { Vec::new() };
+
         let state = |key: ChunkKey| async move {
             match self.store.known_status(&key) {
                 ReplicaState::Missing => ReplicaState::Missing,
@@ -70,11 +73,20 @@ impl AdminService {
             .map(result_code)
             .collect::<Vec<_>>();
         tokio::select! {
-            states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0, tally }),
+            states = states => Ok(v1::CheckChunksResponse { states, node: self.node.0, tally, dirs }),
             _ = closed.wait_for(|closed| *closed) => {
                 Err(Failure::new(ErrorCode::Busy, "this node is stopping"))
             }
         }
+    }
+
+    fn states_by_dir(&self, keys: &[ChunkKey]) -> Vec<v1::DirChunkStates> {
+        let mut dirs = Vec::new();
+        for dir in self.store.dirs() {
+            let states = keys.iter().map(|key| result_code(ChunkStore::known_status_in(dir, key)));
+            dirs.push(v1::DirChunkStates { dir: dir.id().0, states: states.collect() });
+        }
+        dirs
     }
 }
 

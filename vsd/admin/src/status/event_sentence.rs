@@ -35,7 +35,7 @@ pub(super) fn sentence(view: &View<'_>, event: &EventKind) -> Result<String, Fai
 
         E::UploadBegun { upload, .. } => format!("{} has begun", names.upload(*upload)?),
         E::UploadTakenOver { upload, node } => {
-            format!("{} goes on at {node}", names.upload(*upload)?)
+            format!("{} is processed by {node}", names.upload(*upload)?)
         }
         E::UploadEnded { upload, end, .. } => format!("{} {}", names.upload(*upload)?, ending(end)),
 

@@ -138,6 +138,17 @@ impl Problem {
     pub fn note(&self) -> String {
         format!("{}: {}", self.what, self.remedy)
     }
+
+    pub(crate) fn to_wire(&self) -> v1::Problem {
+        let silent_node: Option<NodeId> =
+            if self.subject == Subject::Nodes { self.about.parse().ok() } else { None };
+        v1::Problem {
+            is_failure: self.severity == Severity::Failure,
+            what: self.what.clone(),
+            remedy: self.remedy.clone(),
+            silent_node: silent_node.map(|node| node.0),
+        }
+    }
 }
 
 /// Returns the line that admins see on every page and in `vsplay`. `problems` has the worst first.

@@ -125,9 +125,9 @@ impl AdminService {
             problems.extend(problems_for_admins(&view, &catalog)?);
         }
 
-        // `vsctl top` has room for the first few only.
         problems.sort_by_key(|problem| Reverse(problem.severity));
         status.notes = problems.iter().map(Problem::note).collect();
+        status.problems = problems.iter().map(Problem::to_wire).collect();
         if caller.has(Scope::Operate) {
             status.banner = problems::banner(&problems);
         }

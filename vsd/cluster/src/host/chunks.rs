@@ -116,7 +116,14 @@ impl ChunkQueryClient {
         } else {
             self.lookup_timeout
         };
-        let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep, with_tally };
+        let request = v1::CheckChunksRequest {
+            asset: asset.0,
+            hashes,
+            index,
+            deep,
+            with_tally,
+            with_dirs: false,
+        };
 
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {

@@ -28,8 +28,8 @@ use super::{
     details::{ClipUpload, losses},
     service::{CLIPS_MAX, ClipSource, Clipper},
 };
-use crate::ages::update_ages_for_new;
 use crate::{
+    ages::update_ages_for_new,
     upload::begin::upload_id,
     videos::{find::find_own_video, media::Media},
 };

@@ -10,7 +10,7 @@ use vs_library::folder::FolderPath;
 use vsd_core_state::meta::{
     View,
     table::{
-        TrackOptions, UploadRecord, VideoRecord, ViewerId,
+        TrackOptions, UploadRecord, VideoRecord,
         receipts::{ReceiptKey, Received},
         sent::{Sender, SentFile},
     },
@@ -85,10 +85,7 @@ fn is_taken_from_owner(
 
 /// Whether any account once had these bytes, and their video was since purged or trimmed.
 fn is_removed_by_anyone(view: &View<'_>, sha256: Hash) -> Result<bool, Failure> {
-    for account in view.accounts()? {
-        let receipt = view.received(ViewerId::of(&account), ReceiptKey::File(sha256))?;
-        let Some(Received::File { video, .. }) = receipt else { continue };
-
+    for video in view.videos_received_from(sha256)? {
         match view.video(video)? {
             Some(video) if has_bytes(view, &video, sha256)? => {}
             _ => return Ok(true),

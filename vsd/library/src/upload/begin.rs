@@ -62,9 +62,11 @@ pub(super) fn begin_command(
     access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
-    let keeps_tus_metadata = state.view().upgrade()?.supports(Feature::UploadChanges);
+    let upgrade = state.view().upgrade()?;
+    let keeps_tus_metadata = upgrade.supports(Feature::UploadChanges);
     let described = amendment_of(&state.view(), &request)?;
-    let listing = rules_for(&state.view(), caller, &request)?;
+    let (exported_id, exported) = exported_video(&state.view(), caller, &request)?.unzip();
+    let listing = rules_for(&state.view(), caller, &request, exported_id)?;
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
@@ -79,35 +81,33 @@ pub(super) fn begin_command(
         repaired.as_ref().is_some_and(|old| old.options.keep_original && old.bytes == request.size);
 
     // Uploads of a file find its asset only if they have the same options.
-    let exported = exported_video(&state.view(), caller, &request)?.map(|(_, asset)| asset);
     let earlier_options = repaired.as_ref().or(exported.as_ref()).map(|asset| &asset.options);
     let renditions = earlier_options.map_or(described.renditions, |old| old.renditions.clone());
 
-    let keeps_facts = state.view().upgrade()?.supports(Feature::Library);
+    let keeps_facts = upgrade.supports(Feature::Library);
     let mut facts = if keeps_facts {
         facts_of(request.facts, &request.more_facts_json)?
     } else {
         VideoFacts::default()
     };
     facts.check()?;
-    if !state.view().upgrade()?.supports(Feature::Kinds) {
+    if !upgrade.supports(Feature::Kinds) {
         facts = facts.before_kinds();
     }
-    if !state.view().upgrade()?.supports(Feature::Channels) {
+    if !upgrade.supports(Feature::Channels) {
         facts.replaced_ms = None;
     }
-    if !state.view().upgrade()?.supports(Feature::Playlists) {
+    if !upgrade.supports(Feature::Playlists) {
         facts.marks = None;
     }
-    if !state.view().upgrade()?.supports(Feature::AbsentFacts) {
+    if !upgrade.supports(Feature::AbsentFacts) {
         facts.absent.clear();
     }
-    if !state.view().upgrade()?.supports(Feature::UnratedFolders) {
+    if !upgrade.supports(Feature::UnratedFolders) {
         facts.cut_from = None;
     }
 
     // A restored video keeps the date that it has shown.
-    let upgrade = state.view().upgrade()?;
     if !upgrade.supports(Feature::RecordedDates) {
         facts = facts.before_dates();
     } else if request.video.is_empty() {

@@ -25,7 +25,7 @@ use vsd_core_state::{
 
 use super::{
     begin::{access_of, amendment_of},
-    listing::rules_for,
+    listing::{exported_video, rules_for},
     service::is_over,
     sessions::Uploader,
 };
@@ -149,8 +149,12 @@ impl UploadHandle<'_> {
     #[boxed]
     pub async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
         let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
+        let caller = &self.call.caller;
         let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
-        let rules = rules_for(&self.uploader.meta().local().view(), &self.call.caller, &request)?;
+        let exported = exported_video(&self.uploader.meta().local().view(), caller, &request)?;
+        let exported = exported.map(|(video, _)| video);
+        let rules = rules_for(&self.uploader.meta().local().view(), caller, &request, exported)?;
+
         if self.uploader.meta().local().view().upgrade()?.supports(Feature::ListingRules) {
             self.uploader
                 .meta()

@@ -31,8 +31,7 @@ use super::{
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
 };
-use crate::ages::update_ages_for_new;
-use crate::ffmpeg::runner::Ffmpeg;
+use crate::{ages::update_ages_for_new, ffmpeg::runner::Ffmpeg};
 
 /// Connects the processing of one upload to this node.
 #[derive(Debug)]

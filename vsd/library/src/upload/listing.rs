@@ -18,8 +18,7 @@ use vsd_core_state::{
     meta::{
         LibraryCommand, View,
         table::{
-            AssetRecord, Placed, Principals, Scope, UploadRecord, VideoRecord, ViewerId,
-            receipts::{ReceiptKey, Received},
+            AssetRecord, Placed, Principals, Scope, UploadRecord, VideoRecord,
             uploads::{Confinement, ListingRules},
             videos::folder_in,
         },
@@ -29,13 +28,15 @@ use vsd_meta::Meta;
 
 use crate::{copies::may_have_copies, seen_by::seen_by};
 
-/// Returns the rules of a new upload, without a confinement.
+/// Returns the rules of a new upload, without a confinement. `exported` is the result of [`exported_video`].
 pub(super) fn rules_for(
     view: &View<'_>,
     caller: &Caller,
     request: &v1::BeginRequest,
+    exported: Option<VideoId>,
 ) -> Result<ListingRules, Failure> {
-    if !view.upgrade()?.supports(Feature::ListingRules) {
+    let upgrade = view.upgrade()?;
+    if !upgrade.supports(Feature::ListingRules) {
         return Ok(ListingRules::default());
     }
 
@@ -43,14 +44,12 @@ pub(super) fn rules_for(
     let highest_scope = [Scope::Operate, Scope::Edit]
         .into_iter()
         .find(|scope| caller.holder().is_some() && caller.has(*scope));
-    let is_recognised = view.upgrade()?.supports(Feature::ExportedIds);
-    let exported = if is_recognised { exported_video(view, caller, request)? } else { None };
     Ok(ListingRules {
         leaves_trashed: request.leave_trashed,
         role: highest_scope.map(Scope::lowest_role),
         is_restore: !request.video.is_empty(),
         confinement: None,
-        same_as: exported.map(|(video, _)| video),
+        same_as: if upgrade.supports(Feature::ExportedIds) { exported } else { None },
     })
 }
 
@@ -130,12 +129,10 @@ fn uploader_to_confine(view: &View<'_>, upload: &UploadRecord) -> Result<Option<
 
 /// Whether a video that the uploader sees had these bytes, and has others now. The trash may have purged them long ago.
 fn was_trimmed(view: &View<'_>, visibility: &Visibility, sha256: Hash) -> Result<bool, Failure> {
-    for account in view.accounts()? {
-        if let Some(Received::File { video, .. }) =
-            view.received(ViewerId::of(&account), ReceiptKey::File(sha256))?
-            && view
-                .video(video)?
-                .is_some_and(|video| video.facts.replaced_ms.is_some() && visibility.sees(&video))
+    for id in view.videos_received_from(sha256)? {
+        if let Some(video) = view.video(id)?
+            && video.facts.replaced_ms.is_some()
+            && visibility.sees(&video)
         {
             return Ok(true);
         }

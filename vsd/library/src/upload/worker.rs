@@ -26,7 +26,7 @@ use crate::{
     copies::inherit_progress,
 };
 
-/// How often the ages of films are compared without a change that asks for it.
+/// How often derived age ratings are recomputed, in case an update after a change has failed.
 const AGES_INTERVAL: Duration = Duration::from_secs(600);
 
 impl Uploader {

@@ -6,6 +6,7 @@
 
 use std::{
     collections::{BTreeMap, HashMap},
+    path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, OnceLock},
     time::{Duration, Instant},
 };
@@ -31,7 +32,10 @@ use vsd_core_state::{
     timing::Timing,
 };
 
-use super::incidents::IncidentLog;
+use super::incidents::{
+    self,
+    log::{IncidentAnswer, IncidentLog, IncidentOffer},
+};
 use crate::raft::{
     leadership::{CurrentLeader, Leadership, Metrics},
     peers::Peers,
@@ -91,6 +95,8 @@ struct Inner {
     /// While there is no leader: which voters have answered, and when.
     probes: Mutex<Option<(Instant, Vec<NodeProbe>)>>,
     incidents: Mutex<IncidentLog>,
+    /// The folder with the file of the incidents.
+    meta_dir: PathBuf,
     state_sender: watch::Sender<Arc<v1::ClusterState>>,
 }
 
@@ -101,7 +107,9 @@ impl ClusterMonitor {
         state: StateStore,
         layouts: LayoutCache,
         timing: Timing,
+        meta_dir: PathBuf,
     ) -> Self {
+        let incidents = IncidentLog::new(leadership.node(), incidents::file::load(&meta_dir));
         Self(Arc::new(Inner {
             leadership,
             peers,
@@ -114,7 +122,8 @@ impl ClusterMonitor {
             watched_term: Mutex::default(),
             leader_state: Mutex::default(),
             probes: Mutex::default(),
-            incidents: Mutex::default(),
+            incidents: Mutex::new(incidents),
+            meta_dir,
             state_sender: watch::Sender::default(),
         }))
     }
@@ -146,10 +155,19 @@ impl ClusterMonitor {
         self.0.state_sender.subscribe()
     }
 
-    /// On the leader: records the heartbeat of a node.
-    pub(crate) fn record_heartbeat(&self, from: NodeId, report: v1::HeartbeatRequest) {
+    /// On the leader: records the heartbeat of a node. Returns the part of the response about incidents.
+    pub(crate) fn record_heartbeat(
+        &self,
+        from: NodeId,
+        report: v1::HeartbeatRequest,
+    ) -> IncidentAnswer {
+        let v1::HeartbeatRequest { member, node, incidents_digest, incidents } = report;
         self.health().record_heartbeat(from, self.0.leadership.now_ms());
-        lock(&self.0.reports).insert(from, report);
+        lock(&self.0.reports)
+            .insert(from, v1::HeartbeatRequest { member, node, ..Default::default() });
+
+        let offer = IncidentOffer { digest: incidents_digest, encoded: incidents };
+        lock(&self.0.incidents).answer(&offer, Instant::now())
     }
 
     /// Whether the node has reported to this leader. A new leader takes every node for up until it
@@ -169,7 +187,7 @@ impl ClusterMonitor {
         (health.liveness(node, now_ms), health.down_ms(node, now_ms))
     }
 
-    /// Lists the failures and elections that this node has seen, oldest first.
+    /// Lists the last failures of nodes and elections, oldest first.
     pub(crate) fn incidents(&self) -> Vec<v1::Line> {
         lock(&self.0.incidents).lines()
     }
@@ -177,7 +195,27 @@ impl ClusterMonitor {
     /// Rebuilds the state and reports to the leader, for ever.
     #[boxed]
     pub(crate) async fn run(self) {
-        tokio::join!(self.refresh_loop(), self.heartbeat_loop());
+        tokio::join!(self.refresh_loop(), self.heartbeat_loop(), self.save_loop());
+    }
+
+    /// Writes the incidents to their file whenever they have changed. A write that fails is repeated with the next change.
+    async fn save_loop(&self) {
+        let mut refreshes = self.watch();
+        let mut saved = lock(&self.0.incidents).known().clone();
+
+        while refreshes.changed().await.is_ok() {
+            let known = lock(&self.0.incidents).known().clone();
+            if known == saved {
+                continue;
+            }
+            saved = known.clone();
+
+            let dir = self.0.meta_dir.clone();
+            let written = tokio::task::spawn_blocking(move || incidents::file::save(&dir, known));
+            if let Ok(Err(error)) = written.await {
+                tracing::warn!(%error, "cannot save the failures of nodes and the elections");
+            }
+        }
     }
 
     async fn refresh_loop(&self) {
@@ -244,7 +282,11 @@ impl ClusterMonitor {
         let report = |node: &v1::NodeInfo| {
             (
                 NodeId(node.id),
-                v1::HeartbeatRequest { member: member(node.id), node: Some(node.clone()) },
+                v1::HeartbeatRequest {
+                    member: member(node.id),
+                    node: Some(node.clone()),
+                    ..Default::default()
+                },
             )
         };
         received.nodes.iter().map(report).collect()
@@ -262,7 +304,9 @@ impl ClusterMonitor {
                     |mut to, request| async move { to.heartbeat(request).await },
                 );
                 match asked.await {
-                    Ok(v1::HeartbeatResponse { state: Some(state) }) => {
+                    Ok(v1::HeartbeatResponse { state: Some(state), incidents, leading_ms }) => {
+                        let answer = IncidentAnswer { encoded: incidents, leading_ms };
+                        lock(&self.0.incidents).accept(&answer, Instant::now());
                         *lock(&self.0.leader_state) = Some((Instant::now(), state));
                     }
                     Ok(_) => {}
@@ -338,9 +382,12 @@ impl ClusterMonitor {
 
     fn own_report(&self) -> v1::HeartbeatRequest {
         let metrics = self.0.leadership.metrics();
+        let offer = lock(&self.0.incidents).offer();
         v1::HeartbeatRequest {
             member: Some(self.own_member(&metrics)),
             node: Some(self.own_node()),
+            incidents_digest: offer.digest,
+            incidents: offer.encoded,
         }
     }
 

@@ -303,7 +303,7 @@ impl Meta {
         self.inner.monitor.watch()
     }
 
-    /// Lists the failures of nodes and the elections that this node has seen since it started, oldest first.
+    /// Lists the last failures of nodes and elections, oldest first.
     pub fn incidents(&self) -> Vec<v1::Line> {
         self.inner.monitor.incidents()
     }

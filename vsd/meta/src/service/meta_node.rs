@@ -208,6 +208,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         state.clone(),
         layouts.clone(),
         options.timing,
+        options.dir.clone(),
     );
 
     let inner = Arc::new(MetaNode {

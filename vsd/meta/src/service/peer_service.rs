@@ -309,10 +309,20 @@ impl peer_server::Peer for PeerService {
         request: Request<v1::HeartbeatRequest>,
     ) -> Result<Response<v1::HeartbeatResponse>, Status> {
         let (report, from) = self.verify_caller(request)?;
-        if self.0.leadership.metrics().membership_config.membership().get_node(&from.0).is_some() {
-            self.0.monitor.record_heartbeat(from, report);
-        }
-        Ok(Response::new(v1::HeartbeatResponse { state: Some(self.0.monitor.heartbeat_answer()) }))
+        let metrics = self.0.leadership.metrics();
+        let is_member = metrics.membership_config.membership().get_node(&from.0).is_some();
+        let answer = if is_member {
+            self.0.monitor.record_heartbeat(from, report)
+        } else {
+            Default::default()
+        };
+
+        let state = Some(self.0.monitor.heartbeat_answer());
+        Ok(Response::new(v1::HeartbeatResponse {
+            state,
+            incidents: answer.encoded,
+            leading_ms: answer.leading_ms,
+        }))
     }
 
     async fn digest(

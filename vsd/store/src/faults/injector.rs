@@ -21,7 +21,7 @@ use tonic::{Request, Response, Status, service::Routes};
 use vs_client::faulty_link::{LinkFault, LinkFaults};
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::NodeId,
+    id::{AssetId, NodeId},
     sync::lock,
     unit::human_bytes,
 };
@@ -163,14 +163,18 @@ impl DiskFaults for FaultInjector {
 /// Chunks among which those to damage are chosen.
 const CANDIDATES_MAX: usize = 100_000;
 
-/// Flips a bit in each of up to `count` chunks of this node.
+/// Flips a bit in each of up to `count` chunks of this node, of one asset or of any.
 pub(crate) fn corrupt(
     store: &ChunkStore,
+    asset: Option<AssetId>,
     count: usize,
     seed: u64,
 ) -> io::Result<Vec<v1::CorruptedChunk>> {
     let mut random = StdRng::seed_from_u64(seed);
-    let mut keys = store.list(&(0..=u64::MAX), None, CANDIDATES_MAX);
+    let mut keys = match asset {
+        Some(asset) => store.chunks_of(&[asset].into()),
+        None => store.list(&(0..=u64::MAX), None, CANDIDATES_MAX),
+    };
     keys.shuffle(&mut random);
 
     let hits = keys
@@ -287,7 +291,7 @@ impl Fault for FaultService {
         request: Request<v1::CorruptChunksRequest>,
     ) -> Result<Response<v1::CorruptChunksResponse>, Status> {
         self.injector()?;
-        let v1::CorruptChunksRequest { chunks, seed } = request.into_inner();
+        let v1::CorruptChunksRequest { chunks, seed, asset } = request.into_inner();
         if chunks > CORRUPT_MAX {
             let failure = Failure::new(
                 ErrorCode::Invalid,
@@ -298,7 +302,9 @@ impl Fault for FaultService {
 
         let store = Arc::clone(&self.store);
         let count = chunks as usize;
-        let corrupted = tokio::task::spawn_blocking(move || corrupt(&store, count, seed)).await;
+        let corrupted =
+            tokio::task::spawn_blocking(move || corrupt(&store, asset.map(AssetId), count, seed))
+                .await;
         let items = corrupted.map_err(io::Error::other).flatten().map_err(|error| {
             let failure = Failure::new(ErrorCode::Internal, "a chunk cannot be corrupted");
             status_from_failure(&failure.because(error))

@@ -366,6 +366,20 @@ impl<D: Disk + 'static> ChunkStore<D> {
         }
     }
 
+    /// The status of a chunk in one directory, as far as it is known without reading it.
+    pub fn known_status_in(dir: &Directory<D>, key: &ChunkKey) -> ReplicaState {
+        let reader = dir.reader();
+        if reader.locate(key).is_none() {
+            ReplicaState::Missing
+        } else if dir.is_lost() {
+            ReplicaState::Unknown
+        } else if reader.is_known_damaged(key) || reader.is_suspect(key) {
+            ReplicaState::Damaged
+        } else {
+            ReplicaState::Stored
+        }
+    }
+
     /// The status of a chunk by reading it from the device: one good copy is enough. Requests of
     /// players go first.
     #[boxed]

@@ -19,10 +19,14 @@ const SOURCES_MAX: usize = 8;
 
 /// The strictest rating of the series in each folder that is one's own.
 #[derive(Debug)]
-struct SeriesFolders(HashMap<String, u8>);
+struct SeriesFolders<'a>(&'a HashMap<String, u8>);
 
-impl SeriesFolders {
-    fn of(catalog: &Catalog) -> Self {
+impl<'a> SeriesFolders<'a> {
+    fn of(catalog: &'a Catalog) -> Self {
+        Self(catalog.titles.series_folder_ages.0.get_or_init(|| Self::collect(catalog)))
+    }
+
+    fn collect(catalog: &Catalog) -> HashMap<String, u8> {
         let mut folders = HashMap::new();
         let mut previous = None;
         for key in &catalog.titles.rated_by_series {
@@ -40,7 +44,7 @@ impl SeriesFolders {
                 *strictest = age.max(*strictest);
             }
         }
-        Self(folders)
+        folders
     }
 
     /// Returns the rating of the nearest series whose folder contains this one.
@@ -142,7 +146,7 @@ impl Catalog {
     fn strictest_age(
         &self,
         video: &VideoSummary,
-        series: &SeriesFolders,
+        series: &SeriesFolders<'_>,
         sources_left: usize,
     ) -> Option<u8> {
         self.age_with_film(video).max(self.inherited_age_for(video, series, sources_left))
@@ -151,7 +155,7 @@ impl Catalog {
     fn inherited_age_for(
         &self,
         video: &VideoSummary,
-        series: &SeriesFolders,
+        series: &SeriesFolders<'_>,
         sources_left: usize,
     ) -> Option<u8> {
         let mut strictest = None;

@@ -2,10 +2,10 @@
 //! replicated.
 
 mod ages;
+mod cached;
 mod clip_groups;
 mod copies;
 mod copy_index;
-mod date_cache;
 mod episode_query;
 mod equal_files;
 mod films;

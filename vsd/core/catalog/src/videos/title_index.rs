@@ -1,12 +1,15 @@
 //! Finds the episodes of a series, the editions of a film and the extras of either, without going
 //! through all videos.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use vs_core::natural::NaturalKey;
 use vs_library::naming::VideoKind;
 
-use super::video::{AgeKey, VideoSummary};
+use super::{
+    cached::Cached,
+    video::{AgeKey, VideoSummary},
+};
 
 /// Videos by a name, newest first within each.
 pub(super) type ByName = BTreeMap<NaturalKey, BTreeSet<AgeKey>>;
@@ -22,12 +25,15 @@ pub(super) struct TitleIndex {
     pub(super) retitled: ByName,
     /// The videos of any kind that have the age rating of a series.
     pub(super) rated_by_series: BTreeSet<AgeKey>,
+    /// The strictest rating of the series in each folder, as derived from `rated_by_series`.
+    pub(super) series_folder_ages: Cached<HashMap<String, u8>>,
 }
 
 impl TitleIndex {
     pub(super) fn insert(&mut self, age: AgeKey, video: &VideoSummary) {
         if video.ages.of_series.is_some() {
             self.rated_by_series.insert(age);
+            self.series_folder_ages = Cached::default();
         }
         for (by_name, name) in self.places_of(video) {
             by_name.entry(name.clone()).or_default().insert(age);
@@ -35,7 +41,9 @@ impl TitleIndex {
     }
 
     pub(super) fn remove(&mut self, age: AgeKey, video: &VideoSummary) {
-        self.rated_by_series.remove(&age);
+        if self.rated_by_series.remove(&age) {
+            self.series_folder_ages = Cached::default();
+        }
         for (by_name, name) in self.places_of(video) {
             if let Some(videos) = by_name.get_mut(name)
                 && videos.remove(&age)

@@ -12,6 +12,7 @@ use vs_library::{
     LIVE_PHOTO_TAG, SOURCE_ID_TAG, SOURCE_TAG,
     age::lowest_age,
     camera_names::sort_name,
+    dates::date::LocalDate,
     folder::FolderPath,
     naming::{Naming, VideoKind, episode_label, named_lines, stem_of, trailing_count, year_in},
 };
@@ -23,7 +24,7 @@ use vsd_core_state::{
     recorded::VideoDates,
 };
 
-use super::{date_cache::DateCache, searchable::Searchable};
+use super::{cached::Cached, searchable::Searchable};
 
 /// The place of a video among all, newest first: `ListPosition::key`.
 pub(super) type AgeKey = (u64, u64, VideoId);
@@ -44,7 +45,8 @@ pub struct VideoSummary {
     /// When the video was last viewed, or uploaded if it has no views.
     pub(super) used_ms: u64,
     pub(super) dates: VideoDates,
-    pub(super) local_date: DateCache,
+    /// The timeline needs this of every clip for each page. A node has only one time zone.
+    pub(super) local_date: Cached<Option<LocalDate>>,
     pub(super) kind: VideoKind,
     pub(super) ages: Ages,
     pub(super) cut_from: Option<VideoId>,
@@ -240,7 +242,7 @@ impl VideoSummary {
             views: record.views,
             used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
             dates: VideoDates::of(record),
-            local_date: DateCache::default(),
+            local_date: Cached::default(),
             kind: naming.kind,
             ages: Ages::of(record, naming.kind),
             cut_from: record.facts.cut_from,

@@ -137,17 +137,27 @@ pub(crate) async fn change(
     call: Call,
     Fields(form): Fields<PersonForm>,
 ) -> Reply {
+    require_accounts(&call)?;
+    let people = gateway.access.list_accounts().await?;
+    let failure = match Box::pin(apply(&gateway, &call, &form, &people)).await {
+        Ok(response) => return Ok(response),
+        Err(failure) => failure,
+    };
+
     let household = household(&gateway, &call).await?;
-    let typed = Some(&form).filter(|form| form.action == PersonAction::Add);
-    let changed = Box::pin(apply(&gateway, &call, &form, &household.people)).await;
-    Ok(changed
-        .unwrap_or_else(|failure| form_again(failure, |note| show(&call, &household, typed, note))))
+    let typed = if form.action == PersonAction::Add { Some(&form) } else { None };
+    Ok(form_again(failure, |note| show(&call, &household, typed, note)))
+}
+
+fn require_accounts(call: &Call) -> Result<(), Failure> {
+    match call.caller.account() {
+        Some(_) => Ok(()),
+        None => Err(Failure::new(ErrorCode::Denied, "this library has no accounts")),
+    }
 }
 
 async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure> {
-    if call.caller.account().is_none() {
-        return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
-    }
+    require_accounts(call)?;
     let groups = gateway.access.list_groups(&call.caller).await?;
     let people = gateway.access.list_accounts().await?;
     Ok(Household {

@@ -4,7 +4,10 @@ use axum::extract::State;
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::{error::ErrorCode, text::counted};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::counted,
+};
 use vs_library::folder::FolderPath;
 use vs_wire::v1;
 use vsd_base::{
@@ -17,7 +20,7 @@ use vsd_base::{
 
 use super::{read::read_list, timeline::Slice};
 use crate::{
-    state::Shared,
+    state::{Gateway, Shared},
     web::parts::{
         cards::{Cards, PAGE_CARDS, Purpose, more_button, play_all_button},
         frame::Frame,
@@ -78,31 +81,32 @@ pub(crate) async fn page(
     let head =
         preview(&call, &base, folder.name(), &counted(count, "video"), cover.map(String::as_str));
 
-    let mut has_timeline = false;
-    if folder == *shared {
+    let clips = if folder == *shared { count_clips(&gateway, &call).await? } else { 0 };
+    let are_most_clips = clips * 2 > count;
+    if folder == *shared && params.folder.is_none() && (params.timeline || are_most_clips) {
         let timeline =
             Slice::read(&gateway, &call, TIMELINE_URL, &params.name, params.from).await?;
-        let are_most_clips = timeline.total() * 2 > count;
-        if params.folder.is_none() && (params.timeline || are_most_clips) {
-            let has_more_than_clips = in_subfolders > 0 || timeline.total() < count;
-            let tabs = html! { @if has_more_than_clips { (tabs(true)) } };
-            let frame =
-                Frame { head: html! { (head) (Slice::script()) }, ..Frame::titled(folder.name()) };
-            return Ok(frame.around(&call, timeline.markup(&call, folder.name(), tabs)));
-        }
-        has_timeline = timeline.total() > 0;
+        let has_more_than_clips = in_subfolders > 0 || clips < count;
+        let tabs = html! { @if has_more_than_clips { (tabs(true)) } };
+        let frame =
+            Frame { head: html! { (head) (Slice::script()) }, ..Frame::titled(folder.name()) };
+        return Ok(frame.around(&call, timeline.markup(&call, folder.name(), tabs)));
     }
 
     let url = |from: u64| with_query("", &[("folder", subfolder), ("from", &from.to_string())]);
     let content = html! {
         @if folder != *shared { (way_back(&call, &folder.parent())) }
         .heading { h1 dir="auto" { (folder.name()) } (play_all_button(&call, &listed, false)) }
-        @if has_timeline { (tabs(false)) }
+        @if clips > 0 { (tabs(false)) }
         (Cards::new(&call, Purpose::Browsing).of_list(&listed))
         @if listed.entries.is_empty() { p.empty { "There is nothing here yet." } }
         (more_button(listed.next_offset(from).map(url)))
     };
     Ok(Frame { head, ..Frame::titled(folder.name()) }.around(&call, content))
+}
+
+async fn count_clips(gateway: &Gateway, call: &Call) -> Result<u64, Failure> {
+    Ok(read_list(gateway, call, v1::BrowseRequest::of(v1::Shelf::Clips, "", 1)).await?.total)
 }
 
 fn tabs(is_timeline: bool) -> Markup {

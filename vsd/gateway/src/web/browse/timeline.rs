@@ -62,11 +62,6 @@ impl<'a> Slice<'a> {
         Ok(Self { base_url, sections, from, listed: read_list(gateway, call, request).await? })
     }
 
-    /// How many clips the whole timeline has.
-    pub(super) fn total(&self) -> u64 {
-        self.listed.total
-    }
-
     /// The script that the page needs in its head.
     pub(super) fn script() -> Markup {
         html! { script type="module" src=(asset_url("timeline.js")) {} }

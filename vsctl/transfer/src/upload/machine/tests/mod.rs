@@ -34,16 +34,9 @@ fn first_violation(bug: Bug) -> Option<Violation> {
 }
 
 #[test]
-fn no_fault_breaks_an_invariant() {
+fn any_interrupted_batch_is_completed_without_breaking_an_invariant() {
     for seed in SEEDS {
-        assert_eq!(simulate(seed, None).err(), None, "seed {seed}");
-    }
-}
-
-#[test]
-fn one_run_without_faults_completes_any_interrupted_batch() {
-    for seed in SEEDS {
-        assert_ne!(simulate(seed, None), Ok(false), "seed {seed}");
+        assert_eq!(simulate(seed, None), Ok(true), "seed {seed}");
     }
 }
 

@@ -78,6 +78,18 @@ impl View<'_> {
         Ok(load::<Receipts>(self.tables, &key.of(owner))?.map(|receipt| receipt.item))
     }
 
+    /// Returns the videos that any account has made of the file with this SHA-256. They may have been trimmed or purged since.
+    pub fn videos_received_from(&self, sha256: Hash) -> Read<Vec<VideoId>> {
+        let mut videos = Vec::new();
+        for account in self.accounts()? {
+            let receipt = self.received(ViewerId::of(&account), ReceiptKey::File(sha256))?;
+            if let Some(Received::File { video, .. }) = receipt {
+                videos.push(video);
+            }
+        }
+        Ok(videos)
+    }
+
     /// Returns the SHA-256 of each file that a receipt ties to this video, which includes those that it had
     /// before it was trimmed. This reads all receipts.
     pub fn files_received_as(&self, id: VideoId) -> Read<Vec<Hash>> {
