@@ -355,7 +355,7 @@ fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     store(&node, 2, "ЖЩЮЯ");
     top.await_text("ЖЩЮЯ", 1);
     node.kill();
-    top.await_text("!", 1);
+    top.await_text("Problems", 1);
     top.press("4\t0q");
     assert_eq!(top.await_exit(), 0);
     let shown = top.shown();

@@ -3,7 +3,7 @@
 use serde_json::Value;
 use vs_tests::{
     Cluster, Dev, Tools,
-    line::{must, vsctl},
+    line::{must, text, vsctl},
     media::{Clip, numbered},
     program,
     screen::Screen,
@@ -11,9 +11,9 @@ use vs_tests::{
     wait::poll_slowly,
 };
 
-fn store(tools: &Tools, flags: &[&str]) -> Video {
+fn store(tools: &Tools, clip: Clip, flags: &[&str]) -> Video {
     let flags = [&["--title", "Regatta"], flags].concat();
-    Video::store(tools, &numbered(Clip::Short, 1, tools.home()), &flags)
+    Video::store(tools, &numbered(clip, 1, tools.home()), &flags)
 }
 
 /// Presses the key of an action, waits for its dry run, and confirms it.
@@ -29,6 +29,11 @@ fn select(console: &Screen, node: &str) {
     console.shows(&[&format!("▸{node}")]);
 }
 
+/// An outage is recorded only once it has lasted a moment.
+fn await_event(tools: &Tools, sentence: &str) {
+    poll_slowly(sentence, || vsctl(tools, "events").out().contains(sentence).then_some(()));
+}
+
 fn sum(rows: &[Value], key: &str) -> u64 {
     rows.iter().filter_map(|row| row[key].as_u64()).sum()
 }
@@ -37,10 +42,12 @@ fn sum(rows: &[Value], key: &str) -> u64 {
 fn a_development_cluster_is_a_playground() {
     let dev = Dev::start(3);
     let tools = dev.tools();
-    store(tools, &[]);
+    store(tools, Clip::Short, &[]);
     let addrs: Vec<_> =
-        tools.items(&["node", "ls"]).iter().map(|node| node["addr"].to_string()).collect();
+        tools.items(&["node", "ls"]).iter().map(|node| text(&node["addr"]).to_owned()).collect();
     assert!(addrs.is_sorted(), "the ids follow the ports: {addrs:?}");
+
+    let survivor = tools.at(&addrs[1]);
 
     // The console was given only the node that it kills.
     let console = Screen::open(tools, 120, 40, "vsctl top");
@@ -48,12 +55,14 @@ fn a_development_cluster_is_a_playground() {
     select(&console, "n1");
     act(&console, "K", &["Kill n1?"]);
     console.shows(&["2 of 3 up", "n1 is down"]);
+    await_event(&survivor, "n1 is down");
     act(&console, "U", &["Revive n1?"]);
     console.shows(&["3 of 3 up", "n1 is up again"]);
 
     select(&console, "n3");
     act(&console, "C", &["Cut n3 off?"]);
     console.shows(&["n3 is down"]);
+    await_event(&survivor, "n3 is down");
     act(&console, "U", &["Revive n3?"]);
     console.shows(&["3 of 3 up", "n3 is up again"]);
 
@@ -76,7 +85,7 @@ fn a_development_cluster_is_a_playground() {
 fn an_action_of_the_console_is_its_command() {
     let cluster = Cluster::start(4, &[]);
     let tools = cluster.tools(0);
-    store(tools, &[]);
+    store(tools, Clip::Short, &[]);
 
     let console = Screen::open(tools, 120, 40, "vsctl top");
     console.shows(&["4 up"]);
@@ -110,7 +119,8 @@ fn a_command_that_the_console_starts_goes_to_no_other_cluster() {
 fn the_map_follows_stripes_as_nodes_die() {
     let mut cluster = Cluster::start(5, &[]);
     let tools = cluster.tools(0).clone();
-    let video = store(&tools, &["--redundancy", "erasure"]);
+    // It has several chunks, and so stripes that need all five nodes.
+    let video = store(&tools, Clip::Heavy, &["--redundancy", "erasure"]);
     poll_slowly("all stripes", || {
         vsctl(&tools, "where Regatta")
             .ok()
@@ -140,7 +150,7 @@ fn the_map_follows_stripes_as_nodes_die() {
 fn the_player_plays_without_a_quorum() {
     let mut cluster = Cluster::start(3, &[]);
     let tools = cluster.tools(0).clone();
-    store(&tools, &[]);
+    store(&tools, Clip::Short, &[]);
     poll_slowly("all replicas", || {
         vsctl(&tools, "where Regatta")
             .ok()

@@ -18,7 +18,7 @@ const NODE_ROWS_MAX: u16 = 6;
 const BOTTOM_NODE_ROWS_MIN: u16 = 3;
 /// The widths of the consensus with its figures and without them, and the screen from which it has them.
 const CONSENSUS_COLUMNS_FULL: u16 = 52;
-const CONSENSUS_COLUMNS: u16 = 28;
+const CONSENSUS_COLUMNS: u16 = 30;
 const CONSENSUS_FULL_FROM_COLUMNS: u16 = 120;
 /// The heights of the buffer with its counters and without them.
 const BUFFER_ROWS_FULL: u16 = 6;

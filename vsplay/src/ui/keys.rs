@@ -55,7 +55,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("> enter", "next video; skip an intro, credits or the like"),
     ("F +", "a favourite or not; to watch later or not"),
     ("tab", "next pane full screen, then all panes"),
-    ("1 - 6", "with panes, the one with this number full screen"),
+    ("1 - 6", "with the panes shown, that pane full screen"),
     ("n c l", "nodes, consensus or log full screen"),
     ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),
     ("t b", "write a message; show or hide the chat"),

@@ -260,7 +260,7 @@ fn keys_change_speed_tracks_and_nodes() {
         ("]]", "1.50x"),
         ("[[[", "0.75x"),
         (" \x1b[Hs", "Tom & Jerry"),
-        ("5", "Later words"),
+        ("f5f", "Later words"),
         ("a", "video: 360p"),
     ] {
         terminal.press(keys);

@@ -110,8 +110,11 @@ impl<'a> Holder<'a> {
     }
 
     fn add_extents(&mut self, group: &TimedGroup, is_readable: bool) {
-        for (position, member) in group.members.iter().enumerate() {
-            if let Some(mark) = self.mark_of(member, position < group.data_count, is_readable) {
+        let data = &group.members[..group.data_count];
+        for member in &group.members {
+            // The parity of a stripe with one data chunk is a copy of that chunk.
+            let is_data = data.iter().any(|data| data.index == member.index);
+            if let Some(mark) = self.mark_of(member, is_data, is_readable) {
                 self.row.extents.push(Extent {
                     time_ms: group.time_ms.clone(),
                     mark,
