@@ -1,6 +1,6 @@
 //! Several disks in one node (DSK-2).
 
-use std::fs;
+use std::{fs, path::Path};
 
 use nix::sys::signal::Signal;
 use serde_json::Value;
@@ -124,7 +124,22 @@ fn a_plain_library_becomes_a_mirror_that_changes_its_disks() {
     videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
     assert_eq!(vsctl(&tools, "status -o json").json()["notes"], Value::Array(Vec::new()));
 
+    assert_vanished_directory_is_no_copy(&disk_path(&node, (failing + 1) % 3), &tools);
     assert_wholly_damaged_disk_heals(&node, &tools);
+}
+
+/// The node can still read the open files of such a directory, but would not find them after a restart.
+fn assert_vanished_directory_is_no_copy(dir: &Path, tools: &Tools) {
+    let survivable_losses =
+        || vsctl(tools, "where @last -o json").json()["survivable_losses"].clone();
+    let elsewhere = dir.with_extension("moved");
+
+    fs::rename(dir, &elsewhere).expect("the folder is renamed");
+    await_status(tools, "was removed, renamed or unmounted");
+    assert_eq!(survivable_losses(), 0);
+
+    fs::rename(&elsewhere, dir).expect("the folder is renamed");
+    poll_slowly("the mirror", || (survivable_losses() == 1).then_some(()));
 }
 
 /// Damages every chunk of one disk. `doctor` reads three of them, and the node has to find the rest.

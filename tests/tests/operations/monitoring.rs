@@ -347,6 +347,10 @@ fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     ));
     vsctl(&tools, "top").fails(2, "VS-E0201").says(&["--once"]);
 
+    // The endpoint of the tools overrides that of a context, whose name must then not head the screen.
+    must(&tools, "context add elsewhere 127.0.0.1:1 --use");
+    assert!(!vsctl(&tools, "top --once").ok().out().contains("elsewhere"));
+
     let line =
         format!("stty rows 40 cols 120 && '{}' top && stty -a", program::path("vsctl").display());
     let mut top = Watched::start(&mut tools.terminal(&line), tools.home().join("screen"));
@@ -355,7 +359,7 @@ fn top_prints_a_frame_or_follows_the_cluster_on_a_terminal() {
     store(&node, 2, "ЖЩЮЯ");
     top.await_text("ЖЩЮЯ", 1);
     node.kill();
-    top.await_text("Problems", 1);
+    top.await_text("UNKNOWN", 1);
     top.press("4\t0q");
     assert_eq!(top.await_exit(), 0);
     let shown = top.shown();

@@ -70,7 +70,10 @@ fn a_development_cluster_is_a_playground() {
     act(&console, "D", &["Damage a chunk of n3?"]);
     console.shows(&["a chunk on n3 is damaged"]);
     assert_eq!(sum(&tools.items(&["where", "Regatta"]), "damaged_chunks"), 1);
-    vsctl(tools, "where Regatta").ok().says(&["✗ damaged", "survives the failure of 1 node."]);
+    let map = vsctl(tools, "where Regatta").ok();
+    assert!(program::is_safe_text(
+        &map.says(&["✗ damaged", "survives the failure of 1 node."]).out()
+    ));
 
     act(&console, "R", &["plan: check all chunks", "repair start"]);
     poll_slowly("the repair", || {

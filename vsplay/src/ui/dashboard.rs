@@ -134,7 +134,7 @@ impl Dashboard {
             mode: options.mode,
             is_view_chosen: options.starts_with_panes,
             options,
-            context: connection.context_name().map(|name| format!("ctx {name}")),
+            context: connection.cluster_name().map(|name| format!("ctx {name}")),
             place: None,
             is_gone: false,
             has_ffmpeg: find_ffmpeg().is_some(),

@@ -268,6 +268,14 @@ impl ClientConfig {
         self.context.as_ref().map(|context| context.value.as_str())
     }
 
+    /// The name of the context in use, unless `--endpoint` or its variable may lead to another cluster.
+    #[must_use]
+    pub fn cluster_name(&self) -> Option<&str> {
+        let is_overridden =
+            matches!(self.endpoints.origin, Origin::Flag(_) | Origin::Environment(_));
+        self.context_name().filter(|_| !is_overridden)
+    }
+
     /// A client for the resolved endpoints. It connects on its first call.
     #[must_use]
     pub fn failover_client(&self) -> FailoverClient {

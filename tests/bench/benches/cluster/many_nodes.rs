@@ -90,9 +90,10 @@ impl Proxy {
     }
 
     fn multiplied(&self, mut status: v1::StatusResponse) -> BenchResult<v1::StatusResponse> {
-        let node = status.nodes.pop().ok_or("no node")?;
+        // Any further node is a former uploader.
+        let node = status.nodes.drain(..).next().ok_or("no node")?;
         let cluster = status.cluster.as_mut().ok_or("no cluster")?;
-        let member = cluster.members.pop().ok_or("no member")?;
+        let member = cluster.members.drain(..).next().ok_or("no member")?;
 
         for (id, addr) in (1..).zip(self.addrs.iter()) {
             let is_leader = id == 1;

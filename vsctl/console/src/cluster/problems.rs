@@ -57,7 +57,11 @@ impl ClusterData {
         for id in down {
             problems.retain(|problem| problem.is_failure || problem.silent_node != Some(id));
             if !problems.iter().any(|problem| problem.silent_node == Some(id)) {
-                problems.push(failure(format!("{} is down", NodeId(id)), "start it", Some(id)));
+                problems.push(failure(
+                    format!("{} is down", NodeId(id)),
+                    "start it, or check its network",
+                    Some(id),
+                ));
             }
         }
     }

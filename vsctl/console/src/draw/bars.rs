@@ -75,6 +75,9 @@ fn leadership(data: &ClusterData) -> String {
     match consensus.leader.map(NodeId) {
         None => format!("no leader: {}", consensus.quorum_summary()),
         Some(_) if data.status.nodes.len() == 1 => "1 node".to_owned(),
+        Some(leader) if consensus.members.iter().any(|member| !member.voter) => {
+            format!("leader {leader} · voters: {}", consensus.quorum_summary())
+        }
         Some(leader) => format!("leader {leader} · {}", consensus.quorum_summary()),
     }
 }

@@ -1,6 +1,6 @@
 //! Compares where the chunks of a video should be with what the nodes say that they have.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use vs_core::{
     id::{DirId, NodeId},
@@ -69,19 +69,24 @@ pub struct ChunkMap {
 }
 
 /// A node or a disk, with its answer.
-struct Holder<'a> {
+struct Holder {
     row: MapRow,
     failure_domain: u64,
     /// A [`ChunkCheckResult`] for each hash. Empty if there is no answer.
-    states: &'a [u8],
+    states: Vec<u8>,
     /// For a node: its chunk directories that have failed or are absent, in words.
     lost_dirs: Vec<String>,
 }
 
-impl<'a> Holder<'a> {
-    fn new(place: Place, failure_domain: u64, states: Option<&'a [u8]>) -> Self {
+impl Holder {
+    fn new(place: Place, failure_domain: u64, states: Option<&[u8]>) -> Self {
         let row = MapRow { place, is_down: states.is_none(), extents: Vec::new() };
-        Self { row, failure_domain, states: states.unwrap_or_default(), lost_dirs: Vec::new() }
+        Self {
+            row,
+            failure_domain,
+            states: states.unwrap_or_default().to_vec(),
+            lost_dirs: Vec::new(),
+        }
     }
 
     fn state_of(&self, member: &Member) -> Option<ChunkCheckResult> {
@@ -140,7 +145,7 @@ impl<'a> Holder<'a> {
 }
 
 /// Lists the nodes, or the disks of a single node that reports on them.
-fn holders_of(answers: &[NodeAnswer]) -> (FailureUnit, Vec<Holder<'_>>) {
+fn holders_of(answers: &[NodeAnswer]) -> (FailureUnit, Vec<Holder>) {
     if let [NodeAnswer { node, chunks: Some(chunks) }] = answers
         && let Some(disks) = node.report.as_ref().and_then(|report| report.disks.as_ref())
         && !chunks.dirs.is_empty()
@@ -165,11 +170,7 @@ fn holders_of(answers: &[NodeAnswer]) -> (FailureUnit, Vec<Holder<'_>>) {
     (FailureUnit::Node, holders)
 }
 
-fn disk_holder<'a>(
-    node: NodeId,
-    dir: &v1::DirReport,
-    chunks: &'a v1::CheckChunksResponse,
-) -> Holder<'a> {
+fn disk_holder(node: NodeId, dir: &v1::DirReport, chunks: &v1::CheckChunksResponse) -> Holder {
     let id = if dir.state() == v1::DiskState::Absent { None } else { Some(DirId(dir.id)) };
     let answer = chunks.dirs.iter().find(|answer| Some(DirId(answer.dir)) == id);
 
@@ -180,11 +181,42 @@ fn disk_holder<'a>(
     holder
 }
 
+/// Forgets the copies that a move or a conversion has left behind, because garbage collection is about to delete them. Such a
+/// copy still counts while its chunk is not intact on all nodes that should have it.
+fn ignore_leftovers(holders: &mut [Holder], chunks: &VideoChunks) {
+    // Equal chunks have one index, but may belong on different nodes.
+    let mut homes: HashMap<usize, Vec<NodeId>> = HashMap::new();
+    for member in chunks.groups.iter().flat_map(|group| &group.members) {
+        homes.entry(member.index).or_default().extend(member.assigned.iter().chain(&member.target));
+    }
+
+    let stored = u8::from(ChunkCheckResult::Stored);
+    for (index, homes) in homes {
+        let is_at_home = |home: &NodeId| {
+            holders.iter().any(|holder| {
+                holder.is_among(&[*home]) && holder.states.get(index) == Some(&stored)
+            })
+        };
+        if homes.is_empty() || !homes.iter().all(is_at_home) {
+            continue;
+        }
+
+        let others = holders.iter_mut().filter(|holder| !holder.is_among(&homes));
+        for state in others.filter_map(|holder| holder.states.get_mut(index)) {
+            *state = ChunkCheckResult::Missing.into();
+        }
+    }
+}
+
 impl ChunkMap {
     /// `answers` has one entry for each storage node.
     #[must_use]
     pub fn new(video: &v1::Video, chunks: &VideoChunks, answers: &[NodeAnswer]) -> Self {
         let (unit, mut holders) = holders_of(answers);
+        if unit == FailureUnit::Node {
+            ignore_leftovers(&mut holders, chunks);
+        }
+
         let unreachable: Vec<_> = holders.iter().map(Holder::unreachable_parts).collect();
         let mut map = Self {
             duration_ms: chunks.duration_ms,
@@ -262,7 +294,7 @@ impl ChunkMap {
 }
 
 /// Returns, for each member of a group, the failure domains that have an intact copy.
-fn intact_domains(group: &TimedGroup, holders: &[Holder<'_>]) -> Vec<BTreeSet<u64>> {
+fn intact_domains(group: &TimedGroup, holders: &[Holder]) -> Vec<BTreeSet<u64>> {
     let mut domains = Vec::new();
     for member in &group.members {
         let intact = holders

@@ -149,6 +149,18 @@ fn three_replicas_survive_two_failures() {
 }
 
 #[test]
+fn leftover_copies_count_only_while_they_are_needed() {
+    let mut census = Census::new(Scheme::REPLICATED, 5);
+    let without_leftovers = census.map();
+    for answer in &mut census.answers {
+        answer.chunks.as_mut().unwrap().states.fill(ChunkCheckResult::Stored.into());
+    }
+
+    assert_eq!(census.map(), without_leftovers);
+    assert_eq!(census.without(&[1, 2, 3]).map().survival.verdict(), Verdict::Readable);
+}
+
+#[test]
 fn stripes_without_two_nodes_are_read_from_parity() {
     insta::assert_snapshot!(Census::new(Scheme::ERASURE_CODED, 5).without(&[1, 4]).text());
 }
@@ -186,10 +198,16 @@ fn a_lost_chunk_is_not_promised_a_repair() {
 }
 
 #[test]
-fn a_replica_on_a_node_where_it_does_not_belong_is_shown() {
-    let census =
-        Census::new(Scheme::Replicate(1), 3).with_first_chunk(&[1, 2, 3], ChunkCheckResult::Stored);
-    assert!(census.map().rows.iter().all(|row| row.extents[0].time_ms.start == 0));
+fn a_stray_replica_is_shown_while_its_node_lacks_the_chunk() {
+    let census = Census::new(Scheme::Replicate(1), 3);
+    let home = census.chunks.groups[0].members[0].assigned[0].0;
+    let map = census
+        .with_first_chunk(&[1, 2, 3], ChunkCheckResult::Stored)
+        .with_first_chunk(&[home], ChunkCheckResult::Missing)
+        .map();
+
+    assert!(map.rows.iter().all(|row| row.extents[0].time_ms.start == 0));
+    assert_eq!(map.survival.verdict(), Verdict::Readable);
 }
 
 #[test]

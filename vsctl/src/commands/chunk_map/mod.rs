@@ -20,7 +20,10 @@ use vs_screen::{
 use vs_wire::v1;
 use vsctl_base::calls::fetch_nodes;
 use vsctl_console::{
-    map::{census::ChunkMap, survival::Verdict},
+    map::{
+        census::ChunkMap,
+        survival::{FailureUnit, Verdict},
+    },
     redundancy_of,
 };
 use vsctl_terminal::{
@@ -39,7 +42,7 @@ Examples:
   vsctl where @last
   vsctl where 8f3c2a1e --watch
 
-It asks every node, and reads no chunk: `vsctl chunk verify` finds new damage.
+It asks every node, and reads no chunk: `vsctl scrub start` finds new damage.
 Exits 8 if a part is lost, and 7 if a node or disk that is down may have it.";
 
 /// The width of the map in a pipe.
@@ -154,15 +157,19 @@ fn print(video: &v1::Video, map: &ChunkMap, clears_screen: bool, app: &App) -> a
     }
 
     let columns = app.style.width.unwrap_or(DEFAULT_COLUMNS);
-    let mut heading =
-        format!("{}: {}, {}", video.title, human_bytes(video.logical_bytes), redundancy_of(video));
+    let mut heading = format!("{}: {}", video.title, human_bytes(video.logical_bytes));
+    // A scheme counts nodes, so it would call the two copies of a mirror one replica.
+    if map.survival.unit == FailureUnit::Node {
+        heading += &format!(", {}", redundancy_of(video));
+    }
     if !video.note.is_empty() {
         heading += &format!("; {}", video.note);
     }
 
     let mut drawing = String::new();
     for line in map.lines(columns, Theme::new(app.style.color)) {
-        drawing += with_escapes(&line).trim_end();
+        let text = if app.style.color { with_escapes(&line) } else { line.to_string() };
+        drawing += text.trim_end();
         drawing.push('\n');
     }
     if !ascii::has_unicode(|name| std::env::var(name).ok()) {

@@ -2,7 +2,7 @@
 
 use std::{sync::Mutex, time::Duration};
 
-use futures::future::join_all;
+use futures::{FutureExt, future::join_all};
 use vs_client::{
     connect::{
         FailoverClient,
@@ -19,6 +19,8 @@ use vs_wire::v1;
 
 /// Long enough to give up a frozen node, and to ask another.
 pub(super) const CALL_TIMEOUT: Duration = Duration::from_secs(8);
+/// When the answering node is so slow that the others are asked too.
+const STATUS_PATIENCE: Duration = Duration::from_millis(1_200);
 /// How many other nodes are asked in one refresh whether they know a leader, and how long they may take.
 const LEADER_PROBES_MAX: usize = 4;
 const LEADER_PROBE_TIMEOUT: Duration = Duration::from_millis(700);
@@ -95,36 +97,41 @@ impl Connection {
         Ok(self.cluster().query(CALL_TIMEOUT, request, rpc).await?.value)
     }
 
-    /// Fetches the status. A node without a leader may only be cut off, so a few others are asked too, and the first that has
-    /// a leader answers all further calls.
+    /// Fetches the status. A node that has no leader may only be cut off, and a slow one may be frozen. Then a few others
+    /// are asked too.
     pub(super) async fn status(&self) -> Result<v1::StatusResponse, Failure> {
-        let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
-        let mut status = self.query(request, rpc!(admin.status)).await?;
+        let asked = self.query(stale_status(), rpc!(admin.status)).shared();
+        let early = tokio::time::timeout(STATUS_PATIENCE, asked.clone()).await;
 
-        if !has_leader(&status) {
-            let mut others = self.addrs();
-            others.retain(|(_, addr)| *addr != self.cluster().addr());
-            others.sort_by_cached_key(|_| rand::random::<u32>());
-            let clients: Vec<_> = others
-                .iter()
-                .take(LEADER_PROBES_MAX)
-                .map(|(_, addr)| self.client_at(addr))
-                .collect();
-
-            let asked = clients
-                .iter()
-                .map(|client| client.query(LEADER_PROBE_TIMEOUT, request, rpc!(admin.status)));
-            let mut answers = join_all(asked).await.into_iter().flatten();
-            if let Some(answer) = answers.find(|answer| has_leader(&answer.value)) {
-                let cluster = FailoverClient::single_node(answer.client);
-                cluster.add_endpoints(self.endpoints());
-                *lock(&self.cluster) = cluster;
-                status = answer.value;
-            }
-        }
-
+        let status = match early {
+            Ok(Ok(status)) if has_leader(&status) => status,
+            _ => match self.switch_to_node_with_leader().await {
+                Some(status) => status,
+                None => asked.await?,
+            },
+        };
         self.learn_nodes(&status);
         Ok(status)
+    }
+
+    /// Asks a few other nodes for their status. The first that has a leader answers all further calls.
+    async fn switch_to_node_with_leader(&self) -> Option<v1::StatusResponse> {
+        let mut others = self.addrs();
+        others.retain(|(_, addr)| *addr != self.cluster().addr());
+        others.sort_by_cached_key(|_| rand::random::<u32>());
+        let clients: Vec<_> =
+            others.iter().take(LEADER_PROBES_MAX).map(|(_, addr)| self.client_at(addr)).collect();
+
+        let asked = clients
+            .iter()
+            .map(|client| client.query(LEADER_PROBE_TIMEOUT, stale_status(), rpc!(admin.status)));
+        let answer =
+            join_all(asked).await.into_iter().flatten().find(|answer| has_leader(&answer.value))?;
+
+        let cluster = FailoverClient::single_node(answer.client);
+        cluster.add_endpoints(self.endpoints());
+        *lock(&self.cluster) = cluster;
+        Some(answer.value)
     }
 
     fn learn_nodes(&self, status: &v1::StatusResponse) {
@@ -132,6 +139,10 @@ impl Connection {
             status.nodes.iter().filter(|node| !node.is_removed()).cloned().collect();
         self.cluster().add_endpoints(self.addrs().into_iter().map(|(_, addr)| addr));
     }
+}
+
+fn stale_status() -> v1::StatusRequest {
+    v1::StatusRequest { consistency: v1::Consistency::Stale.into() }
 }
 
 fn has_leader(status: &v1::StatusResponse) -> bool {

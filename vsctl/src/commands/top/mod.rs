@@ -87,7 +87,7 @@ fn settings(permissions: Permissions, app: &App) -> Settings {
     Settings {
         theme: Theme::new(app.style.color),
         has_unicode: has_unicode(|name| std::env::var(name).ok()),
-        context: app.connection.context_name().map(str::to_owned),
+        context: app.connection.cluster_name().map(str::to_owned),
         program,
         permissions,
     }

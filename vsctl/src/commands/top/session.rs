@@ -5,6 +5,7 @@ use std::{pin::pin, time::Duration};
 use crossterm::event::{Event, KeyEventKind};
 use futures::{StreamExt, stream::FuturesUnordered};
 use tokio::{
+    signal::unix::{SignalKind, signal},
     sync::{mpsc, watch},
     time::{Instant, sleep_until},
 };
@@ -48,6 +49,7 @@ pub(super) async fn run(
 ) -> anyhow::Result<Exit> {
     // crossterm reads `NO_COLOR` by itself, but `--color always` must override that.
     crossterm::style::force_color_output(app.style.color);
+    let mut hang_ups = signal(SignalKind::hangup())?;
     let mut terminal = RawTerminal::open()?;
 
     let (subscriptions, subscribed) = watch::channel(console.subscriptions());
@@ -62,6 +64,7 @@ pub(super) async fn run(
         let mut effect = None;
         tokio::select! {
             () = &mut feeding => return Ok(Exit::Ok),
+            _ = hang_ups.recv() => return Ok(Exit::Interrupted),
             Some(update) = updates.recv() => {
                 batch.push(update);
                 due = due.min(Instant::now() + BATCH_TIME);

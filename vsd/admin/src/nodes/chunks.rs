@@ -83,7 +83,11 @@ impl AdminService {
     fn states_by_dir(&self, keys: &[ChunkKey]) -> Vec<v1::DirChunkStates> {
         let mut dirs = Vec::new();
         for dir in self.store.dirs() {
-            let states = keys.iter().map(|key| result_code(ChunkStore::known_status_in(dir, key)));
+            let state = |key| match ChunkStore::known_status_in(dir, key) {
+                ReplicaState::Stored if dir.is_gone() => ReplicaState::Unknown,
+                known => known,
+            };
+            let states = keys.iter().map(state).map(result_code);
             dirs.push(v1::DirChunkStates { dir: dir.id().0, states: states.collect() });
         }
         dirs

@@ -150,6 +150,7 @@ pub struct Directory<D: Disk = RealDisk> {
     stats: Mutex<Stats>,
     /// When the directory had last changed as it was last listed and found complete.
     listed_as_of: Mutex<Option<SystemTime>>,
+    is_gone: AtomicBool,
     was_slow: AtomicBool,
     was_lost: AtomicBool,
     is_above_warning: AtomicBool,
@@ -221,6 +222,7 @@ impl<D: Disk + 'static> Directory<D> {
             full_percent,
             warn_percent: limits.warn_percent,
             listed_as_of: Mutex::default(),
+            is_gone: AtomicBool::new(false),
             was_slow: AtomicBool::new(false),
             was_lost: AtomicBool::new(false),
             is_above_warning: AtomicBool::new(false),
@@ -564,9 +566,19 @@ impl<D: Disk + 'static> Directory<D> {
         }
     }
 
+    /// Whether the directory was removed, renamed or unmounted. Its open files can still be read, but only until the node stops.
+    pub fn is_gone(&self) -> bool {
+        self.is_gone.load(Relaxed)
+    }
+
     /// Lists the directory if it has changed. Otherwise that could wake the disk for nothing.
     fn look_for_removed_files(&self) {
-        let metadata = fs::metadata(&self.path).ok().filter(|it| Some(it.dev()) == self.device);
+        let metadata = fs::metadata(&self.path);
+        let is_absent =
+            metadata.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
+        self.is_gone.store(is_absent && self.device.is_some(), Relaxed);
+
+        let metadata = metadata.ok().filter(|it| Some(it.dev()) == self.device);
         let modified = metadata.and_then(|metadata| metadata.modified().ok());
         let mut listed_as_of = lock(&self.listed_as_of);
         if modified.is_some() && modified == *listed_as_of {
@@ -628,6 +640,9 @@ impl<D: Disk + 'static> Directory<D> {
         }
         if self.is_lost() {
             faults.push(format!("{id} ({path}) does not answer"));
+        }
+        if self.is_gone() {
+            faults.push(format!("{id} ({path}) was removed, renamed or unmounted"));
         }
         faults
     }

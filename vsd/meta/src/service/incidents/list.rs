@@ -156,8 +156,14 @@ impl IncidentList {
         }
 
         self.0.retain(|incident| {
-            let from_end = lengths[&incident.streak()] - incident.position;
-            incident.position <= STREAK_HEAD || from_end < STREAK_TAIL
+            let length = lengths[&incident.streak()];
+            let is_before_gap =
+                incident.position == STREAK_HEAD && length > STREAK_HEAD + STREAK_TAIL;
+
+            // An outage whose end is dropped would seem to last until the end of the streak.
+            let is_in_head =
+                incident.position <= STREAK_HEAD && !(is_before_gap && incident.change.is_outage());
+            is_in_head || length - incident.position < STREAK_TAIL
         });
     }
 

@@ -232,6 +232,23 @@ fn a_node_that_flaps_takes_six_lines() {
 }
 
 #[test]
+fn a_folded_streak_shows_no_outage_without_its_end() {
+    let mut cluster = healthy_cluster();
+    for term in 2..10 {
+        cluster.run(6, term, "candidate down down");
+        cluster.run(6, term, HEALTHY);
+    }
+
+    let mut messages = cluster.agreed_messages();
+    messages.retain(|message| message.contains("lead"));
+    let last_of_head = messages
+        .iter()
+        .rfind(|message| !message.contains("flapping"))
+        .expect("the streak has a head");
+    assert!(!last_of_head.contains("lost"), "{messages:?}");
+}
+
+#[test]
 fn all_nodes_agree_after_any_series_of_failures() {
     const PHASES: [&str; 6] = [
         HEALTHY,
