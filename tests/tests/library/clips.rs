@@ -92,8 +92,9 @@ fn a_clip_has_the_same_pictures_from_the_next_keyframe_on_with_all_that_has_a_ti
     assert_eq!(tools.show(text(&clip["video_id"]))["folder"], "Maths");
     assert_eq!(tools.download(&id, &tools.home().join("uncut.mp4")), sha256(&lesson));
 
+    // A message leaves the footer again, but the log of a large screen keeps it on one line.
     let player =
-        Screen::open(tools, 100, 30, &format!("vsplay {id} --start 6 --speed 0.25 --video off"));
+        Screen::open(tools, 200, 50, &format!("vsplay {id} --start 6 --speed 0.25 --video off"));
     player.shows(&["PLAYING"]);
     player.press(&["Space", "i"]);
     player.shows(&["to the end; k keeps"]);
