@@ -162,17 +162,12 @@ impl Console {
 
     pub(crate) fn areas(&self) -> Areas {
         let rows = |pane| self.table(pane).rows.len();
+        let nodes = &self.data.status.nodes;
         let has_problem_filter = !self.view.cursor(Pane::Problems).filter.is_empty();
         let counts = RowCounts {
             problems: rows(Pane::Problems).max(usize::from(has_problem_filter)),
-            nodes: self.data.status.nodes.len(),
-            silent_nodes: self
-                .data
-                .status
-                .nodes
-                .iter()
-                .filter(|node| !node.status().is_up())
-                .count(),
+            nodes: nodes.len(),
+            silent_nodes: nodes.iter().filter(|node| !node.status().is_up()).count(),
             members_or_disks: rows(Pane::Consensus).max(rows(Pane::Disks)),
             jobs_or_viewers: rows(Pane::Jobs).max(rows(Pane::Watching)),
         };

@@ -24,7 +24,7 @@ use crate::{
     },
     pane::Item,
     tables::{
-        library::{ago, event_item, job_progress, redundancy_of, sentence_of, viewer_sentences},
+        library::{ago, event_item, job_percent, redundancy_of, sentence_of, viewer_sentences},
         nodes::{disk_state, latency, node_state},
         table::matches_filter,
     },
@@ -248,9 +248,8 @@ impl<'a> Sheet<'a> {
         self.field("state", &job.state);
         self.field("began", ago(job.began_at_ms, data));
 
-        let (done, total) = job_progress(job);
-        if let Some(percent) = done.min(total).saturating_mul(100).checked_div(total) {
-            self.field("done", format!("{percent} %"));
+        if let Some(percent) = job_percent(job) {
+            self.field("done", percent);
         }
         if let Some(bytes_per_s) = job.bytes_per_s {
             self.field("rate", Metric::Disk.format(bytes_per_s));

@@ -33,7 +33,6 @@ pub(super) fn draw_header(screen: &mut Buffer, area: Rect, console: &Console) {
         Span::raw(leadership(data)),
     ]);
 
-    // The totals are added as far as they fit.
     let mut totals = Vec::new();
     if console.settings.permissions.is_read_only {
         totals.push("read-only".to_owned());
@@ -43,8 +42,12 @@ pub(super) fn draw_header(screen: &mut Buffer, area: Rect, console: &Console) {
     if data.status.open_sessions > 0 {
         totals.push(format!("{} in flight", counted(data.status.open_sessions, "upload")));
     }
+
+    // The totals are added as far as they fit.
     let room = usize::from(area.width).saturating_sub(line.width() + 1);
-    while totals.join(" · ").chars().count() + GAP.len() > room && totals.pop().is_some() {}
+    while !totals.is_empty() && totals.join(" · ").chars().count() + GAP.len() > room {
+        totals.pop();
+    }
 
     line.push_span(Span::styled(format!("{:>room$}", totals.join(" · ")), theme.dim()));
     line.render(area, screen);

@@ -92,7 +92,7 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
             Span::raw(what),
         ]));
     }
-    if permissions.may_operate() || permissions.may_change_videos() {
+    if permissions.may_change_videos() {
         lines.extend([
             Line::default(),
             Line::styled("Each change shows its dry run first, and asks.", theme.dim()),

@@ -56,12 +56,19 @@ fn polled_table<T>(
 }
 
 /// Returns how much of a job is done, and its total. Jobs that count no bytes count chunks or pieces.
-pub(crate) fn job_progress(job: &v1::Job) -> (u64, u64) {
+fn job_progress(job: &v1::Job) -> (u64, u64) {
     match job.status() {
         JobStatus::Done => (1, 1),
         _ if job.bytes_total > 0 => (job.bytes_done, job.bytes_total),
         _ => (job.chunks_done, job.chunks_total),
     }
+}
+
+/// Returns how much of a job is done, as in `40 %`, or `None` while it has no total.
+pub(crate) fn job_percent(job: &v1::Job) -> Option<String> {
+    let (done, total) = job_progress(job);
+    let percent = done.min(total).saturating_mul(100).checked_div(total)?;
+    Some(format!("{percent} %"))
 }
 
 pub(crate) fn jobs(data: &ClusterData, theme: Theme) -> Table {
@@ -77,13 +84,12 @@ pub(crate) fn jobs(data: &ClusterData, theme: Theme) -> Table {
             JobStatus::Waiting | JobStatus::Paused | JobStatus::Unknown => theme.warn(),
         };
         let (done, total) = job_progress(job);
-        let percent = done.min(total).saturating_mul(100).checked_div(total);
 
         let cells = vec![
             Cell::styled(JobId(job.id).to_string(), theme.strong()),
             Cell::styled(&job.state, style),
             Cell::Gauge { done, total, style },
-            Cell::or_unknown(percent.map(|percent| format!("{percent} %"))),
+            Cell::or_unknown(job_percent(job)),
             Cell::or_unknown(job.eta_ms.map(|ms| human_duration(Duration::from_millis(ms)))),
             Cell::plain(&job.what),
         ];
