@@ -85,14 +85,14 @@ async function logInByCode(tv, node) {
   await tv.goto(node.url);
   await goTo(tv, 'Up', 'On a TV?');
   await open(tv);
-  await inspect(tv, 'Log in by a code');
+  await inspect(tv, 'Log in with a code');
   const code = await tv.locator('#code').textContent();
 
   await visit(PHONE, async (phone) => {
     await accept(phone, await node.vsctl('user', 'invite', 'admin'));
     await phone.goto(`${node.url}/code?code=${code}`);
     await phone.getByText('Samsung TV').waitFor();
-    await inspect(phone, 'Log this device in?');
+    await inspect(phone, 'Log in this device?');
     await phone.getByLabel('Sign in as').selectOption('kids');
     await press(phone, 'Sign in');
   });
@@ -152,7 +152,7 @@ async function watchWithSubtitles(tv) {
   await awaitFocus(tv, 'Resume at');
   await goTo(tv, 'Right', 'Mark as watched');
   await open(tv);
-  await tv.getByText('forgets where you have stopped').waitFor();
+  await tv.getByText('clears your playback position').waitFor();
 }
 
 /**

@@ -39,6 +39,6 @@ scenario('a page plays on while two of five nodes die, and then its gateway', {}
     await Promise.all(victims.map((node) => node.start()));
     await until('the status page to show them back', async () => (await down.count()) === 0);
     await playThroughDeathOf([gateway]);
-    await tab.getByText('This node does not answer').waitFor();
+    await tab.getByText('This node is not responding').waitFor();
   });
 });

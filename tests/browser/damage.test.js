@@ -19,7 +19,7 @@ scenario('a damaged video plays on behind its gap', {}, async () => {
 
   await visit({}, async (page) => {
     await page.goto(`${node.url}/watch/${id}?t=6`);
-    await page.getByText(/of this video is damaged, and is skipped/).waitFor();
+    await page.getByText(/of this video is damaged and was skipped/).waitFor();
     await page.locator('video').evaluate((video) => video.play());
     await page.waitForFunction(() => document.querySelector('video').ended);
 

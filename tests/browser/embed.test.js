@@ -43,11 +43,11 @@ scenario('the HTML of the Share page and of oEmbed plays in the sites that a lin
   const html = await visit({}, async (page) => {
     await accept(page, await node.vsctl('user', 'invite', 'admin'));
     await page.goto(`${node.url}/share?video=${id}`);
-    await page.getByLabel('Web sites').fill(school.origin);
+    await page.getByLabel('Websites').fill(school.origin);
     await press(page, 'Create link');
-    await page.getByText('into a web site').click();
+    await page.getByText('in a website').click();
     await page.getByText('It stops working on').waitFor();
-    return page.getByLabel('HTML for that site').inputValue();
+    return page.getByLabel('Embed code').inputValue();
   });
   const { oEmbed } = await unfurl(await node.vsctl('share', id));
   assert.deepEqual([oEmbed.type, oEmbed.title], ['video', 'Lesson']);
@@ -87,8 +87,8 @@ scenario('an embedded channel counts down, goes live, shows a break, and offers 
 
     await live(node, 'break', 'Fractions', '--for', '20m');
     publisher.kill();
-    await frame.getByText('There is a break').waitFor();
-    await frame.getByText(/Goes on in 1\d:\d\d/).waitFor();
+    await frame.getByText('The stream is on a break').waitFor();
+    await frame.getByText(/Resumes in 1\d:\d\d/).waitFor();
 
     await live(node, 'end', 'Fractions');
     await frame.getByText('Watch the last recording').click();
@@ -104,7 +104,7 @@ scenario('a channel is added, scheduled and removed on the pages', {}, async () 
   await visit({}, async (page) => {
     await page.goto(`${node.url}/live`);
     await page.getByText('Add a channel').click();
-    await page.getByLabel('Name of the channel').fill('Maths');
+    await page.getByLabel('Channel name').fill('Maths');
     await press(page, 'Add the channel');
     await inspect(page, 'Maths');
     assert.match(await page.getByLabel('Stream key').inputValue(), /^[\w-]{43}$/);
@@ -116,15 +116,15 @@ scenario('a channel is added, scheduled and removed on the pages', {}, async () 
 
     await press(page, 'Settings');
     await press(page, 'Go live from this browser');
-    await page.getByText('OBS sends with the key of').waitFor();
+    await page.getByText('OBS uses the stream key of').waitFor();
     await page.goBack();
-    await page.getByLabel('Who reads and writes').selectOption('accounts');
+    await page.getByLabel('Who can read and post').selectOption('accounts');
     await press(page, 'Save');
     const [{ chat, title }] = (await node.get('/channels')).items;
     assert.deepEqual([chat, title], ['accounts', 'Fractions']);
 
-    await press(page, 'Make a new key');
-    await press(page, 'Make a new key');
+    await press(page, 'Create a new key');
+    await press(page, 'Create a new key');
     await page.getByText('Show the stream key').waitFor();
     await press(page, 'Remove the channel');
     await press(page, 'Remove the channel');

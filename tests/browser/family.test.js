@@ -137,7 +137,7 @@ scenario('an invited person watches on two devices, uploads a folder and shares 
       await visit(second, async (page) => {
         await addProbe(page);
         await page.goto(invitation);
-        await page.getByText('This invitation no longer works').waitFor();
+        await page.getByText('This invitation is no longer valid').waitFor();
         await page.goto(node.url);
         await logIn(page, name);
         await goOnToEpisodeEleven(page);

@@ -100,7 +100,7 @@ export const openMenu = (page, name) => page.getByText('Menu').press('Enter').th
  */
 export async function accept(page, invitation) {
   await page.goto(invitation);
-  for (const label of ['New password', 'Once more']) await page.getByLabel(label).fill(PASSWORD);
+  for (const label of ['New password', 'Confirm password']) await page.getByLabel(label).fill(PASSWORD);
   await press(page, 'Save');
   await page.getByRole('searchbox').waitFor();
 }

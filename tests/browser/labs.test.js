@@ -22,7 +22,7 @@ scenario('the messages of a conflict are stepped through and played', {}, () =>
       await press('Back');
       assert.match(await sentence(), /^Step 2 /);
 
-      const arrow = page.getByRole('listitem').filter({ hasText: 'told of a conflict' }).locator('.bad line');
+      const arrow = page.getByRole('listitem').filter({ hasText: 'receives a conflict error' }).locator('.bad line');
       assert.equal(await arrow.getAttribute('x2'), await page.locator('.lanes text').first().getAttribute('x'));
 
       await page.getByRole('listitem').nth(-2).click();

@@ -23,7 +23,7 @@ scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its 
 
   await visit({}, async (page) => {
     await page.goto(stream.watch_url);
-    await page.getByText('has not begun yet').waitFor();
+    await page.getByText('has not started yet').waitFor();
     await publish(stream.rtmp_url, 160);
     await seePictures(page, 'WebRTC', 160);
     await hearWebRtc(page);
@@ -91,7 +91,7 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.getByLabel('Stream key').waitFor({ state: 'hidden' });
     await page.locator('#camera').waitFor();
     await page.getByRole('button', { name: 'Take a break' }).click();
-    await page.getByText('It ends when you send again').waitFor();
+    await page.getByText('until you resume streaming').waitFor();
     assert(await page.locator('video').isHidden());
 
     await page.addInitScript(() => Object.assign(window.RTCRtpSender, { getCapabilities: () => ({ codecs: [{ mimeType: 'video/VP8' }] }) }));
@@ -102,7 +102,7 @@ scenario('a camera goes live from the page, which says so where browsers need HT
     await page.goto(page.url().replace('127.0.0.2', OTHER_MACHINE));
     await page.getByText('only over HTTPS').waitFor();
     await press(page, 'End the stream');
-    await page.getByText('cannot go on').waitFor();
+    await page.getByText('cannot be resumed').waitFor();
     await press(page, 'End the stream');
 
     // Until the recording is ready, its page reloads itself, which would interrupt the next navigation.

@@ -65,7 +65,7 @@ async function uploadTrashedClip(phone, node) {
   assert.equal(await countSeenByChild(node), 0);
 
   await phone.getByRole('button', { name: 'Restore' }).tap();
-  await phone.getByText('Restored from the trash; in Kids, seen by every account').waitFor();
+  await phone.getByText('Restored from the trash; in Kids, visible to every account').waitFor();
 }
 
 /**
@@ -80,7 +80,7 @@ async function confirm(phone, tv, account, pin) {
   await phone.goto(new URL(`/code?code=${await tv.locator('#code').textContent()}`, phone.url()).href);
   await phone.getByLabel('Sign in as').selectOption(account);
   if (pin) {
-    await phone.getByLabel('also what is private').check();
+    await phone.getByLabel('including private videos').check();
     await phone.getByLabel('A PIN').fill(pin);
   }
   await press(phone, 'Sign in');
@@ -100,14 +100,14 @@ async function shareTv(phone, tv, node, privateVideo) {
   assert.deepEqual([await statusOf(tv, privateVideo), await statusOf(tv, '/links')], [404, 403]);
 
   for (const [account, pin] of [['admin', PIN], ['tom']]) {
-    await openMenu(tv, 'Switch person');
+    await openMenu(tv, 'Switch user');
     assert.equal(await statusOf(tv, privateVideo), 401);
     await press(tv, 'Add a person');
     await confirm(phone, tv, account, pin);
   }
   assert.equal(await statusOf(tv, privateVideo), 404);
 
-  await openMenu(tv, 'Switch person');
+  await openMenu(tv, 'Switch user');
   await inspect(tv, 'Who is watching?');
   await press(tv, 'admin (PIN)');
   await tv.getByLabel('PIN').fill(PIN);

@@ -33,7 +33,7 @@ scenario('a viewer logs in, watches and logs out, and a link plays without an ac
     // without `https://`, as people type it
     await page.goto(`${node.url}/watch/${id}`);
     await logIn('mistyped');
-    await page.getByRole('alert').getByText('password is wrong').waitFor();
+    await page.getByRole('alert').getByText('incorrect name or password').waitFor();
     await logIn(PASSWORD);
     await page.waitForURL(`https://${node.addr}/watch/${id}`);
     await assertPlays(page);

@@ -29,7 +29,7 @@ async function inviteBen(page) {
   await page.getByLabel('Name', { exact: true }).fill('Ben');
   await press(page, 'Invite');
   await inspect(page, 'Invitation');
-  await page.getByText('opens only on the machine').waitFor();
+  await page.getByText('only works on the machine').waitFor();
   return page.getByLabel('Link for ben').inputValue();
 }
 
@@ -59,7 +59,7 @@ async function editVideo(page, node) {
   for (const size of ['64x64', '60x90']) {
     if (size !== '64x64') for (const step of ['Remove Poster', 'Remove']) await press(page, step);
     const poster = await remux(`${size}.png`, `-f lavfi -i testsrc=s=${size} -frames:v 1`);
-    await chooseFiles(page.getByLabel('A picture'), poster, write('cake.fr.srt', subtitles('Gâteau')));
+    await chooseFiles(page.getByLabel('Image or subtitle files'), poster, write('cake.fr.srt', subtitles('Gâteau')));
     await press(page, 'Add');
   }
   const shape = await page.locator('.preview').evaluate((image) => image.decode().then(() => `${image.naturalWidth}x${image.naturalHeight}`));
@@ -96,14 +96,14 @@ async function changeSeveral(page, node) {
 
   await withAll(page, 'Share');
   await inspect(page, 'Share 2 videos');
-  await page.getByLabel('They become a playlist').fill('Garden');
+  await page.getByLabel('Share them as a playlist').fill('Garden');
   await page.getByLabel('Allow downloads').check();
   await press(page, 'Create link');
   const link = await page.getByLabel('Link for Garden').inputValue();
   for (const { id } of await listed('tag=green')) assert.equal((await fetch(`${link}/videos/${id}/stream`)).status, 200);
   await press(page, 'All shared links');
   await inspect(page, 'Shared links');
-  for (const step of ['End the link to Garden', 'End']) await press(page, step);
+  for (const step of ['Revoke the link to Garden', 'Revoke']) await press(page, step);
   await page.goto(link);
   await inspect(page, 'The link was revoked');
   await page.goto(`${node.url}/apps`);
@@ -114,7 +114,7 @@ async function changeSeveral(page, node) {
   await inspect(page, 'Trash');
   await page.getByText('Videos stay here for 7 days').waitFor();
   await press(page, 'Empty the trash');
-  await inspect(page, 'Delete 2 videos for good?');
+  await inspect(page, 'Permanently delete 2 videos?');
   await node.vsctl('rm', 'cake');
   await press(page, 'Delete');
   assert.deepEqual((await listed('status=trashed')).map((video) => video.title), ['cake'], 'only what was asked about is deleted');
@@ -146,9 +146,9 @@ async function lookAroundAsViewer(page, node) {
   await openMenu(page, 'Change password');
   await inspect(page, 'Change password');
   await page.getByLabel('Current').fill(PASSWORD);
-  for (const label of ['New password', 'Once more']) await page.getByLabel(label).fill('another-horse');
+  for (const label of ['New password', 'Confirm password']) await page.getByLabel(label).fill('another-horse');
   await press(page, 'Save');
-  await page.getByText('Your password is changed').waitFor();
+  await page.getByText('Password changed').waitFor();
   await openMenu(page, 'Log out ben');
   await logIn(page, 'ben');
   await page.getByRole('alert').waitFor();
@@ -173,7 +173,7 @@ async function searchWhatIsSaid(page, node) {
 
   await page.getByRole('searchbox').fill('puffins');
   await page.keyboard.press('Enter');
-  await inspect(page, 'Videos with “puffins”');
+  await inspect(page, 'Results for “puffins”');
   await press(page, '0:01 Puffins <img src=x>');
   await until('the moment', () => page.locator('video').evaluate((video) => video.played.length && video.played.start(0) >= 0.9));
 }

@@ -55,11 +55,11 @@ scenario(`an upload of ${BYTES / 1e6} MB resumes after a closed tab and a killed
   await node.start();
 
   await page.goto(`${node.url}/upload`);
-  await page.getByText('Upload the same file to go on').waitFor();
+  await page.getByText('Upload the same file to resume').waitFor();
   const killedAt = await submitUpTo(page, file, BYTES * 0.3);
   await node.kill();
   await page.evaluate(() => release());
-  await page.getByText('Trying again').waitFor();
+  await page.getByText('Retrying').waitFor();
   await node.start();
   assert.equal(await page.locator('[data-outcome] p').textContent({ timeout: UPLOAD_MS }), 'Ready');
   t.diagnostic(`closed at ${closedAt}, killed at ${killedAt}, ready after ${Date.now() - began} ms`);
@@ -83,7 +83,7 @@ scenario('without script: upload, edit, search, trash, restore, status', {}, () 
   await click('button', 'Save');
   await page.getByRole('heading', { name: title }).waitFor();
   await search('winter');
-  await page.getByText('No video has all these words').waitFor();
+  await page.getByText('No matches').waitFor();
   await search('summer');
   await until('the poster', () => page.locator('.poster img').evaluate((image) => image.naturalWidth));
   await click('link', title);
@@ -93,9 +93,9 @@ scenario('without script: upload, edit, search, trash, restore, status', {}, () 
   await page.locator('video').waitFor();
   await page.getByText('Menu').click();
   await click('link', 'Status');
-  await page.getByText('Your videos exist once, on one machine, and there is no backup.').waitFor();
-  await page.getByText('n1 leads').waitFor();
+  await page.getByText('Your videos have only one copy, on one machine, and there is no backup.').waitFor();
+  await page.getByText('Leader: n1').waitFor();
   await node.vsctl('backup', 'create', 'backup');
   await node.upload(await clock('newer.mp4', 2));
-  await page.getByText('and does not have 1 newer video.').waitFor();
+  await page.getByText('and does not include 1 newer video.').waitFor();
 }));

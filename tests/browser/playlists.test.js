@@ -35,8 +35,8 @@ scenario('a playlist is made and ordered in the pages, and its link skips marks 
 
     await press(page, 'Add to playlist');
     await inspect(page, 'Add 1 video to a playlist');
-    await page.getByLabel('Name of the playlist').fill('Algebra');
-    await press(page, 'Make the playlist');
+    await page.getByLabel('Playlist name').fill('Algebra');
+    await press(page, 'Create playlist');
     await page.goto(`${node.url}/watch/${maps}`);
     for (const step of ['Add to playlist', 'Add to Algebra']) await press(page, step);
 

@@ -36,7 +36,7 @@ scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private',
 
   refusesPatch = true;
   await upload('refused');
-  await rowSays('refused', 'refuses the upload (HTTP 400)');
+  await rowSays('refused', 'rejected the upload (HTTP 400)');
   refusesPatch = false;
 
   await upload('later', () => page.context().clearCookies());
@@ -65,5 +65,5 @@ scenario('only a video that this browser cannot decode gets a note', {}, () => v
   assert.equal(await page.locator('.note:visible').count(), 0);
 
   await upload('hevc.mp4', '-c:v libx265 -g 4 -x265-params log-level=none');
-  await page.getByText('It plays here once the library has converted it').waitFor();
+  await page.getByText('It will play here once it has been converted').waitFor();
 }));

@@ -88,7 +88,7 @@ scenario('doctor finds a library that asks nobody to log in, a wrong client secr
   const node = await Node.create(undefined, ...prepareLibrary(provider));
   provider.configure(node.url, [newKey('RS256')]);
 
-  assert.match(await doctor(node), /nobody is asked to log in/);
+  assert.match(await doctor(node), /login is not required/);
 
   // The discovery document has moved, and does not list one of our scopes.
   const answer = provider.answer;
@@ -101,12 +101,12 @@ scenario('doctor finds a library that asks nobody to log in, a wrong client secr
   assert.match(await doctor(node), /does not list the scope groups/);
 
   writeFileSync(SECRET_FILE, 'mistyped');
-  assert.match(await doctor(node), /the provider refuses this library/);
+  assert.match(await doctor(node), /the provider rejected this library/);
 
   // A proxy in front of the provider can block one path, and then says nothing about the secret.
   provider.answer = (request, response) =>
     request.url === '/token' ? response.writeHead(400).end('<h1>Blocked</h1>') : answer(request, response);
-  assert.match(await doctor(node), /\/token has answered 400 Bad Request/);
+  assert.match(await doctor(node), /\/token returned 400 Bad Request/);
   provider.stop();
 });
 
@@ -129,16 +129,16 @@ scenario('the tokens of the provider work by its published keys, and ours by our
   for (const [token, answer] of [
     [provider.token('bot', { iss: `${provider.issuer}/other` }), /^401 .*issuer/],
     [provider.token('bot', { aud: 'another-client' }), /^401 .*audience/],
-    [provider.token('bot', { aud: undefined }), /^401 .*no claim `aud`/],
+    [provider.token('bot', { aud: undefined }), /^401 .*`aud` claim is missing/],
     [provider.token('bot', { exp: now - 1 }), /^401 .*expired/],
-    [provider.token('bot', { exp: undefined }), /^401 .*no claim `exp`/],
+    [provider.token('bot', { exp: undefined }), /^401 .*`exp` claim is missing/],
     [provider.token('bot', { nbf: now + 3000 }), /^401 .*not valid yet/],
     [provider.token('bot', { groups: [] }), /^403 .*no role/],
     [provider.token('bot', { groups: 'vs-viewers' }), /^403 .*needs the role operator/],
     [provider.token('bot', {}, { ...keys[1], kid: keys[0].kid }), /^401 .*signature/],
     [provider.token('bot', {}, { ...keys[0], alg: 'HS256', privateKey: publicKey }), /^401 .*shared secret/],
     [`${unsigned}.${claims}.`, /^401 .*not a signed JWT/],
-    ['half-a-token', /begins with vs1_, or an access_token/],
+    ['half-a-token', /starting with vs1_, or an access_token/],
   ]) assert.match(await ask(token), answer);
 
   // Long answers check their token again, and must know this kind.
@@ -157,7 +157,7 @@ scenario('the tokens of the provider work by its published keys, and ours by our
 
   provider.configure(node.url, [newKey('RS256')]);
   await until('the new key to work', async () => (await ask(provider.token('bot'))).startsWith('200'));
-  assert.match(await ask(provider.token('bot', {}, keys[0])), /^401 .*the key that it names/);
+  assert.match(await ask(provider.token('bot', {}, keys[0])), /^401 .*signing key is unknown/);
 
   provider.stop();
   assert.match(await ask(provider.token('bot')), /^200/);
@@ -169,9 +169,9 @@ scenario('the tokens of the provider work by its published keys, and ours by our
     await page.goto(node.url);
     await page.getByRole('link', { name: 'Create an account' }).click();
     await page.getByLabel('New password').fill(PASSWORD);
-    await page.getByLabel('Once more').fill(PASSWORD);
+    await page.getByLabel('Confirm password').fill(PASSWORD);
     await page.getByLabel('Name').fill('ben');
-    await page.getByRole('button', { name: 'Create the account' }).click();
+    await page.getByRole('button', { name: 'Create account' }).click();
     await page.waitForURL(`${node.url}/`);
   });
   const login = await fetch(`${node.url}/auth/login`, { method: 'POST', body: JSON.stringify({ name: 'ben', password: PASSWORD }) });

@@ -68,7 +68,7 @@ async function share(page, clip) {
 
   await page.locator('[name=folder]').fill('Family');
   await page.getByRole('button', { name: 'Upload' }).tap();
-  await page.getByText('1 of 1 video ready, 1 date of recording guessed').waitFor();
+  await page.getByText('1 of 1 video ready, 1 recording date guessed').waitFor();
   await page.goto(page.url());
   assert.equal(await page.locator('[name=folder]').inputValue(), 'Family');
 }

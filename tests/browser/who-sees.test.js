@@ -24,7 +24,7 @@ async function seenByChild(page) {
 /** @param {Page} page */
 async function addChildAndGroup(page) {
   await openMenu(page, 'People');
-  const child = page.getByRole('form', { name: 'Invite somebody' });
+  const child = page.getByRole('form', { name: 'Invite someone' });
   await child.getByLabel('Name', { exact: true }).fill('Jörg');
   await child.getByLabel('Only some folders').check();
   await child.getByLabel('Kids', { exact: true }).check();
@@ -34,20 +34,20 @@ async function addChildAndGroup(page) {
   await openMenu(page, 'People');
   await page.getByText('Add a group').tap();
   const group = page.getByRole('form', { name: 'Add a group' });
-  await group.getByLabel('Name of the group').fill('adults');
+  await group.getByLabel('Group name').fill('adults');
   await group.getByLabel('ben').check();
   await inspect(page, 'People');
   await press(page, 'Add');
   await press(page, 'adults');
-  await inspect(page, 'The group adults');
+  await inspect(page, 'Group adults');
   assert(await page.getByLabel('ben').isChecked());
 
   await page.goto(new URL('/browse/folders?name=Films', page.url()).href);
   await press(page, 'Edit');
   await page.getByLabel('Only some people').check();
-  await page.getByLabel('The group adults').check();
+  await page.getByLabel('Group adults').check();
   await press(page, 'Save');
-  await page.getByText('1 video in Films: seen by admin and ben').waitFor();
+  await page.getByText('1 video in Films: visible to admin and ben').waitFor();
 }
 
 /** @param {Page} page */
@@ -59,13 +59,13 @@ async function uploadKnownFilm(page) {
   };
 
   await press(page, 'Upload');
-  await upload('in the library already, from somebody else; in Films, seen by admin and ben');
+  await upload('already uploaded by someone else; in Films, visible to admin and ben');
 
   await page.reload();
   await page.locator('form summary').tap();
-  await page.getByLabel('Add it even if the library has it already').check();
+  await page.getByLabel('Upload even if it is already in the library').check();
   await page.getByLabel('Private').check();
-  await upload(/^Ready; seen by admin and ben$/);
+  await upload(/^Ready; visible to admin and ben$/);
 }
 
 /** @param {Page} page */
@@ -76,13 +76,13 @@ async function allowOneFilm(page) {
   await page.getByLabel('Jörg').check();
   await press(page, 'Save');
 
-  await inspect(page, 'That would not work');
+  await inspect(page, 'Cannot apply this change');
   await page.getByText('jorg would not see it').waitFor();
   await press(page, 'Move it');
 
-  await page.getByText('Seen by admin, ben and jorg.').waitFor();
+  await page.getByText('Visible to admin, ben and jorg.').waitFor();
   await press(page, 'Edit');
-  await page.getByText('Seen by admin, ben and jorg').tap();
+  await page.getByText('Visible to admin, ben and jorg').tap();
   await page.getByRole('row', { name: 'ben Yes is a viewer of the video, in group:adults' }).waitFor();
   await inspect(page, 'Edit video');
 }

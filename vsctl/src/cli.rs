@@ -76,9 +76,9 @@ pub(crate) enum Commands {
     #[command(after_help = ls::FIND_AFTER_HELP)]
     #[command(mut_arg("words", |words| words.required(true)))]
     Find(ls::LsArgs),
-    /// Search titles, chapters and subtitles; the best match is first
+    /// Search titles, chapters and subtitles, best match first
     #[command(after_help = search::ranked::AFTER_HELP)]
-    #[command(mut_arg("words", |words| words.required(true).help("Double quotes make a phrase")))]
+    #[command(mut_arg("words", |words| words.required(true).help("Use double quotes for a phrase")))]
     #[command(mut_arg("list", |list| list.hide(true)))]
     Search(ls::LsArgs),
     #[command(subcommand)]
@@ -185,7 +185,7 @@ pub(crate) enum Commands {
     /// A topic of `vsctl help`: a line for each command
     #[command(hide = true, name = "commands")]
     Index,
-    /// Explain an error code, or list all
+    /// Explain an error code, or list all codes
     #[command(hide = true)]
     Errors {
         code: Option<String>,

@@ -6,7 +6,7 @@ use clap_complete::CompletionCandidate;
 use vs_client::cli::{
     completion::{
         any_path,
-        library::{candidate, videos_with_status},
+        library::{candidate, videos_by_prefix, videos_by_words, videos_with_status},
         query::query,
     },
     config_file::Config,
@@ -36,14 +36,17 @@ pub(crate) fn all_videos(current: &OsStr) -> Vec<CompletionCandidate> {
     videos_with_status(current, &STATUSES)
 }
 
-/// Completes the words of `vsctl mv`, any of which may turn out to be the last.
+/// Completes a word that may be a video or a folder.
 pub(crate) fn videos_and_folders(current: &OsStr) -> Vec<CompletionCandidate> {
-    folders(current).into_iter().chain(videos(current)).collect()
+    let mut found = folders(current);
+    found.extend(videos_by_prefix(current, &[]));
+    if found.is_empty() { videos_by_words(current, &[]) } else { found }
 }
 
-/// Completes the words of `vsctl download`.
+/// Completes the words of `vsctl download`. Only the beginning of a title counts, since any
+/// candidate keeps the shell from completing a path.
 pub(crate) fn videos_or_paths(current: &OsStr) -> Vec<CompletionCandidate> {
-    videos(current).into_iter().chain(any_path(current)).collect()
+    videos_by_prefix(current, &[]).into_iter().chain(any_path(current)).collect()
 }
 
 /// The fields that an edit can clear.

@@ -46,8 +46,8 @@ const SEE_OPTIONS: &str = "Global options: vsctl help options";
 const SEE_TOPICS: &str = "More: vsctl help commands, vsctl help options, vsctl help consistency";
 
 const NOTES: &str = "\
-They can stand before or after the command. Each has an environment variable:
-VSCTL_TIMEOUT is --timeout. A value is taken from the first of: option,
+These options go before or after the command. Each has an environment variable,
+such as VSCTL_TIMEOUT for --timeout. Order of precedence: option,
 environment, context, configuration file, default.
 
 Exit codes: 0 ok, 1 failed, 2 usage, 3 configuration, 4 not allowed,

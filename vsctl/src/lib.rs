@@ -13,6 +13,7 @@ mod commands;
 mod completion;
 mod guess;
 mod help;
+mod names;
 mod tables;
 
 use std::{env, process::ExitCode, time::Duration};
@@ -33,6 +34,7 @@ use crate::{
     commands::context::pin_on_first_use,
     guess::CommandLine,
     help::with_short_help,
+    names::Resolved,
 };
 
 /// Most of the time this program waits, so a few threads are enough.
@@ -76,7 +78,7 @@ pub fn main() -> ExitCode {
     if !logs_in && !matches!(cli.command, Commands::Context(_)) {
         connection.bind_to_cluster();
     }
-    let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
+    let mut app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
         Ok(app) => app,
         Err(failure) => return report_error(&failure.into(), color),
     };
@@ -95,7 +97,7 @@ pub fn main() -> ExitCode {
         Err(error) => return report_error(&error.into(), color),
     };
     let result = runtime.block_on(async {
-        let result = run(&app, cli.command).await;
+        let result = resolve_and_run(&mut app, cli.command).await;
         let _ = tokio::time::timeout(PIN_TIMEOUT, pin_on_first_use(&app)).await;
         app.close().await;
         result
@@ -123,6 +125,20 @@ fn report_error(error: &anyhow::Error, color: ColorWhen) -> ExitCode {
     vs_client::cli::report_error(error.chain(), color)
 }
 
+/// Resolves the videos that a command names, and runs it.
+async fn resolve_and_run(app: &mut App, mut command: Commands) -> anyhow::Result<Exit> {
+    let Resolved::Names { names, statuses } = Box::pin(names::resolve(&mut command, app)).await?
+    else {
+        app.ui.message("nothing to do: standard input has no ids");
+        return Ok(Exit::Ok);
+    };
+    app.restart_deadline();
+
+    let mut outcome = run(app, command).await;
+    Box::pin(names::explain_missing(&names, statuses, &mut outcome, app)).await;
+    outcome
+}
+
 /// Runs a command until it ends, a signal stops it, or its deadline passes.
 async fn run(app: &App, command: Commands) -> anyhow::Result<Exit> {
     let deadline = async {
@@ -141,7 +157,7 @@ async fn run(app: &App, command: Commands) -> anyhow::Result<Exit> {
             // Calls have the same deadline and their errors say more, so they get a moment to fail
             // first.
             tokio::time::sleep(Duration::from_millis(50)).await;
-            let limit = vs_core::unit::human_duration(app.connection.timeout.value);
+            let limit = vs_core::unit::duration_in_words(app.connection.timeout.value);
             let failure = Failure::new(ErrorCode::Timeout, format!("timed out after {limit}"));
             Err(failure.hint("allow more time with `--timeout 2min`").into())
         }

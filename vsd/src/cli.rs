@@ -4,7 +4,7 @@ use std::{net::SocketAddr, path::PathBuf, process::ExitCode};
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use vs_client::cli::{
-    ColorWhen,
+    ColorWhen, Guess,
     completion::{self, Shell},
     flags::{Program, version},
     man::Manual,
@@ -20,17 +20,19 @@ use vsd_cluster::join::first_start::StartMode;
 use crate::{
     commands::{
         admin_token,
+        background::{log_file, start, status, stop},
         config_flags::{ConfigFlags, host_port},
         fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
+        stopped_node::NodeArgs,
     },
     dev,
 };
 
-/// The V-Stack daemon: keeps and serves a video library.
+/// The V-Stack daemon: stores and serves a video library.
 #[derive(Debug, Parser)]
 #[command(name = "vsd", version = version(), max_term_width = 80, arg_required_else_help = true)]
 #[command(after_help = "Examples:\n  vsd dev                  a throwaway library to try things \
-                        out\n  vsd init && vsd serve    a library to keep")]
+                        out\n  vsd init && vsd start    a permanent library")]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -38,11 +40,25 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Prepare a new node, once: the first of a library, or one that joins.
+    /// Initialize a node, to create a new cluster or join one.
     #[command(after_help = "Examples:\n  vsd init --data-dir /srv/v\n  vsd init --config \
                             /etc/vsd.toml --user vsd --join 10.0.0.11:7400")]
     Init(init::InitArgs),
-    /// Run a node.
+    /// Start the node in the background, and wait until it is ready.
+    #[command(
+        after_help = "It remembers the addresses that it is given, and never creates a library.\n\n\
+                            Examples:\n  vsd start\n  vsd start --listen 0.0.0.0:7400"
+    )]
+    Start(start::StartArgs),
+    /// Stop the node, and wait until it has exited.
+    #[command(after_help = "Examples:\n  vsd stop\n  vsd stop --data-dir /srv/v")]
+    Stop(NodeArgs),
+    /// Show whether the node is running, and its addresses.
+    #[command(
+        after_help = "Exits with 7 unless it is ready.\n\nExamples:\n  vsd status\n  vsd status --data-dir /srv/v"
+    )]
+    Status(NodeArgs),
+    /// Run a node in the foreground.
     #[command(after_help = "Examples:\n  vsd serve --data-dir /srv/v\n  vsd serve --join \
                             10.0.0.11:7400 --data-dir /srv/v\n  vsd serve --config /etc/vsd.toml \
                             --set log.format=json")]
@@ -54,26 +70,30 @@ enum Command {
     #[command(after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config \
                             --print-effective")]
     CheckConfig(CheckArgs),
-    /// Ask the node on this machine whether it is ready.
-    #[command(after_help = "Exits with 1 when it is not.\n\nExamples:\n  vsd healthcheck\n  vsd \
-                            healthcheck --config /etc/vsd.toml --wait 30s")]
+    /// Check whether the node on this machine is ready.
+    #[command(
+        after_help = "Exits with 1 if it is not ready.\n\nExamples:\n  vsd healthcheck\n  vsd \
+                            healthcheck --config /etc/vsd.toml --wait 30s"
+    )]
     Healthcheck(healthcheck::HealthcheckArgs),
-    /// Print a new admin token; run it on the machine of a running node.
+    /// Print a new admin token; run this on a running node's machine.
     #[command(after_help = "Examples:\n  vsd admin-token | vsctl login 127.0.0.1:7400\n  vsd \
                             admin-token --config /etc/vsd.toml")]
     AdminToken(ConfigFlags),
-    /// Make a key for encryption at rest, or add the next one.
+    /// Create a key for encryption at rest, or add a new one.
     #[command(after_help = "Examples:\n  vsd new-key /etc/vsd.key\n  vsd new-key v.key && vsd \
                             serve --set storage.key_file=v.key")]
     NewKey {
-        /// The file of storage.key_file
+        /// The key file (storage.key_file)
         file: PathBuf,
     },
-    /// Let a stopped node go on after a key for encryption at rest was lost.
-    #[command(after_help = "It sets aside the directories that need the key, and deletes \
-                            nothing. The\nother nodes then write their chunks \
-                            again.\n\nExamples:\n  vsd lost-key --config /etc/vsd.toml \
-                            --dry-run\n  vsd lost-key --config /etc/vsd.toml")]
+    /// Recover a stopped node after losing a key for encryption at rest.
+    #[command(
+        after_help = "Sets aside the directories that need the key, without deleting anything.\nTheir \
+                            chunks are then restored from the other \
+                            nodes.\n\nExamples:\n  vsd lost-key --config /etc/vsd.toml \
+                            --dry-run\n  vsd lost-key --config /etc/vsd.toml"
+    )]
     LostKey(lost_key::LostKeyArgs),
     /// Check the disks of a stopped node.
     #[command(after_help = "Exits with 1 when something needs attention.\n\nExamples:\n  vsd \
@@ -94,14 +114,14 @@ enum Command {
                       snapshot load /backup/v.snapshot --data-dir /srv/new"
     )]
     Snapshot(snapshot::SnapshotCommand),
-    /// Take a stopped node back that was removed or has lost its metadata.
+    /// Rejoin a stopped node that was removed or lost its metadata.
     #[command(after_help = "It gets a new id and keeps its chunks.\n\nExamples:\n  vsd rejoin \
                             --config /etc/vsd.toml\n  vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
     Rejoin(init::RejoinArgs),
-    /// Bring a library back from its disks, or from one node of a lost cluster.
+    /// Recover a library from its disks, or from one node of a lost cluster.
     #[command(
-        after_help = "--from-disks is for the only voter, when its metadata is lost, damaged or old.\n\
-                            --force-new-cluster is for when most voters are lost for good. Restart other\n\
+        after_help = "Use --from-disks if the only voter's metadata is lost, damaged or outdated.\n\
+                            Use --force-new-cluster if most voters are permanently lost. Restart other\n\
                             nodes with `vsd serve --join ADDR` afterwards: they keep their chunks.\n\n\
                             Examples:\n  vsd recover --from-disks /mnt/a/chunks /mnt/b/chunks --data-dir /srv/v\n  \
                             vsd recover --from-disks --dry-run --config /etc/vsd.toml\n  \
@@ -113,7 +133,7 @@ enum Command {
         after_help = "Examples:\n  vsd completions zsh > ~/.zfunc/_vsd\n  vsd completions fish | source"
     )]
     Completions {
-        /// For which shell
+        /// Shell to generate it for
         shell: Shell,
     },
 }
@@ -122,13 +142,13 @@ enum Command {
 struct ServeArgs {
     #[command(flatten)]
     flags: ConfigFlags,
-    /// Begin a library in an empty data directory, as `vsd init` does
+    /// Create a library in an empty data directory, as `vsd init` does
     #[arg(long)]
     bootstrap: bool,
-    /// Begin it although another library was in that directory
+    /// Create it even if the directory held another library
     #[arg(long, requires = "bootstrap")]
     new: bool,
-    /// Join the cluster of these nodes with an empty data directory
+    /// Join a cluster through these nodes (empty data directory)
     #[arg(
         long,
         value_name = "ADDR",
@@ -140,6 +160,9 @@ struct ServeArgs {
     /// Accept faults from labs; the address of the `vsd dev` that started this node
     #[arg(long, value_name = "ADDR", hide = true)]
     dev_faults: Option<SocketAddr>,
+    /// Leave the terminal, and rotate the log; for `vsd start`
+    #[arg(long, hide = true)]
+    detached: bool,
 }
 
 #[derive(Debug, Args)]
@@ -153,6 +176,14 @@ struct CheckArgs {
 }
 
 impl ServeArgs {
+    fn run(&self) -> Result<Exit, Failure> {
+        let config = self.flags.load()?;
+        if self.detached {
+            log_file::detach(&config.node.data_dir)?;
+        }
+        serve::main(&config, &self.start_mode(), self.dev_faults)
+    }
+
     fn start_mode(&self) -> StartMode {
         if self.bootstrap {
             StartMode::Bootstrap { is_old_given_up: self.new }
@@ -163,6 +194,37 @@ impl ServeArgs {
         }
     }
 }
+
+/// What users of other daemons type, and what does the same here.
+const GUESSES: &[Guess] = &[
+    (
+        "-d --daemon --daemonize --detach --background up daemon",
+        "to run in the background, use `vsd start`",
+    ),
+    ("-f --foreground run server", "to run in the foreground, use `vsd serve`"),
+    ("restart reload", "run `vsd stop`, and then `vsd start`"),
+    ("down kill shutdown quit", "try `vsd stop`"),
+    ("ps info", "try `vsd status`"),
+    ("log logs --log --log-file", "try `vsctl logs`; `vsd status` names the log file"),
+    ("join add", "on a machine of the cluster, `vsctl node add` prints the line to run here"),
+    ("leave remove rm drain", "try `vsctl node rm NODE`"),
+    ("new create setup bootstrap", "try `vsd init`"),
+    ("config --print-config", "try `vsd check-config --print-effective`"),
+    (
+        "-p --port --bind --host --addr --address",
+        "set the address with `vsd start --listen 0.0.0.0:7400`",
+    ),
+    ("--dir --data", "try `--data-dir DIR`"),
+    ("-v --verbose --debug --log-level", "try `--set log.level=debug`"),
+    ("version", "try `vsd --version`"),
+    ("check verify", "try `vsd fsck`, or `vsd check-config`"),
+    ("install enable service", "to start at boot, install the systemd unit: see `man vsd`"),
+    ("leader raft quorum members nodes cluster", "try `vsctl cluster status`"),
+    (
+        "ls upload download play top doctor backup restore upgrade",
+        "that belongs to the client: see `vsctl help commands`",
+    ),
+];
 
 /// The whole command line, for man pages and completions.
 #[must_use]
@@ -183,7 +245,7 @@ pub fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
 
-    let matches = match parse(command()) {
+    let matches = match parse(command(), GUESSES) {
         Ok(matches) => matches,
         Err(exit) => return exit,
     };
@@ -193,10 +255,10 @@ pub fn main() -> ExitCode {
     };
 
     let ended = match cli.command {
-        Command::Serve(args) => args
-            .flags
-            .load()
-            .and_then(|config| serve::main(&config, &args.start_mode(), args.dev_faults)),
+        Command::Serve(args) => args.run(),
+        Command::Start(args) => start::main(&args),
+        Command::Stop(args) => stop::main(&args),
+        Command::Status(args) => status::main(&args),
         Command::Init(args) => init::init(&args).map(|()| Exit::Ok),
         Command::Rejoin(args) => init::rejoin(&args).map(|()| Exit::Ok),
         Command::Dev(args) => dev::main(&args),

@@ -38,7 +38,7 @@ pub(crate) fn router(
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1()
         .map_err(|error| {
-            Failure::new(ErrorCode::Internal, "reflection cannot be set up").because(error)
+            Failure::new(ErrorCode::Internal, "cannot set up gRPC reflection").because(error)
         })?;
 
     let (health, health_service) = tonic_health::server::health_reporter();
@@ -74,9 +74,13 @@ fn check_cluster(own: &str, request: Request<()>) -> Result<Request<()>, Status>
     let Some(meant) = request.metadata().get(CLUSTER_KEY).filter(|meant| *meant != own) else {
         return Ok(request);
     };
-    let failure = Failure::new(ErrorCode::OtherCluster, "another library answers at this address")
-        .because(format!("expected cluster {}, found {own}", meant.to_str().unwrap_or_default()))
-        .because("was the node started with an empty data directory?")
-        .hint("if the new library is the right one: `vsctl context accept`");
+    let failure =
+        Failure::new(ErrorCode::OtherCluster, "a different cluster is running at this address")
+            .because(format!(
+                "expected cluster {}, found {own}",
+                meant.to_str().unwrap_or_default()
+            ))
+            .because("was the node started with an empty data directory?")
+            .hint("if this is the cluster you want, run `vsctl context accept`");
     Err(status_from_failure(&failure))
 }

@@ -8,8 +8,10 @@ use clap::{
 };
 use clap_complete::ArgValueCompleter;
 use vs_client::cli::{
+    Guess,
     completion::{Shell, library},
     flags::{self, CommonArgs, Program},
+    names::expand_stdin,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -56,7 +58,7 @@ Exit codes: 0 ended or quit, 2 usage, 5 unknown video or track, 7 unreachable,
 #[command(name = "vsplay", version = flags::version(), max_term_width = HELP_COLUMNS)]
 #[command(help_template = HELP, after_long_help = AFTER_LONG_HELP, disable_help_flag = true)]
 pub(crate) struct Args {
-    /// Id, unique prefix of it, exact title, or @last; several play in turn. On a terminal, other
+    /// Id, unique id prefix, exact title, or @last; several play in order. On a terminal, other
     /// words are searched for
     #[arg(value_name = "VIDEO-ID|@last|WORD", hide_short_help = true)]
     #[arg(add = ArgValueCompleter::new(library::videos))]
@@ -69,10 +71,16 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
     #[arg(add = ArgValueCompleter::new(library::playlists))]
     playlist: Option<String>,
+    /// Repeat until you quit
+    #[arg(long = "loop", conflicts_with_all = ["output", "no_clock"])]
+    loops: bool,
+    /// Play in random order; the whole library if no video is named
+    #[arg(long, conflicts_with = "output")]
+    shuffle: bool,
     #[command(flatten)]
     pub(crate) common: CommonArgs,
 
-    /// Video track, as `vsctl show` names it
+    /// Video track name, from `vsctl show`
     #[arg(short = 'Q', long, value_name = "NAME", default_value = "auto")]
     quality: String,
     /// Start position, as in 90s or 1:30
@@ -81,13 +89,13 @@ pub(crate) struct Args {
     /// End position
     #[arg(long, value_name = "TIME", value_parser = parse_position)]
     end: Option<Duration>,
-    /// From 0.125 to 4
+    /// Playback speed, 0.125 to 4
     #[arg(long, value_name = "X", default_value = "1", value_parser = speed)]
     speed: f64,
-    /// Go on where the video was left, also with --headless
+    /// Resume from the saved position, even with --headless
     #[arg(long, overrides_with = "no_resume", conflicts_with = "output", hide_short_help = true)]
     resume: bool,
-    /// Start at the beginning, not where the video was left
+    /// Start at the beginning, not at the saved position
     #[arg(long)]
     no_resume: bool,
     /// Audio track by language or name [default: the file's]
@@ -100,9 +108,9 @@ pub(crate) struct Args {
     #[arg(long, value_name = "HOW", value_enum, default_value = "auto")]
     #[arg(hide_possible_values = true, hide_default_value = true)]
     video: VideoMode,
-    /// Start with all panes, also with one node or in a small terminal
+    /// Start with all panes, even with one node or in a small terminal
     #[arg(long, conflicts_with = "headless", hide_short_help = true)]
-    #[arg(long_help = "Start with all panes, also with one node or in a small terminal")]
+    #[arg(long_help = "Start with all panes, even with one node or in a small terminal")]
     dashboard: bool,
     /// builtin, mpv, ffplay or none
     ///
@@ -116,13 +124,13 @@ pub(crate) struct Args {
     /// Print help
     #[arg(short, long, action = ArgAction::HelpShort)]
     help: Option<bool>,
-    /// Also the options for buffer, scheduler and hedging
+    /// Print help, including buffer and scheduler options
     #[arg(long, action = ArgAction::HelpLong)]
     help_all: Option<bool>,
 
     /// Write the played track to a file
     ///
-    /// That is the video track, or the audio track if there is no video. Into a directory, one file
+    /// This is the video track, or the audio track if there is no video. For a directory, one file
     /// per track is written.
     #[arg(short = 'O', long = "output", value_name = "FILE|-", help_heading = OUTPUT)]
     output: Option<PathBuf>,
@@ -135,7 +143,7 @@ pub(crate) struct Args {
     status_json: Option<PathBuf>,
     /// Dashboard as a web page [default: 127.0.0.1:8888]
     ///
-    /// Whoever reaches the address can control the player.
+    /// Anyone who can reach the address can control the player.
     #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = SERVE_ADDR)]
     #[arg(value_parser = address, help_heading = OUTPUT)]
     serve: Option<SocketAddr>,
@@ -154,7 +162,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TIME", default_value = "30", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     target_buffer: Duration,
-    /// Leave slow nodes sooner below this [default: 15]
+    /// Buffer level for faster failover [default: 15]
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     low_water: Option<Duration>,
@@ -185,10 +193,27 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME=PRICE", value_delimiter = ',', value_parser = cost)]
     #[arg(help_heading = BUFFER)]
     cost: Vec<(String, f64)>,
-    /// Slow down the links to N of every three nodes (default 1), as `vsctl lab netem` lists
+    /// Slow down the links to N of every three nodes (default 1); see `vsctl lab netem`
     #[arg(long, value_name = "PROFILE[:N]", value_parser = netem, help_heading = BUFFER)]
     netem: Option<Scenario>,
 }
+
+/// Options of other players, and what does the same here.
+pub(crate) const GUESSES: &[Guess] = &[
+    ("--repeat --loop-file --loop-playlist -l", "try `--loop`"),
+    ("--random -z -Z", "try `--shuffle`"),
+    ("--mute --no-audio", "try `--audio off`"),
+    ("--no-video --audio-only", "try `--video off`"),
+    ("--volume", "press `?` during playback to see the keys for the volume"),
+    ("--fullscreen --fs -f", "for a window of its own, try `--player mpv`"),
+    ("--seek --from --at -s -t", "try `--start 1:30`"),
+    ("--rate", "try `--speed 1.5`"),
+    ("--sub --subtitles --slang", "try `--subs LANG`"),
+    ("--lang --alang", "try `--audio LANG`"),
+    ("--stats --nodes", "try `--dashboard`"),
+    ("--list --search", "run `vsplay` alone for the library, or `vsplay WORDS` to search it"),
+    ("--server --host --url", "try `--endpoint HOST:PORT`"),
+];
 
 const SERVE_ADDR: &str = "127.0.0.1:8888";
 
@@ -211,6 +236,7 @@ pub fn command() -> Command {
             }
         })
         .mut_arg("stale", |arg| arg.help("Do not ask other nodes for the latest state"))
+        .mut_arg("endpoint", |arg| arg.help("Nodes to connect to, HOST:PORT[,…]"))
         .mut_arg("verbose", |arg| arg.help("Log to stderr; -vv and -vvv log more"))
         .mut_arg("color", |arg| {
             arg.help("Colour output: auto, always or never").hide_possible_values(true)
@@ -220,7 +246,7 @@ pub fn command() -> Command {
 impl Args {
     /// Checks that the options fit together, and fills in the defaults that depend on other
     /// options.
-    pub(crate) fn into_options(self, timeout: Duration) -> Result<Options, Failure> {
+    pub(crate) fn into_options(mut self, timeout: Duration) -> Result<Options, Failure> {
         let player = self.player.unwrap_or(if self.headless {
             PlayerKind::None
         } else {
@@ -236,6 +262,15 @@ impl Args {
         let is_interactive = is_watched_in_terminal && self.end.is_none();
         let saves_position = self.resume || is_watched_in_terminal;
 
+        if !self.id.is_empty() {
+            self.id = expand_stdin(self.id)?;
+            if self.id.is_empty() {
+                return Err(Failure::new(
+                    ErrorCode::NotFound,
+                    "nothing to play: standard input has no ids",
+                ));
+            }
+        }
         self.check_combinations(player)?;
         self.check_ranges()?;
         self.check_stdout()?;
@@ -273,6 +308,8 @@ impl Args {
             videos: self.id,
             folder: self.folder,
             playlist: self.playlist,
+            loops: self.loops,
+            shuffles: self.shuffle,
             mode: self.video,
             starts_with_panes: self.dashboard,
             player,
@@ -299,7 +336,8 @@ impl Args {
     }
 
     fn check_combinations(&self, player: PlayerKind) -> Result<(), Failure> {
-        let is_list = self.id.len() > 1 || self.folder.is_some() || self.playlist.is_some();
+        let is_list =
+            self.id.len() > 1 || self.folder.is_some() || self.playlist.is_some() || self.shuffle;
         let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
 
         let conflicts = [
@@ -307,22 +345,22 @@ impl Args {
                 self.id.is_empty()
                     && !is_list
                     && (self.headless || self.output.is_some() || self.end.is_some()),
-                "--headless, --output and --end need the id or the title of a video",
+                "--headless, --output and --end require a video id or title",
             ),
-            (is_list && self.output.is_some(), "--output takes one video"),
+            (is_list && self.output.is_some(), "--output accepts only one video"),
             (
                 prefers_nodes && self.scheduler != Scheduler::Smart,
-                "--zone and --cost need --scheduler smart",
+                "--zone and --cost require --scheduler smart",
             ),
             (
                 self.no_clock && (player != PlayerKind::None || self.speed != 1.0),
-                "--no-clock has neither --player nor --speed",
+                "--no-clock cannot be used with --player or --speed",
             ),
             (
                 player == PlayerKind::Ffplay
                     && (self.speed != 1.0
                         || self.subs.as_deref().is_some_and(|name| name != "off")),
-                "--speed and --subs need --player mpv or builtin",
+                "--speed and --subs require --player mpv or builtin",
             ),
         ];
 
@@ -339,7 +377,7 @@ impl Args {
             |what: String| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help`"));
 
         if self.end.is_some_and(|end| end <= self.start.unwrap_or_default()) {
-            return invalid("--end is not after --start".to_owned());
+            return invalid("--end must be after --start".to_owned());
         }
 
         for (name, value) in
@@ -348,7 +386,7 @@ impl Args {
             if let Some(value) = value.filter(|value| *value > self.target_buffer) {
                 let target = self.target_buffer.as_secs_f64();
                 return invalid(format!(
-                    "{name} {} is above --target-buffer {target}",
+                    "{name} {} exceeds --target-buffer {target}",
                     value.as_secs_f64()
                 ));
             }
@@ -374,7 +412,7 @@ impl Args {
             )),
             [name] if !self.headless => Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("{name} - needs --headless: the dashboard is on stdout"),
+                format!("{name} - requires --headless: the dashboard uses stdout"),
             )),
             _ => Ok(()),
         }
@@ -401,9 +439,9 @@ fn speed(text: &str) -> Result<f64, String> {
 }
 
 fn address(text: &str) -> Result<SocketAddr, String> {
-    text.replace("localhost", "127.0.0.1")
-        .parse()
-        .map_err(|_| format!("write it like {SERVE_ADDR}, or put --serve after the video"))
+    text.replace("localhost", "127.0.0.1").parse().map_err(|_| {
+        format!("expected an address like {SERVE_ADDR}; or put --serve after the video")
+    })
 }
 
 fn scheduler() -> impl TypedValueParser<Value = Scheduler> {
@@ -417,7 +455,7 @@ fn cost(text: &str) -> Result<(String, f64), &'static str> {
     let cost =
         text.split_once('=').and_then(|(name, price)| Some((name.to_owned(), price.parse().ok()?)));
     cost.filter(|(_, price)| (0.0..f64::INFINITY).contains(price))
-        .ok_or("write it like n3=0.09 or cloud=0.09")
+        .ok_or("expected NAME=PRICE, such as n3=0.09 or cloud=0.09")
 }
 
 /// Parses `PROFILE[:N]`, where N is the number of affected nodes.
@@ -427,8 +465,8 @@ fn netem(text: &str) -> Result<Scenario, &'static str> {
         .parse()
         .ok()
         .filter(|affected| (1..=NODES).contains(affected))
-        .ok_or("N is 1, 2 or 3")?;
-    let profile = Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?;
+        .ok_or("N must be 1, 2 or 3")?;
+    let profile = Profile::named(name).ok_or("unknown profile; see `vsctl lab netem`")?;
     Ok(Scenario::Profile(profile, affected))
 }
 

@@ -67,7 +67,7 @@ pub fn main() -> ExitCode {
         eprint!("{}", command().render_help());
         return cli::exit_code(ErrorCode::Invalid.exit_status());
     }
-    let matches = match cli::parse(command()) {
+    let matches = match cli::parse(command(), args::GUESSES) {
         Ok(matches) => matches,
         Err(status) => return status,
     };

@@ -63,6 +63,9 @@ pub(crate) struct Options {
     pub(crate) videos: Vec<String>,
     pub(crate) folder: Option<String>,
     pub(crate) playlist: Option<String>,
+    /// The list begins again when it has ended.
+    pub(crate) loops: bool,
+    pub(crate) shuffles: bool,
     pub(crate) mode: VideoMode,
     /// Show the panes even where the picture would otherwise get the whole screen.
     pub(crate) starts_with_panes: bool,

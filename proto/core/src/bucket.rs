@@ -46,12 +46,12 @@ impl FromStr for Place {
     fn from_str(text: &str) -> Result<Self, Failure> {
         // The text is not quoted, since somebody may have put keys into it.
         let invalid = |why: String| {
-            Failure::new(ErrorCode::Invalid, "that is no place in a bucket")
+            Failure::new(ErrorCode::Invalid, "invalid S3 location")
                 .because(why)
-                .hint("write s3://BUCKET/PREFIX, and name the server with `--url`")
+                .hint("use s3://BUCKET/PREFIX, and specify the server with `--url`")
         };
         let Some(rest) = text.strip_prefix(URL_SCHEME) else {
-            return Err(invalid(format!("it does not begin with {URL_SCHEME}")));
+            return Err(invalid(format!("it must start with {URL_SCHEME}")));
         };
         let (bucket, path) = rest.split_once('/').unwrap_or((rest, ""));
 
@@ -59,7 +59,7 @@ impl FromStr for Place {
             bucket.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
         if !is_plain || bucket.starts_with('.') || !(1..=BUCKET_CHARS_MAX).contains(&bucket.len()) {
             return Err(invalid(format!(
-                "a bucket's name has 1 to {BUCKET_CHARS_MAX} letters, digits, `.`, `-` and `_`"
+                "a bucket name must be 1 to {BUCKET_CHARS_MAX} letters, digits, `.`, `-` and `_`"
             )));
         }
 
@@ -68,7 +68,7 @@ impl FromStr for Place {
             |name: &&str| matches!(*name, "" | "." | "..") || name.contains(char::is_control);
         if names.iter().any(is_odd) || path.len() > PREFIX_BYTES_MAX {
             return Err(invalid(format!(
-                "a prefix has at most {PREFIX_BYTES_MAX} bytes, and no `//`, `.`, `..` or control character"
+                "a prefix must be at most {PREFIX_BYTES_MAX} bytes, with no `//`, `.`, `..` or control characters"
             )));
         }
         Ok(Self {
@@ -110,7 +110,7 @@ pub enum StoreError {
     /// The store itself has said so. A 404 of a proxy does not count.
     #[error("an object is missing from the bucket")]
     Missing,
-    #[error("the store does not return the bytes that were written")]
+    #[error("the S3 server returned different data than was written")]
     Changed,
     /// The store has the object, and has said that it does not return it, as from an archive.
     #[error("{0}")]

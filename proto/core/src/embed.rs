@@ -38,9 +38,9 @@ impl FrameSite {
         if matches!(scheme, "http" | "https") && is_host && port.is_none_or(is_port) {
             return Ok(Self(format!("{scheme}://{site}")));
         }
-        Err(Failure::new(ErrorCode::Invalid, format!("`{typed:.80}` is not a site"))
-            .because("a site has a name in ASCII and perhaps a port, but no path")
-            .hint("write it like https://school.example or https://*.school.example"))
+        Err(Failure::new(ErrorCode::Invalid, format!("invalid site `{typed:.80}`"))
+            .because("expected an ASCII host name with an optional port and no path")
+            .hint("use a URL such as https://school.example or https://*.school.example"))
     }
 
     /// Reads texts that each have any number of sites, with commas or blanks between them.
@@ -54,9 +54,9 @@ impl FrameSite {
             typed.filter(|it| !it.is_empty()).map(Self::parse).collect::<Result<_, _>>()?;
 
         if sites.len() > FRAME_SITES_MAX {
-            let what = format!("a link names at most {FRAME_SITES_MAX} sites");
+            let what = format!("a link can list at most {FRAME_SITES_MAX} sites");
             return Err(Failure::new(ErrorCode::Invalid, what)
-                .hint("https://*.school.example stands for all names below that one"));
+                .hint("https://*.school.example matches all subdomains"));
         }
         Ok(sites)
     }

@@ -116,6 +116,14 @@ pub enum Exit {
     Terminated = 143,
 }
 
+impl Exit {
+    /// Returns the status of a failed process of V-Stack, by its exit code.
+    #[must_use]
+    pub fn of_failure(code: i32) -> Option<Self> {
+        ErrorCode::ALL.iter().map(|error| error.exit_status()).find(|exit| *exit as i32 == code)
+    }
+}
+
 impl fmt::Display for ErrorCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
@@ -175,9 +183,9 @@ impl Failure {
             format!("removing {node} would lose {}", counted(videos, "video")),
         )
         .because(
-            "start the nodes that are down, or their disks in another machine; nothing was changed",
+            "start the nodes that are down, or move their disks to another machine; nothing was changed",
         )
-        .hint(format!("to give the videos up: `vsctl node rm {node} --lost --accept-loss`"))
+        .hint(format!("to accept losing the videos: `vsctl node rm {node} --lost --accept-loss`"))
     }
 
     /// Marks a change whose outcome is unknown because the quorum was lost.

@@ -35,23 +35,23 @@ macro_rules! event_types {
 }
 
 event_types! {
-    VideoAdded = "video.added", "an upload is stored and listed";
-    VideoReady = "video.ready", "the tracks of a new video are made, and it can be played";
-    VideoFailed = "video.failed", "no tracks could be made; the original is kept";
-    VideoEdited = "video.edited", "something else of a video has changed, which `changed` names";
+    VideoAdded = "video.added", "an upload was stored and is now listed";
+    VideoReady = "video.ready", "a new video was processed and can be played";
+    VideoFailed = "video.failed", "processing failed; the original is kept";
+    VideoEdited = "video.edited", "another property of a video changed; `changed` says which";
     VideoTrashed = "video.trashed", "a video was moved to the trash";
-    VideoRestored = "video.restored", "it was taken out of the trash";
-    VideoPurged = "video.purged", "it was deleted for good";
+    VideoRestored = "video.restored", "it was restored from the trash";
+    VideoPurged = "video.purged", "it was permanently deleted";
     VideoDamaged = "video.damaged", "some of its chunks can be neither read nor rebuilt";
-    VideoRepaired = "video.repaired", "it is whole again";
+    VideoRepaired = "video.repaired", "it was repaired";
 
-    TrackAdded = "track.added", "a finished video got subtitles, a poster or a rendition";
-    TrackChanged = "track.changed", "a track was replaced, or got other details";
+    TrackAdded = "track.added", "subtitles, a poster or a rendition were added to a finished video";
+    TrackChanged = "track.changed", "a track was replaced, or its details changed";
     TrackRemoved = "track.removed", "a track was removed";
     LiveStarted = "live.started", "the first seconds of a live stream are recorded";
-    LiveInterrupted = "live.interrupted", "its publisher has gone, and may come back";
-    LiveResumed = "live.resumed", "it has come back";
-    LiveBreak = "live.break", "its owner has called a break";
+    LiveInterrupted = "live.interrupted", "its publisher disconnected and may reconnect";
+    LiveResumed = "live.resumed", "the publisher reconnected";
+    LiveBreak = "live.break", "its owner started a break";
     LiveEnded = "live.ended", "the stream has ended";
     ChannelAdded = "channel.added", "a channel was added";
     ChannelChanged = "channel.changed", "its name, folder, key or waiting time has changed";
@@ -59,27 +59,27 @@ event_types! {
     MessagePosted = "message.posted", "a video or a stream has new messages";
     MessageDeleted = "message.deleted", "one of its messages was deleted";
     FolderChanged = "folder.changed", "the viewers of a folder have changed";
-    PlaylistAdded = "playlist.added", "a playlist was made; Favourites and Watch later have no events";
+    PlaylistAdded = "playlist.added", "a playlist was created; Favourites and Watch later have no events";
     PlaylistChanged = "playlist.changed", "its name, its viewers, its videos or their order have changed";
     PlaylistRemoved = "playlist.removed", "it was deleted";
 
     NodeJoined = "node.joined", "a node has joined the cluster";
-    NodeChanged = "node.changed", "something of a node has changed, which `changed` names";
-    NodeRemoved = "node.removed", "a node was removed; its alarms end with it";
-    NodeDown = "node.down", "alarm: a node has been silent for 10 s";
-    NodeUp = "node.up", "it answers again";
-    DiskFilling = "disk.filling", "alarm: a disk of a node has passed `storage.warn_percent`";
-    DiskFreed = "disk.freed", "all its disks have room again";
-    DiskFailed = "disk.failed", "alarm: a chunk directory of a node is missing or takes no writes";
+    NodeChanged = "node.changed", "a property of a node changed; `changed` says which";
+    NodeRemoved = "node.removed", "a node was removed; its alarms are cleared";
+    NodeDown = "node.down", "alarm: a node has not responded for 10 seconds";
+    NodeUp = "node.up", "it is responding again";
+    DiskFilling = "disk.filling", "alarm: a node's disk usage exceeds `storage.warn_percent`";
+    DiskFreed = "disk.freed", "all its disks have enough free space again";
+    DiskFailed = "disk.failed", "alarm: a node's chunk directory is missing or not writable";
     DiskRecovered = "disk.recovered", "all its chunk directories work again";
-    MetadataDiverged = "metadata.diverged", "alarm: the metadata of a node differs from the leader's";
+    MetadataDiverged = "metadata.diverged", "alarm: a node's metadata differs from the leader's";
     MetadataConverged = "metadata.converged", "it no longer differs";
     ChunksDegraded = "chunks.degraded", "alarm: some chunks have fewer replicas than they should";
-    ChunksRepaired = "chunks.repaired", "all chunks have their replicas again";
+    ChunksRepaired = "chunks.repaired", "all chunks are fully replicated again";
     ChunksMissing = "chunks.missing", "alarm: some chunks cannot be read";
     ChunksFound = "chunks.found", "all chunks can be read again";
 
-    JobWaiting = "job.waiting", "a job waits for a worker or for another job";
+    JobWaiting = "job.waiting", "a job is waiting for a worker or for another job";
     JobRunning = "job.running", "a job has started or resumed";
     JobPaused = "job.paused", "an operator has paused it";
     JobDone = "job.done", "it has succeeded";
@@ -92,13 +92,13 @@ event_types! {
     GroupAdded = "group.added", "a group of accounts was added";
     GroupRemoved = "group.removed", "it was removed";
 
-    TierDown = "tier.down", "the store of a tier cannot be used";
+    TierDown = "tier.down", "a tier's storage is unavailable";
     TierUp = "tier.up", "it works again";
     BackupFailed = "backup.failed", "the nightly backup has failed";
 
     ClusterRecovered = "cluster.recovered",
-        "the metadata was recovered, and the changes of the last events before this may be undone";
-    SearchRebuilding = "search.rebuilding", "an operator has asked for a new search index";
+        "the metadata was recovered, and changes reported shortly before may have been rolled back";
+    SearchRebuilding = "search.rebuilding", "an operator requested a rebuild of the search index";
     SinkTest = "sink.test", "`vsctl sink test` was run; only that sink gets this event";
 }
 
@@ -126,8 +126,10 @@ impl TypeFilter {
             typed.filter(|text| !text.is_empty()).map(parse_pattern).collect::<Result<_, _>>()?;
 
         if patterns.len() > PATTERNS_MAX {
-            let what = format!("at most {PATTERNS_MAX} types can be named");
-            return Err(Failure::new(ErrorCode::Invalid, what).hint("name groups, as in `video.*`"));
+            let what = format!("at most {PATTERNS_MAX} event types can be specified");
+            return Err(
+                Failure::new(ErrorCode::Invalid, what).hint("use wildcards, such as `video.*`")
+            );
         }
         Ok(Self(patterns))
     }
@@ -157,7 +159,7 @@ fn parse_pattern(typed: &str) -> Result<String, Failure> {
         known = names.map(group_of).collect();
         known.dedup();
     }
-    Err(Failure::new(ErrorCode::Invalid, format!("`{typed}` is not a type of event"))
+    Err(Failure::new(ErrorCode::Invalid, format!("unknown event type `{typed}`"))
         .hint(format!("choose from {}", known.join(", "))))
 }
 

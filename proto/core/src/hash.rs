@@ -190,7 +190,7 @@ impl fmt::Debug for Hash {
 
 /// A text is not a hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("not a SHA-256 of 64 hexadecimal digits")]
+#[error("invalid SHA-256: expected 64 hexadecimal digits")]
 pub struct InvalidHash;
 
 impl FromStr for Hash {

@@ -204,13 +204,13 @@ impl Layout {
         if list.len() > SLOT_NODES_MAX {
             Some("too many nodes")
         } else if list.len() != self.slots()[0].len() {
-            Some("another number of nodes than slot 0")
+            Some("node count differs from slot 0")
         } else if list.is_empty() && !self.nodes.is_empty() {
             Some("no node")
         } else if list.iter().any(|&at| usize::from(at) >= self.nodes.len()) {
-            Some("a node the layout does not have")
+            Some("unknown node")
         } else if (1..list.len()).any(|i| list[..i].contains(&list[i])) {
-            Some("a node twice")
+            Some("duplicate node")
         } else {
             None
         }

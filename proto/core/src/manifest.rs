@@ -269,13 +269,13 @@ impl Part {
             segment.chunks.is_empty() || segment.start_us.checked_add(segment.duration_us).is_none()
         };
         if part.segments.iter().any(is_impossible) {
-            return Err(DecodeError::Damaged("an impossible segment".to_owned()));
+            return Err(DecodeError::Damaged("invalid segment".to_owned()));
         }
         if !part.has_valid_recipes() {
-            return Err(DecodeError::Damaged("its recipes do not fit its chunks".to_owned()));
+            return Err(DecodeError::Damaged("its recipes do not match its chunks".to_owned()));
         }
         if !part.has_valid_objects() {
-            return Err(DecodeError::Damaged("its objects do not fit its chunks".to_owned()));
+            return Err(DecodeError::Damaged("its objects do not match its chunks".to_owned()));
         }
         Ok(part)
     }

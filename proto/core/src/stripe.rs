@@ -39,7 +39,7 @@ const _: () = assert!(
     "RUST_REED_SOLOMON_ERASURE_ARCH must not be set: V-Stack checks the processor at run time"
 );
 
-const WRONG_NUMBER: &str = "the wrong number of members";
+const WRONG_NUMBER: &str = "wrong number of members";
 
 /// Why members cannot be rebuilt.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -120,7 +120,7 @@ pub fn rebuild_into<B: AsRef<[u8]>>(
     if lengths.iter().any(|length| *length > CHUNK_BYTES_MAX)
         || wanted.iter().any(|at| *at >= members.len())
     {
-        return Err(StripeError::Malformed("a member that cannot exist"));
+        return Err(StripeError::Malformed("member index or length out of range"));
     }
 
     let present =
@@ -130,7 +130,7 @@ pub fn rebuild_into<B: AsRef<[u8]>>(
         return Err(StripeError::TooFew { have: from.len(), need: data });
     }
     if from.iter().zip(&inputs).any(|(at, input)| input.len() != lengths[*at]) {
-        return Err(StripeError::Malformed("a member with a wrong length"));
+        return Err(StripeError::Malformed("wrong member length"));
     }
 
     let lengths: Vec<_> = wanted.iter().map(|at| lengths[*at]).collect();
@@ -229,7 +229,7 @@ fn coefficients(
 ) -> Result<Vec<Vec<u8>>, StripeError> {
     static CODECS: [OnceLock<Option<ReedSolomon<Bytewise>>>; STRIPE_DATA] =
         [const { OnceLock::new() }; STRIPE_DATA];
-    const NO_CODEC: StripeError = StripeError::Malformed("not 1 to 3 data members");
+    const NO_CODEC: StripeError = StripeError::Malformed("expected 1 to 3 data members");
     let codec = data.checked_sub(1).and_then(|at| CODECS.get(at)).ok_or(NO_CODEC)?;
     let codec = codec
         .get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY).ok())

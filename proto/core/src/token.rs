@@ -98,11 +98,10 @@ impl FromStr for Token {
         let text: String = text.chars().filter(char::is_ascii_graphic).collect();
         let refused = |what| {
             Failure::new(ErrorCode::Unauthenticated, what)
-                .hint("copy all of it again: it begins with vs1_")
+                .hint("copy the whole token again; it starts with vs1_")
         };
-        let encoded =
-            text.strip_prefix(PREFIX).ok_or_else(|| refused("this is no token of V-Stack"))?;
-        Self::decode(encoded).ok_or_else(|| refused("the token is cut off or mistyped"))
+        let encoded = text.strip_prefix(PREFIX).ok_or_else(|| refused("not a V-Stack token"))?;
+        Self::decode(encoded).ok_or_else(|| refused("the token is truncated or mistyped"))
     }
 }
 

@@ -4,12 +4,14 @@
 
 use std::time::Duration;
 
+use crate::text::counted;
+
 /// The milliseconds of a day.
 pub const DAY_MS: u64 = 86_400_000;
 
 /// A text is not a valid size, duration or rate.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("`{text}` is not a {kind}; write it like {example}")]
+#[error("`{text}` is not a {kind}; use a value such as {example}")]
 pub struct InvalidQuantity {
     text: String,
     kind: &'static str,
@@ -108,7 +110,49 @@ pub fn human_bytes(bytes: u64) -> String {
     }
 }
 
-/// Formats a duration like `9m56s`, `1h02m03s` or `850ms`.
+/// Formats a duration for a sentence, like `10 minutes`, `1 hour 5 minutes`, `2.5 seconds` or `850 ms`. It names at most
+/// two units, and rounds down.
+#[must_use]
+pub fn duration_in_words(duration: Duration) -> String {
+    const UNITS: [(u64, &str); 4] =
+        [(86_400, "day"), (3_600, "hour"), (60, "minute"), (1, "second")];
+
+    let seconds = duration.as_secs();
+    let tenths = duration.subsec_millis() / 100;
+    let Some(largest) = UNITS.iter().position(|(length, _)| seconds >= *length) else {
+        return format!("{} ms", duration.as_millis());
+    };
+    if seconds < 10 && tenths > 0 {
+        return format!("{seconds}.{tenths} seconds");
+    }
+
+    let (length, name) = UNITS[largest];
+    let mut words = counted(seconds / length, name);
+    if let Some(&(next_length, next_name)) = UNITS.get(largest + 1)
+        && seconds % length >= next_length
+    {
+        words += &format!(" {}", counted(seconds % length / next_length, next_name));
+    }
+    words
+}
+
+/// Formats a range for a sentence, like `10 to 20 minutes` or `45 minutes to 1 hour 30 minutes`.
+#[must_use]
+pub fn duration_range_in_words(least: Duration, most: Duration) -> String {
+    let least = duration_in_words(least);
+    let most = duration_in_words(most);
+    match (least.split_once(' '), most.split_once(' ')) {
+        _ if least == most => most,
+        (Some((number, unit)), Some((_, last_unit)))
+            if unit == last_unit && !unit.contains(' ') =>
+        {
+            format!("{number} to {most}")
+        }
+        _ => format!("{least} to {most}"),
+    }
+}
+
+/// Formats a duration for a table or a gauge, like `9m56s`, `1h02m03s` or `850ms`.
 #[must_use]
 pub fn human_duration(duration: Duration) -> String {
     let seconds = duration.as_secs();
@@ -153,7 +197,7 @@ pub fn human_ago(ago: Duration) -> String {
 
 /// Parses `90s`, `1:30` or `01:02:03.5`.
 pub fn parse_position(text: &str) -> Result<Duration, String> {
-    let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
+    let malformed = || format!("`{text}` is not a time; use a value such as `90s` or `1:30`");
     if !text.contains(':') {
         return parse_seconds(text).map_err(|_| malformed());
     }
@@ -200,6 +244,32 @@ pub fn format_position(ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn durations_in_sentences_are_spelled_out() {
+        for (ms, words) in [
+            (850, "850 ms"),
+            (1_000, "1 second"),
+            (2_550, "2.5 seconds"),
+            (30_900, "30 seconds"),
+            (600_000, "10 minutes"),
+            (72_000, "1 minute 12 seconds"),
+            (3_723_000, "1 hour 2 minutes"),
+            (604_859_000, "7 days"),
+        ] {
+            assert_eq!(duration_in_words(Duration::from_millis(ms)), words);
+        }
+    }
+
+    #[test]
+    fn a_range_names_a_shared_unit_once() {
+        let range = |least, most| {
+            duration_range_in_words(Duration::from_mins(least), Duration::from_mins(most))
+        };
+
+        assert_eq!(range(10, 20), "10 to 20 minutes");
+        assert_eq!(range(45, 90), "45 minutes to 1 hour 30 minutes");
+    }
 
     #[test]
     fn positions_read_back_as_they_are_written() {

@@ -64,16 +64,16 @@ fn member_rows(state: &v1::ClusterState) -> Vec<MemberRow> {
     state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect()
 }
 
-/// How many more storage nodes may fail before a video is lost, as words that follow "videos".
+/// Says how many more storage nodes may fail before a video is lost.
 #[must_use]
 pub fn survival(survivable_losses: u64, videos_at_risk: u64) -> String {
-    let survive = match survivable_losses {
-        0 => "no loss of a node".to_owned(),
-        losses => format!("the loss of any {}", counted(losses, "node")),
+    let survival = match survivable_losses {
+        0 => "no redundancy: a node failure can lose videos".to_owned(),
+        losses => format!("tolerates the loss of any {}", counted(losses, "node")),
     };
     match videos_at_risk {
-        0 => format!("survive {survive}"),
-        videos => format!("survive {survive} · {videos} at risk"),
+        0 => survival,
+        videos => format!("{survival} · {videos} at risk"),
     }
 }
 

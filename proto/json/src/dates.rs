@@ -23,9 +23,9 @@ pub fn parse_date(text: &str) -> Result<RecordedDate, Failure> {
     let date = period.or_else(|| parse_time(text)).ok_or_else(|| {
         Failure::new(
             ErrorCode::Invalid,
-            format!("`{text:.40}` is not a day like 1966-08-13, a month, a year or a time"),
+            format!("invalid date `{text:.40}`: expected a day such as 1966-08-13, a month, a year or a time"),
         )
-        .hint("write it like 1987, 1987-06, 1987-06-21 or 1987-06-21T18:30")
+        .hint("use a date such as 1987, 1987-06, 1987-06-21 or 1987-06-21T18:30")
     })?;
     date.check().map(|()| date)
 }

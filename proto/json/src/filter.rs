@@ -15,6 +15,7 @@ use vs_core::{
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
 };
+use vs_library::name_pattern::NamePattern;
 use vs_library::{camera_names::sort_name, folder::FolderPath, naming::VideoKind};
 use vs_wire::v1::{self, VideoStatus};
 
@@ -97,6 +98,8 @@ pub struct Filter {
     tags: Vec<(String, Option<String>)>,
     /// Folded.
     words: Vec<String>,
+    /// Words with a `*` or a final slash, and the same as plain text.
+    patterns: Vec<(NamePattern, String)>,
     /// Folded. The top has all videos below it.
     folder: FolderPath,
 }
@@ -134,14 +137,14 @@ impl Filter {
         // A row without values still has their types.
         let blank = VideoRow::default();
         let cell = blank.get(key).ok_or_else(|| {
-            invalid(part, &format!("the keys are tag, {}", key_names().join(", ")))
+            invalid(part, &format!("valid keys are tag, {}", key_names().join(", ")))
         })?;
         let operand = parse_operand(key, cell, value).map_err(|why| invalid(part, &why))?;
 
         let names_a_status = key == "status" && matches!(op, CompareOp::Is | CompareOp::IsNot);
         if names_a_status && !status_names().any(|name| name == value) {
             let names = status_names().collect::<Vec<_>>().join(", ");
-            return Err(invalid(part, &format!("the statuses are {names}")));
+            return Err(invalid(part, &format!("valid statuses are {names}")));
         }
 
         if key == "kind" && matches!(op, CompareOp::Is | CompareOp::IsNot) {
@@ -214,7 +217,15 @@ impl Filter {
             .iter()
             .map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
         let of_folder = self.folder.names().map(str::to_owned);
-        self.words.iter().cloned().chain(of_title).chain(of_tags).chain(of_folder).collect()
+        let of_patterns = self.patterns.iter().flat_map(|(pattern, _)| pattern.required_words());
+        self.words
+            .iter()
+            .cloned()
+            .chain(of_patterns)
+            .chain(of_title)
+            .chain(of_tags)
+            .chain(of_folder)
+            .collect()
     }
 
     /// Whether to list a video.
@@ -243,22 +254,28 @@ impl Filter {
     }
 
     /// Also requires each of these words, in any case, in the title, the description, a tag or the
-    /// name of the file.
-    pub fn with_words(self, words: &[String]) -> Self {
-        Self {
-            words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(),
-            ..self
+    /// name of the file. One with a `*` or a final slash may also match as a pattern or a folder.
+    pub fn with_words(mut self, words: &[String]) -> Self {
+        self.words.clear();
+        self.patterns.clear();
+        for typed in words {
+            let pattern = NamePattern::new(typed);
+            if pattern.has_syntax() {
+                self.patterns.push((pattern, fold(typed)));
+            } else {
+                self.words.extend(typed.split_whitespace().map(fold));
+            }
         }
+        self
     }
 
     fn has_words(&self, video: &v1::Video) -> bool {
-        self.words.iter().all(|word| {
-            let has = |text: &String| fold(text).contains(word);
-            [&video.title, &video.stored_title, &video.description, &video.file_name]
-                .into_iter()
-                .any(has)
-                || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
-        })
+        let matches_pattern = |(pattern, text): &(NamePattern, String)| {
+            video.match_kind(pattern).is_some()
+                || text.split_whitespace().all(|word| has_word(video, word))
+        };
+        self.words.iter().all(|word| has_word(video, word))
+            && self.patterns.iter().all(matches_pattern)
     }
 }
 
@@ -322,6 +339,13 @@ impl Condition {
     }
 }
 
+/// Whether the title, the description, the name of the file or a tag has this folded word.
+fn has_word(video: &v1::Video, word: &str) -> bool {
+    let has = |text: &String| fold(text).contains(word);
+    [&video.title, &video.stored_title, &video.description, &video.file_name].into_iter().any(has)
+        || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
+}
+
 fn split(part: &str) -> Option<(&str, CompareOp, &str)> {
     let at = part.find(|c| "!=<>~".contains(c))?;
     let (op_text, op) = OPS.iter().find(|(text, _)| part[at..].starts_with(text))?;
@@ -340,7 +364,7 @@ fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, Stri
             }
             None => parse_time(value)
                 .map(Operand::Time)
-                .map_err(|why| why + "; for the last week, write `created>7d ago`"),
+                .map_err(|why| why + "; for the last week, use `created>7d ago`"),
         },
         Cell::Number(_) if key.ends_with("_bytes") => {
             parse_bytes(value).map(Operand::Number).map_err(|error| error.to_string())
@@ -367,14 +391,16 @@ fn parse_length(text: &str) -> Result<Duration, String> {
 fn parse_time(value: &str) -> Result<Timestamp, String> {
     let moment = if value.contains('T') { value.to_owned() } else { format!("{value}T00:00:00Z") };
     moment.parse().map(Timestamp).map_err(|_| {
-        format!("`{value}` is not a day like 2026-11-21 nor a time like 2026-11-21T08:00:00Z")
+        format!(
+            "invalid date `{value}`: expected a format such as 2026-11-21 or 2026-11-21T08:00:00Z"
+        )
     })
 }
 
 fn invalid(part: &str, why: &str) -> Failure {
-    Failure::new(ErrorCode::Invalid, format!("`{part}` is not a filter"))
+    Failure::new(ErrorCode::Invalid, format!("invalid filter `{part}`"))
         .because(why)
-        .hint("write it like `--filter 'status=ready,views>1000'`")
+        .hint("for example: `--filter 'status=ready,views>1000'`")
 }
 
 /// The key of `--sort`; a leading `-` means descending. Equal rows keep the order of the server.
@@ -395,9 +421,9 @@ impl Sort {
         let keys = keys::<VideoRow>();
         match keys.iter().find(|key| **key == resolve_key(name)) {
             Some(key) => Ok(Self { key: key.clone(), descending: text.starts_with('-') }),
-            None => Err(Failure::new(ErrorCode::Invalid, format!("no key `{name}` to sort by"))
-                .because(format!("the keys are trending, {}", key_names().join(", ")))
-                .hint("the most viewed first: `vsctl ls --sort -views`")),
+            None => Err(Failure::new(ErrorCode::Invalid, format!("unknown sort key `{name}`"))
+                .because(format!("valid keys are trending, {}", key_names().join(", ")))
+                .hint("to list the most viewed first: `vsctl ls --sort -views`")),
         }
     }
 

@@ -25,7 +25,7 @@ impl FromStr for VideoList {
             "films" => Ok(Self(Shelf::Films)),
             "clips" => Ok(Self(Shelf::Clips)),
             _ => Err(Failure::new(ErrorCode::NotFound, "no such list")
-                .because("the lists are continue, next, recent, recorded, films and clips")),
+                .because("valid lists are continue, next, recent, recorded, films and clips")),
         }
     }
 }

@@ -176,8 +176,8 @@ pub fn parse_start(text: &str, now_ms: u64, zone: &TimeZone) -> Result<u64, Fail
     let moment = moment_of(text.trim(), now_ms, zone);
     let at_ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
     at_ms.filter(|ms| *ms > 0).ok_or_else(|| {
-        Failure::new(ErrorCode::Invalid, format!("`{text:.40}` is not a start"))
-            .hint("write it like 09:00, \"2027-01-08 09:00\", 2027-01-08T09:00:00Z or +10m")
+        Failure::new(ErrorCode::Invalid, format!("invalid start time `{text:.40}`"))
+            .hint("use a time such as 09:00, \"2027-01-08 09:00\", 2027-01-08T09:00:00Z or +10m")
     })
 }
 

@@ -127,8 +127,8 @@ impl PageToken {
         let split =
             text.split_once('.').and_then(|(skip, token)| Some((skip.parse().ok()?, token)));
         let (skip, token) = split.ok_or_else(|| {
-            Failure::new(ErrorCode::Invalid, format!("`{text}` is not a page token"))
-                .hint("use `next` of the previous page: `vsctl ls --json`")
+            Failure::new(ErrorCode::Invalid, format!("invalid page token `{text}`"))
+                .hint("use the `next` value from the previous page: `vsctl ls --json`")
         })?;
         Ok(Self { skip, token: token.to_owned() })
     }

@@ -67,7 +67,7 @@ pub fn parse_rating(text: &str) -> Result<u32, Failure> {
         || {
             Failure::new(
                 ErrorCode::Invalid,
-                "a rating is a number from 0 to 10 with at most one decimal, such as 7.4",
+                "a rating must be a number from 0 to 10 with at most one decimal place, such as 7.4",
             )
         },
     )
@@ -107,13 +107,13 @@ impl About {
     pub fn check(&self) -> Result<(), Failure> {
         let is_longer = |text: &String, chars_max| text.chars().nth(chars_max).is_some();
         let what = if self.genres.len().max(self.directors.len()).max(self.cast.len()) > NAMES_MAX {
-            format!("a video has at most {NAMES_MAX} genres, directors and actors each")
+            format!("a video can have at most {NAMES_MAX} genres, directors and actors each")
         } else if self.names().any(|name| is_longer(name, NAME_CHARS_MAX)) {
-            format!("a name, a role or a genre has at most {NAME_CHARS_MAX} characters")
+            format!("a name, role or genre must be at most {NAME_CHARS_MAX} characters")
         } else if self.plot.iter().any(|plot| is_longer(plot, DESCRIPTION_CHARS_MAX)) {
-            format!("a plot has at most {DESCRIPTION_CHARS_MAX} characters")
+            format!("a plot must be at most {DESCRIPTION_CHARS_MAX} characters")
         } else if self.rating_tenths > Some(RATING_TENTHS_MAX) {
-            "a rating is at most 10".to_owned()
+            "a rating must be at most 10".to_owned()
         } else {
             return Ok(());
         };

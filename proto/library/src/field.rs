@@ -81,9 +81,9 @@ impl Field {
         Self::ALL.into_iter().find(|field| field.name() == name).ok_or_else(|| {
             Failure::new(
                 ErrorCode::Invalid,
-                format!("`{text:.40}` is no field that can be cleared"),
+                format!("`{text:.40}` is not a field that can be cleared"),
             )
-            .because(format!("the fields are {}", Self::ALL.map(Self::name).join(", ")))
+            .because(format!("valid fields are {}", Self::ALL.map(Self::name).join(", ")))
         })
     }
 }

@@ -37,21 +37,21 @@ impl FolderPath {
     pub fn parse(text: &str) -> Result<Self, Failure> {
         let path = Self::of_tag(text);
         let why = if text.split('/').any(|name| name == "..") {
-            "a path begins at the top of the library, and has no `..`".to_owned()
+            "a path starts at the library root and cannot contain `..`".to_owned()
         } else if text.contains(char::is_control) {
-            "it has a control character".to_owned()
+            "it contains a control character".to_owned()
         } else if path.names().any(|name| name.trim().is_empty()) {
-            "one of its names is blank".to_owned()
+            "it contains a blank folder name".to_owned()
         } else if path.0.chars().count() > TAG_CHARS_MAX {
-            format!("a path has at most {TAG_CHARS_MAX} characters")
+            format!("a path must be at most {TAG_CHARS_MAX} characters")
         } else {
             return Ok(path);
         };
 
         let shown: String = sanitize(text).chars().take(TAG_CHARS_MAX).collect();
-        Err(Failure::new(ErrorCode::Invalid, format!("`{shown}` cannot be a folder"))
+        Err(Failure::new(ErrorCode::Invalid, format!("invalid folder `{shown}`"))
             .because(why)
-            .hint("write it like `Holidays/2024`, or `/` for the top"))
+            .hint("use a path such as `Holidays/2024`, or `/` for the root"))
     }
 
     /// Empty for the top.

@@ -11,6 +11,7 @@ pub mod file_names;
 pub mod files;
 pub mod folder;
 pub mod marks;
+pub mod name_pattern;
 pub mod naming;
 pub mod patch;
 pub mod watching;

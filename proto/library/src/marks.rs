@@ -44,8 +44,8 @@ impl MarkKind {
     /// When it is not the name of a kind.
     pub fn parse(name: &str) -> Result<Self, Failure> {
         Self::ALL.into_iter().find(|kind| kind.as_str() == name).ok_or_else(|| {
-            Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is no kind of mark"))
-                .because("the kinds are intro, recap, credits and sponsor")
+            Failure::new(ErrorCode::Invalid, format!("unknown mark kind `{name:.40}`"))
+                .because("valid kinds are intro, recap, credits and sponsor")
         })
     }
 
@@ -116,11 +116,11 @@ impl fmt::Display for Mark {
 /// When they are too many, one of them is empty, or they are not one after the other.
 pub fn check_marks(marks: &[Mark]) -> Result<(), Failure> {
     let what = if marks.len() > MARKS_MAX {
-        format!("a video has at most {MARKS_MAX} marks")
+        format!("a video can have at most {MARKS_MAX} marks")
     } else if let Some(empty) = marks.iter().find(|mark| mark.end_ms <= mark.start_ms) {
-        format!("the {empty} does not end after its start")
+        format!("the {empty} must end after it starts")
     } else if let Some(pair) = marks.windows(2).find(|pair| pair[0].end_ms > pair[1].start_ms) {
-        format!("the {} does not end before the {}", pair[0], pair[1])
+        format!("the {} must end before the {}", pair[0], pair[1])
     } else {
         return Ok(());
     };

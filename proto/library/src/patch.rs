@@ -110,7 +110,7 @@ impl VideoPatch {
                 ErrorCode::Invalid,
                 format!("`{}` is both set and cleared", field.name()),
             )
-            .hint("leave one of the two out"));
+            .hint("specify only one of the two"));
         }
 
         let people = self.directors.iter().chain(self.cast.iter().map(|actor| &actor.name));
@@ -128,9 +128,9 @@ impl VideoPatch {
         if belongs_to_another && self.kind.is_some_and(|kind| kind != VideoKind::Extra) {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                "only an extra belongs to a film or a series",
+                "only an extra can belong to a film or series",
             )
-            .hint("leave out the kind, or what it is an extra of"));
+            .hint("omit either the kind or the film or series it belongs to"));
         }
         Ok(())
     }

@@ -57,7 +57,7 @@ impl Mark {
             Self::Parity => "parity",
             Self::InTier => "in a tier",
             Self::Down => "down",
-            Self::Pending => "to be repaired or moved here",
+            Self::Pending => "pending repair or move",
             Self::Damaged => "damaged",
             Self::Unreadable => "unreadable",
             Self::Buffered => "buffered",

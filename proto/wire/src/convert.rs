@@ -56,7 +56,7 @@ pub fn hash_from_wire(bytes: &[u8]) -> Result<Hash, InvalidMessage> {
     bytes
         .try_into()
         .map(Hash)
-        .map_err(|_| invalid(format!("a hash of {} bytes instead of 32", bytes.len())))
+        .map_err(|_| invalid(format!("hash is {} bytes long, expected 32", bytes.len())))
 }
 
 /// A redundancy scheme as a message.
@@ -76,9 +76,8 @@ pub fn scheme_to_wire(scheme: Scheme) -> v1::Scheme {
 /// # Errors
 /// When the scheme is absent or its numbers are impossible.
 pub fn scheme_from_wire(scheme: Option<v1::Scheme>) -> Result<Scheme, InvalidMessage> {
-    let small = |n: u32| {
-        u8::try_from(n).ok().filter(|n| *n > 0).ok_or_else(|| invalid("an impossible scheme"))
-    };
+    let small =
+        |n: u32| u8::try_from(n).ok().filter(|n| *n > 0).ok_or_else(|| invalid("invalid scheme"));
     match scheme.and_then(|scheme| scheme.kind) {
         Some(v1::scheme::Kind::Replicate(n)) => Ok(Scheme::Replicate(small(n)?)),
         Some(v1::scheme::Kind::Erasure(e)) => {
@@ -122,7 +121,7 @@ impl TryFrom<v1::Layout> for Layout {
 
         // The message has the lists of all slots one after the other.
         let position =
-            |at: u32| u16::try_from(at).map_err(|_| invalid("a slot names an impossible node"));
+            |at: u32| u16::try_from(at).map_err(|_| invalid("a slot refers to an invalid node"));
         let flat = layout.slots.into_iter().map(position).collect::<Result<Vec<_>, _>>()?;
         let width = usize::try_from(layout.width).unwrap_or(0).max(1);
         let slots = flat.chunks(width).map(<[u16]>::to_vec).collect();
@@ -232,9 +231,9 @@ impl TryFrom<v1::ManifestTrack> for Track {
     type Error = InvalidMessage;
 
     fn try_from(track: v1::ManifestTrack) -> Result<Self, InvalidMessage> {
-        let info = track.info.ok_or_else(|| invalid("a track without its description"))?;
+        let info = track.info.ok_or_else(|| invalid("a track has no description"))?;
         let kind = TrackKind::from_name(&info.kind)
-            .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
+            .ok_or_else(|| invalid(format!("unknown track kind `{}`", info.kind)))?;
 
         let part = |part: v1::PartRef| {
             Ok(PartRef {

@@ -7,6 +7,7 @@ use vs_library::{
     field::Field,
     folder::{FOLDER_TAG, FolderPath},
     marks::{Mark, MarkKind, Skips},
+    name_pattern::{MatchKind, NamePattern, VideoNames},
     naming::{TitleParts, VideoFacts, VideoKind},
     patch::VideoPatch,
     watching::Languages,
@@ -19,6 +20,16 @@ impl v1::Video {
     pub fn folder(&self) -> FolderPath {
         let tag = self.tags.iter().find(|tag| tag.key == FOLDER_TAG);
         tag.map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
+    }
+
+    /// Returns how a loosely typed name matches this video, if it does.
+    #[must_use]
+    pub fn match_kind(&self, pattern: &NamePattern) -> Option<MatchKind> {
+        pattern.match_kind(VideoNames {
+            title: &self.title,
+            file_name: &self.file_name,
+            folder: &self.folder(),
+        })
     }
 
     /// Returns the video's kind. An earlier release sends none, so the fallback is an episode if there is a series, or else a clip.

@@ -32,7 +32,7 @@ impl ChatMode {
         Self::ALL
             .into_iter()
             .find(|mode| mode.name() == name)
-            .ok_or("the mode is everyone, accounts or off")
+            .ok_or("the mode must be everyone, accounts or off")
     }
 }
 

@@ -46,7 +46,7 @@ impl CallId {
                 Ok(Some(Self { client, seq }))
             }
             _ => Err(InvalidMessage(format!(
-                "{CLIENT_KEY} must be a UUID and {SEQ_KEY} a number from 1"
+                "{CLIENT_KEY} must be a UUID and {SEQ_KEY} a positive integer"
             ))),
         }
     }

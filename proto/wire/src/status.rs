@@ -96,9 +96,9 @@ pub fn failure_from_status(status: &Status) -> Failure {
         Grpc::ResourceExhausted => ErrorCode::Busy,
         // The peer is not one of our gRPC servers. Usually another program has that port.
         _ if status.message().starts_with("h2 protocol error") => {
-            return Failure::new(ErrorCode::Unreachable, "the server at this address is not a vsd")
+            return Failure::new(ErrorCode::Unreachable, "the server at this address is not vsd")
                 .because(status.message())
-                .hint("name the right port with `--endpoint HOST:PORT`");
+                .hint("specify the correct port with `--endpoint HOST:PORT`");
         }
         // A connection that breaks shows as an internal error with a cause of the transport's.
         Grpc::Internal if std::error::Error::source(status).is_some() => ErrorCode::Unreachable,

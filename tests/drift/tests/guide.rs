@@ -42,6 +42,7 @@ const MAY_CHANGE_VIDEO: [&str; 9] =
 /// Without this option, an example with a bucket would go to AWS.
 const STORE: &str = "--url https://s3.example.org";
 const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
+const STARTED: &str = "trap 'vsd stop' EXIT; vsd init && vsd start";
 const SNAPSHOT: &str =
     "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
 const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create films";
@@ -56,6 +57,10 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd dev", "", End::RunsOn),
     ("vsd serve --bootstrap", "", End::RunsOn),
     ("vsd serve", "vsd init", End::RunsOn),
+    ("vsd start --join", "trap 'vsd stop' EXIT; vsctl node token > join.token", End::Succeeds),
+    ("vsd start", "trap 'vsd stop' EXIT; vsd init", End::Succeeds),
+    ("vsd stop", STARTED, End::Succeeds),
+    ("vsd status", STARTED, End::Succeeds),
     ("vsctl upload test-clip.mp4", "cp bunny.mp4 test-clip.mp4", End::Succeeds),
     (
         "vsd init --config /etc/vsd.toml --user vsd --join",

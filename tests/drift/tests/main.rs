@@ -4,3 +4,4 @@ mod backup;
 mod exit_codes;
 mod generated;
 mod guide;
+mod hints;

@@ -56,7 +56,10 @@ fn the_port_is_found_and_used_only_once_the_library_has_accounts() {
     let node = Node::start(&[&app.setting(), "gateway.jellyfin_url=http://films.lan:8096"]);
     assert_eq!(["/System/Info/Public", "/Items"].map(|path| app.status(path)), [403, 403]);
     assert!(
-        vsctl(node.tools(), "doctor -o json").ok().out().contains("need a library with accounts")
+        vsctl(node.tools(), "doctor -o json")
+            .ok()
+            .out()
+            .contains("require a library with accounts")
     );
 
     must(node.tools(), "cluster secure --yes");

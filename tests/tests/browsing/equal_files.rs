@@ -90,7 +90,10 @@ fn the_trash_offers_to_include_the_other_copy() {
     let [of_ana, of_ben] = home.upload_twice(&[]);
 
     let offer = home.post(&home.ana, "/selection", &format!("action=trash&video={of_ana}")).text();
-    assert!(offer.contains("the copy Family/Party.mp4 of ben is seen by every account"), "{offer}");
+    assert!(
+        offer.contains("the copy Family/Party.mp4 owned by ben is visible to every account"),
+        "{offer}"
+    );
 
     let closed =
         home.post(&home.ana, &format!("/edit/{of_ana}/exposures"), &format!("close={of_ben}"));

@@ -151,7 +151,7 @@ fn pages_ask_before_they_do_half_and_make_one_link_for_one_form() {
     let [own, foreign] = ["Drawing", "Songs"].map(|title| id_of(&guest, title));
 
     let split = family.post(&guest, "/edit", "folder=Kids&to=Children");
-    assert!(split.contains("split in two, since 1 video of other people"), "{split}");
+    assert!(split.contains("split in two, because 1 video owned by others"), "{split}");
     let mixed =
         family.post(&guest, "/selection", &format!("action=trash&video={own}&video={foreign}"));
     assert!(mixed.contains("Continue with 1 video?") && !mixed.contains(&foreign), "{mixed}");

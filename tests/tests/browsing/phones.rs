@@ -262,7 +262,7 @@ fn the_list_has_the_last_refusal_of_a_phone() {
     let password = add_phone(&library);
 
     assert_eq!(send(&library, &password, &write_video(admin, "Memo.m4a")), "415");
-    vsctl(admin, "phone ls").ok().says(&["Memo.m4a was refused", "audio files are not stored"]);
+    vsctl(admin, "phone ls").ok().says(&["Memo.m4a was refused", "audio files are not accepted"]);
 
     must(admin, "user set admin --quota 1KiB");
     assert_eq!(send(&library, &password, &write_video(admin, "Party.mp4")), "507");

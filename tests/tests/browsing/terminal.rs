@@ -60,7 +60,7 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     screen.shows(&["to the trash"]);
     assert_eq!(titles(tools, &["--filter", "status=trashed"]), ["Bunny Hill é"]);
     screen.press(&["C-z", "C-z", "C-z", "C-z", "C-z"]);
-    screen.shows(&["there is nothing to undo"]);
+    screen.shows(&["nothing to undo"]);
     let video = tools.show("Bunny Hill");
     assert_eq!(json!([video["watched"], video["tags"]]), json!([false, {"folder": "Films"}]));
 
@@ -82,7 +82,7 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     must(tools, "video edit S01E01 --title Tales-S01E01-Pilot");
     screen.shows(&["Pilot"]);
     screen.press(&["C-z"]);
-    screen.shows(&["not undone for Tales-S01E01-Pilot"]);
+    screen.shows(&["cannot undo: Tales-S01E01-Pilot"]);
 
     screen.press(&["C-q"]);
     screen.shows(&["exit 0"]);
@@ -131,7 +131,7 @@ fn a_look_at_a_match_keeps_the_position() {
 
     // At this speed, real watching would take 24 seconds.
     let screen = Screen::open(tools, 200, 50, &format!("{VSPLAY} {SLOWLY}"));
-    screen.shows(&["Continue watching", "ctrl-g lines"]);
+    screen.shows(&["Continue watching", "ctrl-g list"]);
     screen.press(&["abend", "Enter"]);
     screen.shows(&["1 of 1"]);
     screen.press(&["q"]);

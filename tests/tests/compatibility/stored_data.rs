@@ -240,7 +240,7 @@ fn a_stored_library_shrinks_only_after_the_cluster_version_has_risen() {
 
     let new = Video::store(&tools, &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
     assert!(!is_derived(&tools.show(&new.id)) && !has_derived_original());
-    vsctl(&tools, "df").ok().says(&["come back after the upgrade"]);
+    vsctl(&tools, "df").ok().says(&["will be freed after the upgrade"]);
     must(&tools, &format!("video purge {} --yes", new.id));
 
     must(&tools, "cluster upgrade finish --yes");

@@ -72,7 +72,7 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
     let output = vsd(&["recover"], &cluster.node(2).data_dir());
     output.fails(2, "VS-E0201");
     let plan = recover(cluster.node(2), &["--dry-run"]).ok();
-    let parts = ["incarnation 1", "1 answer", "2 are needed", "last entry", "lost:", "--join"];
+    let parts = ["incarnation 1", "1 reachable", "2 needed", "last entry", "lost:", "--join"];
     assert!(parts.iter().all(|part| plan.out().contains(part)), "{plan}");
     recover(cluster.node(2), &[]).fails(12, "VS-E1201");
     assert_eq!(

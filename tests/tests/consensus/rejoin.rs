@@ -71,12 +71,12 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
         .node(at)
         .vsd(&["serve"])
         .fails(3, "VS-E0302")
-        .says(&[&format!("the log is that of {old}")]);
+        .says(&[&format!("the log belongs to {old}")]);
 
     // with nothing left it may join, and never begin a second cluster
     cluster.node_mut(at).wipe();
     let node = cluster.node(at);
-    node.vsd(&["serve", "--bootstrap", "--new"]).fails(3, "VS-E0302").says(&["still runs"]);
+    node.vsd(&["serve", "--bootstrap", "--new"]).fails(3, "VS-E0302").says(&["is still running"]);
     node.tools()
         .shell(node.vsd(&["serve"]).after("new node with `"))
         .ok()

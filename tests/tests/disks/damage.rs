@@ -48,7 +48,7 @@ fn the_scheduled_backup_heals_only_what_is_damaged() {
     poll_slowly("a run by hand", || {
         vsctl(tools, &format!("backup create {backup} --heal"))
             .err
-            .contains("no video is healed while")
+            .contains("cannot heal videos while")
             .then_some(())
     });
 
@@ -121,7 +121,7 @@ fn the_watcher_repairs_a_video_whose_file_it_has() {
     damage(&library.node, &video.id, &["v0"]);
 
     let stranger = library.add_user("stranger", "uploader");
-    assert!(refusal_of_other_bytes(&library, &stranger, &video.id).contains("not allowed"));
+    assert!(refusal_of_other_bytes(&library, &stranger, &video.id).contains("permission denied"));
     assert!(
         refusal_of_other_bytes(&library, tools, &video.id).contains("only an operator may repair")
     );
@@ -188,7 +188,7 @@ fn what_is_left_is_salvaged_under_another_name() {
         for _ in 0..2 {
             vsctl(tools, &format!("backup create {place} --heal"))
                 .exits_nonzero()
-                .says(&["what can be read"]);
+                .says(&["the readable parts"]);
         }
         vsctl(tools, &format!("backup extract {place} --to {}", at(name).display()))
             .exits_nonzero()

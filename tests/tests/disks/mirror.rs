@@ -63,7 +63,7 @@ fn any_one_disk_may_die_with_the_system() {
     node.wipe();
     replace_disk(&node, 0);
     let refusal = node.try_restart().expect_err("the metadata is gone");
-    follow_hint(&node, &refusal).exits_nonzero().says(&["is absent", "--accept-loss"]);
+    follow_hint(&node, &refusal).exits_nonzero().says(&["is missing, along with", "--accept-loss"]);
     follow_hint(&node, &refusal.replace("--from-disks", "--accept-loss --from-disks")).ok();
     node.restart();
     await_status(&tools, ANY_DISK);
@@ -191,5 +191,5 @@ fn a_loop_device_dies_under_a_running_mirror() {
 
     assert_eq!(doctor_check(tools, "disk-read")["status"], "failed");
     video.assert_downloads(tools, &[]);
-    await_status(tools, "one can cost 1 video");
+    await_status(tools, "a disk failure can lose 1 video");
 }

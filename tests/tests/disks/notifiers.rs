@@ -44,7 +44,7 @@ fn damage_is_announced_once_at_each_end() {
     for rest in ["hidden-topic", "titled --titles --name titled", "beat --heartbeat"] {
         must(tools, &format!("notify add {}/{rest}", receiver.url));
     }
-    assert_eq!(messages("hidden-topic", "Messages arrive here"), 1);
+    assert_eq!(messages("hidden-topic", "Notifications work"), 1);
     poll_slowly("a heartbeat after its test", || (messages("beat", "") > 1).then_some(()));
 
     damage(&node, &video.id, &["v0"]);
@@ -63,7 +63,7 @@ fn damage_is_announced_once_at_each_end() {
 
     assert_eq!(tools.upload(&video.path, &["--no-resume"]).report["deduplicated"], false);
     poll_slowly("the end", || {
-        (messages("hidden-topic", "has ended: 1 video with chunks") == 1).then_some(())
+        (messages("hidden-topic", "is resolved: 1 video with chunks") == 1).then_some(())
     });
     poll_slowly("the next heartbeat", || (messages("beat", "") > beats).then_some(()));
     await_banner(node.addr(), false);

@@ -97,7 +97,7 @@ fn an_event_waits_for_a_queue_over_tls_and_the_example_of_the_guide_works() {
     let _ = client(&format!("bind {port} posters vstack.video.ready"));
     let video = tools.upload(&Clip::Standard.path(), &[]).id;
     await_sink(tools, "tls", |sink| {
-        sink["error"].to_string().contains("no queue takes vstack.video.added")
+        sink["error"].to_string().contains("no queue is bound to vstack.video.added")
     });
     let _ = client(&format!("bind {port} all vstack.#"));
     await_sink(tools, "tls", |sink| sink["lag"] == 0);

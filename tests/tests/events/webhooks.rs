@@ -61,7 +61,7 @@ fn a_webhook_is_signed_retried_paused_replayed_and_overtaken() {
 
     // A receiver that is gone is left alone for an hour, or until the sink is resumed.
     receiver.answer_with(410);
-    await_sink(tools, "hook", |sink| sink["error"].to_string().contains("the sink waits 1"));
+    await_sink(tools, "hook", |sink| sink["error"].to_string().contains("retrying in 1"));
     receiver.answer_with(200);
     must(tools, "sink resume hook");
     assert_eq!(titles(&receiver.take(2)), ["second", "third"]);

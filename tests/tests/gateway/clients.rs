@@ -52,7 +52,7 @@ fn a_form_takes_its_file_under_any_name_and_its_fields_in_any_order() {
     let file = format!("video=@{}", path.display());
 
     for (late_field, why) in
-        [("privat=true", "`privat` is no file"), (&*file, "more than one file")]
+        [("privat=true", "`privat` is neither a file"), (&*file, "more than one file")]
     {
         let refused = post(&[&file, late_field]);
         assert!(
@@ -175,5 +175,5 @@ fn a_node_that_cannot_reach_its_advertised_address_takes_uploads_and_plays() {
     });
     assert_eq!(repair["chunks_missing"], 0, "{repair}");
     let doctor = vsctl(node.tools(), "doctor");
-    doctor.ok().says(&["not at its node.advertise"]);
+    doctor.ok().says(&["but its node.advertise address"]);
 }

@@ -78,7 +78,9 @@ fn the_data_disks_bring_a_secured_library_back_on_a_new_system() {
     recover(3, &format!("{with_key} --dry-run")).ok().says(&["the journal", "2 videos"]);
     assert!(!node.data_dir().exists());
     recover(3, "--yes").exits_nonzero().says(&["is encrypted with key", "storage.key_file=FILE"]);
-    recover(2, &format!("{with_key} --yes")).exits_nonzero().says(&["is absent", "--accept-loss"]);
+    recover(2, &format!("{with_key} --yes"))
+        .exits_nonzero()
+        .says(&["is missing, along with", "--accept-loss"]);
     recover(3, &with_key).exits_nonzero().says(&["--yes"]);
     assert!(!node.data_dir().join("meta").exists(), "a refusal leaves no metadata");
 

@@ -16,7 +16,7 @@ use vs_tests::{
 
 use crate::recovery::support::store;
 
-pub(super) const GONE_BACK: &str = "has gone back in time";
+pub(super) const GONE_BACK: &str = "was rolled back to an older state";
 
 /// Stops the node for an image, and starts it again.
 pub(super) fn take_image(node: &mut Node) -> Image {
@@ -40,7 +40,7 @@ fn the_data_disk_brings_back_what_an_old_system_has_forgotten() {
         image.restore_system_disk(&node);
         let refusal = node.try_restart().expect_err("the disk is ahead");
         assert!(refusal.contains(GONE_BACK), "{refusal}");
-        vsd(&["fsck"], &node.data_dir()).exits(1).says(&["has seen changes"]);
+        vsd(&["fsck"], &node.data_dir()).exits(1).says(&["has recorded changes"]);
 
         follow_hint(&node, &refusal).ok().says(&["the old metadata is in"]);
         node.restart();

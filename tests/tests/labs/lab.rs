@@ -264,7 +264,7 @@ fn a_failover_lab_kills_leaders_and_measures_the_time_until_the_next_write() {
     );
     let longest = failovers.iter().filter_map(|one| one["write_ms"].as_u64()).max();
     assert_eq!(report["write_ms_max"].as_u64(), longest);
-    assert_eq!(dev.log().matches("is killed on request").count(), 3, "{}", dev.log());
+    assert_eq!(dev.log().matches("was killed on request").count(), 3, "{}", dev.log());
 }
 
 #[test]
@@ -291,7 +291,7 @@ fn a_broken_promise_is_reported() {
     assert!(promises(&report).contains(&("AVL-2", &Value::Bool(false))), "{report:#}");
     assert!(promises(&report).contains(&("DUR-1", &Value::Bool(true))), "{report:#}");
     assert!(
-        output.err.contains("repeat it: `vsctl lab chaos --seed 1 "),
+        output.err.contains("to reproduce: `vsctl lab chaos --seed 1 "),
         "it names the command that repeats it: {output}"
     );
 

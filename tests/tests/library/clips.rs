@@ -97,7 +97,7 @@ fn a_clip_has_the_same_pictures_from_the_next_keyframe_on_with_all_that_has_a_ti
         Screen::open(tools, 200, 50, &format!("vsplay {id} --start 6 --speed 0.25 --video off"));
     player.shows(&["PLAYING"]);
     player.press(&["Space", "i"]);
-    player.shows(&["to the end; k keeps"]);
+    player.shows(&["to the end; k saves"]);
     player.press(&["k"]);
     player.shows(&["to 0:12"]);
     assert_eq!(titles(tools, &[]).len(), 3);
@@ -173,7 +173,7 @@ fn a_corrected_file_takes_the_place_of_the_old_one_unless_it_does_not_play() {
 
     write(tools, "broken.mp4", &std::fs::read(&lesson).expect("it is readable")[..100_000]);
     for (file, why) in [
-        ("broken.mp4", "as it was"),
+        ("broken.mp4", "was not changed"),
         ("Lesson.mp4", "has this content"),
         ("no.mp4", "no such file"),
     ] {

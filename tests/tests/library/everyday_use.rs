@@ -52,7 +52,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let uploaded = tools.vsctl(&["upload", "-r", "in", "--continue-on-error"]);
     uploaded.fails(9, "VS-E0901").says(&[
         "3 uploaded, 1 already in the library, 1 failed, 1 other file skipped\n",
-        "\n  known    in/copy.mp4: the library had the same bytes already, as \"City Lights \
+        "\n  known    in/copy.mp4: the library already has this content, as \"City Lights \
          (1931)\"",
         "\n  failed   in/bad.mkv: ",
     ]);
@@ -91,7 +91,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
              *'(2).mkv'",
         )
         .ok();
-    assert_eq!(tools.vsctl(&all).ok().out().matches("was there").count(), 2);
+    assert_eq!(tools.vsctl(&all).ok().out().matches("already downloaded").count(), 2);
     assert_file("out/silent/City Lights (1931).mp4", 0);
     assert_file("out/Heat (1995).mkv", 1);
     assert_file("out/Heat (1995) (2).mkv", 2);
@@ -143,7 +143,7 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
 
         let interrupted = upload.interrupt();
         assert!(
-            !interrupted.exits(130).says(&[progress]).err.contains("all bytes are sent"),
+            !interrupted.exits(130).says(&[progress]).err.contains("all data was sent"),
             "{interrupted}"
         );
         let resume = format!("vsctl{}", interrupted.after(": vsctl"));
@@ -181,7 +181,7 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"])
         .ok()
-        .says(&["same bytes as Twin: First"]);
+        .says(&["same content as Twin: First"]);
     tools.vsctl(&["repair", "pause"]).ok();
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:1"])
@@ -193,19 +193,19 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
             || shown["note"].to_string().contains("being changed to replicate(1): "),
         "{shown}"
     );
-    tools.vsctl(&["purge", "Twin", "--yes"]).ok().says(&["no disk space comes back"]);
+    tools.vsctl(&["purge", "Twin", "--yes"]).ok().says(&["no disk space is freed"]);
 
     let trashed = tools.shell(&format!("vsctl -e {} trash First", node.addr())).ok();
-    trashed.says(&["of disk space come back then"]);
+    trashed.says(&["of disk space will be freed then"]);
     assert_eq!((titles(tools, &["trash"]), space("trash_bytes")), (vec!["First".into()], stored));
     tools.shell(trashed.after("undo: ")).ok();
     tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
-    tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["come back in about 10m"]);
+    tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["will be freed in about 10m"]);
     assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
     tools
         .vsctl(&["status"])
         .ok()
-        .says(&["of purged, moved or derived chunks come back in about 10m"]);
+        .says(&["of purged, moved or shrunk data will be freed in about 10m"]);
     tools.configure(&[("drop.delay", "1s")]);
     poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
 }

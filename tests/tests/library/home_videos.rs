@@ -69,7 +69,7 @@ fn one_evening_of_several_devices_is_in_order() {
         ["A", "B 2023-12-24 19-00-00", "C", "D", "E"]
     );
     assert_eq!(date_of(tools, "D"), "2023-12-24T21:00:00-08:00 frames");
-    vsctl(tools, "show E").ok().says(&["a guess"]);
+    vsctl(tools, "show E").ok().says(&[", guessed from"]);
 
     record_avchd(tools, "Z.MTS");
     must(tools, "upload videos/Z.MTS");
@@ -80,7 +80,7 @@ fn one_evening_of_several_devices_is_in_order() {
 
     must(tools, "video date C D --starting 2018-08-05");
     must(tools, "video date E --set 1966");
-    vsctl(tools, "video date D E --shift -2h").exits_nonzero().says(&["no day to shift"]);
+    vsctl(tools, "video date D E --shift -2h").exits_nonzero().says(&["no exact date to shift"]);
     assert_eq!(
         ["D", "E"].map(|name| date_of(tools, name)),
         ["2018-08-05T21:00:00-07:00 set", "1966 set"]
@@ -106,7 +106,7 @@ fn a_trimmed_file_keeps_its_origin() {
     );
     must(tools, "upload -r videos");
 
-    vsctl(tools, "clip Trip --from 0.1s --replace").ok().says(&["keeps the place"]);
+    vsctl(tools, "clip Trip --from 0.1s --replace").ok().says(&["keeps the recording location"]);
     let _ = tools.download("Trip", &tools.home().join("trimmed.mp4"));
     tools.shell("ffprobe trimmed.mp4").ok().says(&["2023-04-10T09:00:02+09:00", "Phone", "+35.01"]);
     assert_eq!(date_of(tools, "Trip"), "2023-04-10T09:00:02+09:00 tag");
@@ -144,7 +144,7 @@ fn takeout_keeps_what_google_photos_knew() {
         "people": [{"name": "Ana"}], "favorited": true}"#;
     write(tools, "Photos from 2016/IMG_1.mp4.supplemental-metadata.json", json);
 
-    vsctl(tools, "upload -r videos").ok().says(&["Birthday repeats clips"]);
+    vsctl(tools, "upload -r videos").ok().says(&["Birthday duplicates clips"]);
     vsctl(tools, "show IMG_1").ok().says(&[
         "First steps",
         "Ana",

@@ -73,7 +73,7 @@ impl Owner {
             if self.json("status")["nodes_down"] == 0 {
                 self.repair_damaged_videos();
             }
-        } else if remedy.contains("bring nodes back or add some") {
+        } else if remedy.contains("bring nodes back or add new ones") {
             if self.json("status")["nodes_down"] == 0 && self.machines.nodes.len() < 3 {
                 if self.rng.below(2) == 0 {
                     self.machines.add(1);
@@ -84,7 +84,7 @@ impl Owner {
             }
         } else if TYPED_AS_PRINTED.iter().any(|start| remedy.contains(&format!("`{start}"))) {
             commands_in(remedy).for_each(|line| drop(self.try_command(&format!("{line} --yes"))));
-        } else if remedy.contains("if they are not wanted, purge them") {
+        } else if remedy.contains("if you do not need them, purge them") {
             self.purge_damaged_trash(remedy);
         } else if remedy.contains("vsctl tier check") {
             self.enter_tier_secrets();

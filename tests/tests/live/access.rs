@@ -96,6 +96,6 @@ fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
         program::run(command.env("SCRIPT", FROM_ANOTHER_MACHINE).env("CLIP", Clip::Short.path()))
     };
     let refused = send_with("false");
-    refused.exits_nonzero().says(&["Server error: other machines may not send RTMP without TLS"]);
+    refused.exits_nonzero().says(&["Server error: RTMP from other machines requires TLS"]);
     send_with("true").ok();
 }

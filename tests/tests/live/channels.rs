@@ -110,7 +110,9 @@ fn assert_restored(backup: &str, key: &str, link: &Issued) {
     // The key outlasts its owner.
     must(admin, "live end Maths");
     must(admin, "user rm ana --yes");
-    send(&format!("{server}/{key}"), AS_IT_IS).exits_nonzero().says(&["may no longer upload"]);
+    send(&format!("{server}/{key}"), AS_IT_IS)
+        .exits_nonzero()
+        .says(&["no longer allowed to upload"]);
     must(admin, "live channel set Maths --owner admin");
     assert_ne!(teach(admin, &format!("{server}/{key}"), 12_000), third);
 }

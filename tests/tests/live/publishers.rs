@@ -27,7 +27,7 @@ fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
     };
     assert_eq!([whip("guess"), whip(&stream.key)], [401, 400]);
     let _ = send(&stream.rtmp_url, "-t 1 -c:v flv1 -an");
-    stream.await_trouble("the video is not H.264");
+    stream.await_trouble("unsupported video codec");
 
     let mut first = keep_sending(&stream.rtmp_url);
     stream.await_recorded_ms(1);

@@ -96,7 +96,7 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
     assert!(!tools.home().join("mistyped").exists());
 
     must(tools, "download --all --to all");
-    vsctl(tools, "download --all --to all").ok().says(&["was there"]);
+    vsctl(tools, "download --all --to all").ok().says(&["already downloaded"]);
     let served =
         http::get(node.addr(), &format!("/videos/{}/stream", stream.id)).expect("it answers").body;
     std::fs::write(tools.home().join("served.mp4"), &served).expect("the file is written");

@@ -36,7 +36,7 @@ fn hardware_is_chosen_by_a_trial_and_x264_takes_over_under_new_urls() {
 
     let check = encoder_check(&node);
     assert!(
-        check.contains("vaapi has passed its trial")
+        check.contains("vaapi passed its test")
             && check.contains("qsv has failed")
             && check.contains("no driver"),
         "{check}"
@@ -60,7 +60,7 @@ fn hardware_is_chosen_by_a_trial_and_x264_takes_over_under_new_urls() {
     assert_follows_source(&node, begun, "72p");
 
     let check = encoder_check(&node);
-    for part in ["warning", "x264 has passed its trial", "vaapi has failed (the device is away)"] {
+    for part in ["warning", "x264 passed its test", "vaapi has failed (the device is away)"] {
         assert!(check.contains(part), "{check}");
     }
     assert_eq!(node.metrics()["vsd_encode_ffmpeg_failures_total{encoder=\"vaapi\"}"], 1.0 + 3.0);

@@ -118,7 +118,7 @@ fn pieces_of_separate_runs_join_exactly_and_keep_their_urls_when_they_become_a_t
     let tracks = format!("{} {}", shown["tracks"], shown["hidden_tracks"]);
     assert!(!tracks.contains("a0-aac"), "{shown}");
     assert!(
-        shown["note"].as_str().is_some_and(|note| note.contains("% of a0-aac is made")),
+        shown["note"].as_str().is_some_and(|note| note.contains("% of a0-aac is encoded")),
         "{shown}"
     );
     assert_eq!(jobs(tools, "encode"), Some(vec![]));

@@ -54,8 +54,7 @@ fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for()
     let removal = start(&mut tools.shell_command(&line), None);
 
     let command = format!("`vsctl --endpoint {} show {}`", tools.endpoint(), &busy.id[..8]);
-    let has_named =
-        |log: &String| log.contains("n1 is making the tracks of") && log.contains(&command);
+    let has_named = |log: &String| log.contains("n1 is processing") && log.contains(&command);
     wait_for("the upload to be named", || {
         fs::read_to_string(tools.home().join("rm.log")).ok().filter(has_named)
     });
@@ -63,7 +62,7 @@ fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for()
 
     let jobs = tools.items(&["job", "ls"]);
     let job = jobs.iter().find(|job| job["kind"] == "remove").expect("the removal is a job");
-    vsctl(tools, &format!("job show {}", text(&job["id"]))).ok().says(&["is making the tracks of"]);
+    vsctl(tools, &format!("job show {}", text(&job["id"]))).ok().says(&["is processing"]);
 
     ffmpeg.release();
     removal.wait().ok();

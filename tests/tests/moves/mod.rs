@@ -5,3 +5,4 @@ mod full_disks;
 mod interrupted;
 mod rebalance;
 mod scaling;
+mod shrinking;

@@ -349,7 +349,7 @@ fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     assert_run(&tools, "verify b", 8, &[(&small.id, "ok")]);
     vsctl(&tools, "backup verify b").fails(8, "VS-E0801").says(&[
         "✗ 1 video",
-        "did not end",
+        "did not finish",
         &large.id[..8],
     ]);
 

@@ -87,7 +87,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
 
         backup(admin, "restore", &folder, &[])
             .ok()
-            .says(&["since they were removed or lost: ben", "2 present"]);
+            .says(&["removed or lost accounts: ben", "2 present"]);
         assert_eq!(details(admin), before);
     }
 
@@ -119,7 +119,7 @@ fn the_backup_of_an_operator_says_that_it_has_no_accounts_and_owners_come_back_w
     let diary = ana.upload(&Clip::Short.path(), &["--private"]).id;
 
     backup(&operator, "create", &folder, &[]).ok().says(&["accounts and links are not saved"]);
-    backup(&operator, "verify", &folder, &[]).ok().says(&["has no accounts and links"]);
+    backup(&operator, "verify", &folder, &[]).ok().says(&["has no accounts or links"]);
     assert!(!folder.join("v-stack/access.json").exists());
 
     let new = Library::start(&[]);

@@ -73,7 +73,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     let admin = library.admin();
     let [gateway, worker, storage] =
         ["gateway", "worker", "storage"].map(|role| Pod::new(&library, role));
-    storage.launch().wait().exits(3).says(&["node.ephemeral", "keep data"]);
+    storage.launch().wait().exits(3).says(&["node.ephemeral", "store data"]);
 
     let serving = gateway.start();
     let working = worker.start();

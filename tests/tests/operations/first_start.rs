@@ -32,7 +32,7 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
     node.tools().shell(refused.after("move its data: ")).ok();
     // the second file is the spare, which copying again would cut back to its header
     node.tools().shell(&format!("truncate -s 9000 {new:?}/*.vsb")).ok();
-    node.vsd(&["serve"]).fails(3, "VS-E0301").says(&["copy nothing"]);
+    node.vsd(&["serve"]).fails(3, "VS-E0301").says(&["do not copy"]);
     fs::remove_file(new.join("00000002.vsb")).expect("the file is removed");
     node.tools().shell(node.vsd(&["serve"]).after("finish the copy: `")).ok();
     node.restart();

@@ -134,7 +134,7 @@ fn printed_steps_bring_back_a_replaced_disk_a_node_without_its_key_and_a_wiped_n
         checks.iter().find(|check| check["check"] == "encryption-at-rest").expect("it is checked");
     assert_eq!(
         [text(&mixed["status"]), text(&mixed["detail"])],
-        ["warning", "encryption at rest is on at n3, and off at n1, n2"]
+        ["warning", "encryption at rest is enabled on n3 but disabled on n1, n2"]
     );
 
     for mishap in [replace_a_disk, lose_the_key, wipe_the_node] {

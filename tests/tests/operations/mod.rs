@@ -1,5 +1,6 @@
 //! Starting, watching, deploying and backing up a library.
 
+mod background;
 mod backup;
 mod backup_accounts;
 mod demo;

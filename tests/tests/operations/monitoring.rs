@@ -489,14 +489,14 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     let tools = cluster.tools(0).clone();
     store(cluster.node(0), 1, "Meanwhile").assert_reads(&tools);
     vsctl(&tools, "backup create b").ok().says(&["3 added"]);
-    vsctl(&tools, "backup restore b").ok().says(&["3 present", "before cluster version 9"]);
+    vsctl(&tools, "backup restore b").ok().says(&["3 present", "require cluster version 9"]);
     cluster.kill(0);
     cluster.restart(0);
     vsctl(&tools, "cluster upgrade status")
         .ok()
         .says(&["possible until", "vsctl cluster upgrade finish"]);
     assert_checks(&doctor(&tools, &["--fix"]), "warning", &["cluster-version"]);
-    vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["no node can go back"]);
+    vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["prevents rollback"]);
     must(&tools, "cluster upgrade finish --dry-run");
     assert_eq!(version(&tools), json!([8, true]));
 

@@ -17,7 +17,7 @@ fn the_first_use_works_when_it_is_pasted() {
     let home = tempfile::tempdir().expect("a temporary folder is created");
     let tools = Tools::new(home.path(), format!("127.0.0.1:{}", free_port()));
 
-    let prelude = "trap 'kill $(jobs -p); wait' EXIT; stty cols 80 rows 24";
+    let prelude = "trap 'vsd stop' EXIT; stty cols 80 rows 24";
     let script = format!("{prelude}\n{}\n", block_of("First use").join("\n"));
     fs::write(home.path().join("pasted"), script).expect("it is written");
 

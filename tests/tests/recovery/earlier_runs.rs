@@ -114,11 +114,11 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     let restored = vsctl(new_admin, "backup restore ../b").ok();
     restored.says(&[
         "Since was edited since",
-        "tiny-2 had left the library",
+        "tiny-2 had been removed",
         "viewers of 1 folder",
-        "playlist Kept keeps 2 videos more",
-        "una stays in group:cousins",
-        "una stays limited to other folders",
+        "playlist Kept has 2 videos more",
+        "una is still in group:cousins",
+        "una keeps folder limits that differ",
         "closed again: the account zed",
         &format!("closed again: the link {}", link.id),
     ]);

@@ -151,8 +151,8 @@ fn an_exported_video_of_another_account_is_recognised_by_its_id() {
     must(admin, "export saved");
     let read_back = format!("upload -r {}", admin.home().join("saved").display());
 
-    vsctl(&ana, &read_back).ok().says(&["had the same bytes already", "was not read"]);
-    vsctl(&ana, &format!("{read_back} --verify")).ok().says(&["has read all of its copy"]);
+    vsctl(&ana, &read_back).ok().says(&["already has this content", "was not verified"]);
+    vsctl(&ana, &format!("{read_back} --verify")).ok().says(&["verified the library's copy"]);
 
     assert_eq!(admin.ls(&[]).len(), 1);
 }
@@ -237,7 +237,7 @@ fn an_export_shows_no_video_to_more_people_and_reads_no_other_file() {
         "sidecars",
         json!([{ "file": "../secret.srt", "sha256": "", "track": "s0", "language": "", "details": {} }]),
     );
-    vsctl(admin, &read_back).exits(9).says(&["not beside the video"]);
+    vsctl(admin, &read_back).exits(9).says(&["not next to the video"]);
 }
 
 #[test]
@@ -282,7 +282,7 @@ fn an_export_that_lacked_ffmpeg_or_was_killed_is_incomplete_until_it_is_run_agai
     let extract = "backup extract backup --to extracted --export";
     let programs = tools.home().join("bin");
     fs::create_dir(&programs).expect("the folder is created");
-    vsctl_with_path(tools, &programs, extract).exits(9).says(&["needs ffmpeg"]);
+    vsctl_with_path(tools, &programs, extract).exits(9).says(&["requires ffmpeg"]);
 
     // Only the second video needs ffmpeg, so the fake ffmpeg kills the export after the first.
     let fake_ffmpeg = programs.join("ffmpeg");

@@ -40,7 +40,10 @@ fn a_node_backs_up_to_its_folder_and_says_why_it_cannot() {
     must(tools, &schedule);
     let failed = await_run(tools);
     let error = text(&failed["error"]);
-    assert!(error.contains("is gone") && error.contains("[VS-E0601]; mount its disk"), "{error}");
+    assert!(
+        error.contains("is missing") && error.contains("[VS-E0601]; mount its disk"),
+        "{error}"
+    );
 
     must(tools, &format!("{schedule} --new"));
     assert_eq!(await_run(tools)["state"], "ok");

@@ -75,14 +75,14 @@ fn a_backup_saves_what_can_be_read_of_a_damaged_video() {
     add_subtitles(tools, &video.id, "Intact");
     damage(&node, &video.id, &["a0"]);
 
-    vsctl(tools, "backup create b").fails(8, "VS-E0801").says(&["what can be read of it is saved"]);
+    vsctl(tools, "backup create b").fails(8, "VS-E0801").says(&["the readable parts were saved"]);
     vsctl(tools, "backup verify b").fails(8, "VS-E0801");
 
     let new = Node::start(&[]);
     let restored = tools.at(new.addr());
     vsctl(&restored, "backup restore b")
         .fails(8, "VS-E0801")
-        .says(&["does not have its original and its a0"]);
+        .says(&["is missing its original and its a0"]);
     assert_eq!(subtitle_words(&restored, &video.id), words(["Intact"]));
     assert!(decoded(&restored.download_track(&video.id, "v0"), "video") > 0);
 }

@@ -36,7 +36,7 @@ fn doctor_knows_of_a_damaged_backup_and_an_ordinary_run_repairs_it() {
     must(tools, "backup create b");
     let check = doctor_check(tools, "backup-files");
     assert!(
-        check["status"] == "ok" && text(&check["detail"]).contains("were last read"),
+        check["status"] == "ok" && text(&check["detail"]).contains("were last verified"),
         "{check}"
     );
     must(tools, "backup verify b");

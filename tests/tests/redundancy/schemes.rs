@@ -20,7 +20,7 @@ use vs_wire::v1;
 const VIDEO_BYTES: u64 = 12 << 20;
 const ERASURE: &str = "erasure(3+2)";
 const REPLICATED: &str = "replicate(3)";
-const DEFERRED: &str = "erasure deferred: 5 nodes needed, 3 up";
+const DEFERRED: &str = "erasure coding needs 5 nodes (3 up)";
 /// Most disk bytes for each byte of a striped video: more than 5/3 because the last stripes are not
 /// full.
 const ERASURE_RATIO_MAX: f64 = 1.8;
@@ -90,7 +90,11 @@ fn a_cluster_that_grows_from_one_node_to_five_uses_more_redundancy() {
     let _ = cluster.add();
     await_scheme(&tools, &deferred, ERASURE);
     await_healthy(&tools, &[&video, &deferred]);
-    assert!(!notes(&tools).iter().any(|note| note.contains("deferred")), "{:?}", notes(&tools));
+    assert!(
+        !notes(&tools).iter().any(|note| note.contains("erasure coding needs")),
+        "{:?}",
+        notes(&tools)
+    );
     assert_eq!(video.scheme(&tools), REPLICATED, "its scheme is unchanged");
     [&video, &deferred].iter().for_each(|video| video.assert_reads(&tools));
     cluster.assert_raft_safety();

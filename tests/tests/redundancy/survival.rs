@@ -43,7 +43,7 @@ fn stripes_on_too_few_nodes_become_replicas_or_raise_an_alarm_that_names_the_com
 
     let alarm = "one more failure can lose a video";
     let node = cluster.node(0);
-    vsctl(tools, "status").ok().says(&[alarm, "survive no loss of a node", "can lose 1 voter"]);
+    vsctl(tools, "status").ok().says(&[alarm, "no redundancy", "can lose 1 voter"]);
     for path in ["/healthz", "/status"] {
         poll_slowly(path, || http::get(node.addr(), path).filter(|it| it.text().contains(alarm)));
     }
@@ -72,6 +72,6 @@ fn a_single_node_says_that_it_survives_nothing_and_raises_no_alarm() {
     let check = doctor_check(tools, "survival");
     assert_eq!(
         json!([check["status"], check["detail"]]),
-        json!(["ok", "the videos survive no loss of a node"])
+        json!(["ok", "the videos no redundancy"])
     );
 }

@@ -115,7 +115,7 @@ fn a_node_that_does_not_answer_is_no_proof_of_a_loss() {
     wait_for("n3 to be down", || cluster.state("n3", 0).filter(|state| state == "down"));
     cluster.cut_off_from_commands(1);
     let unknown = vsctl(&tools, "node rm n3 --lost --yes");
-    unknown.fails(10, "VS-E1001").says(&["not known", "n2 may have"]);
+    unknown.fails(10, "VS-E1001").says(&["cannot determine", "n2 may have"]);
     assert!(!unknown.err.contains("--accept-loss"), "{unknown}");
 
     must(&tools, "node rm n3 --lost --accept-loss --dry-run");

@@ -81,7 +81,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("vsd/src", &["cli", "commands", "port", "grpc", "dev"]),
-    ("vsctl/src", &["cli", "commands", "guess", "help", "completion", "tables"]),
+    ("vsctl/src", &["names", "cli", "commands", "guess", "help", "completion", "tables"]),
     (
         "vsctl/console/src",
         &[

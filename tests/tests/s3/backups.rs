@@ -64,7 +64,7 @@ fn a_new_library_is_restored_from_the_nightly_backup_and_its_key_alone() {
     must(admin, &format!("backup schedule {place} --encrypt"));
     let ended = await_nightly_run(admin);
     assert_eq!(ended["state"], "ok", "{ended}");
-    vsctl(admin, "doctor -o wide").ok().says(&["the last to s3://films/backup was completed"]);
+    vsctl(admin, "doctor -o wide").ok().says(&["the last backup to s3://films/backup finished"]);
     assert!(!s3.reveals("backup/", &video.path));
     assert!(!s3.keys("").concat().contains(&vs_tests::sha256(&video.path)));
     assert!(!String::from_utf8_lossy(&s3.get("backup/v-stack/access.json")).contains("argon2"));
@@ -84,7 +84,9 @@ fn a_new_library_is_restored_from_the_nightly_backup_and_its_key_alone() {
     s3.flip_bit("backup/v-stack/backup.json");
     must(admin, &format!("backup schedule {place} {key}"));
     assert_eq!(await_nightly_run(admin)["state"], "failed");
-    vsctl(admin, "doctor").ok().says(&["has failed", "backup.json is damaged"]);
+    vsctl(admin, "doctor")
+        .ok()
+        .says(&["nightly backup to s3://films/backup failed", "backup.json is damaged"]);
     assert_eq!(admin.items(&["events", "--type", "backup.failed"]).len(), 1);
 }
 

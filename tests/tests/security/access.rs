@@ -145,8 +145,8 @@ fn try_rpc(library: &Library, rpc: &str, token: Option<&str>) -> Verdict {
         return Verdict::Served;
     };
     match status.message() {
-        "this library needs a log-in" => Verdict::NeedsLogin,
-        "not allowed" => Verdict::Denied,
+        "authentication required" => Verdict::NeedsLogin,
+        "permission denied" => Verdict::Denied,
         "no such route" => Verdict::NoRoute,
         _ if vs_wire::is_from_node(&status) => {
             assert!(!status.message().starts_with("the token"), "{rpc}: {status}");
@@ -185,7 +185,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
         401 => Verdict::NeedsLogin,
         403 => Verdict::Denied,
         404 | 405
-            if ["no such route", "no such page", "no such method"]
+            if ["no such route", "no such page", "method not allowed"]
                 .iter()
                 .any(|text| body(&answer).contains(text)) =>
         {
@@ -361,7 +361,7 @@ fn a_token_opens_neither_plain_connections_nor_the_calls_between_nodes() {
     let bearer = format!("Bearer {token}");
     let plain =
         |path, header| http::ask(addr, "GET", path, &[header], b"").expect("the node answers");
-    assert_answers(&plain("/videos", ("authorization", &bearer)), 401, "needs TLS");
+    assert_answers(&plain("/videos", ("authorization", &bearer)), 401, "requires TLS");
     assert_answers(&plain("/readyz", ("accept", "*/*")), 200, "ok");
     assert_eq!(
         plain("/?q=a", ("accept", "text/html")).header("location"),
@@ -372,7 +372,7 @@ fn a_token_opens_neither_plain_connections_nor_the_calls_between_nodes() {
         .other_user("stranger")
         .vsctl(&["ls"])
         .fails(4, "VS-E0402")
-        .says(&["needs TLS", "vsctl login"]);
+        .says(&["requires TLS", "vsctl login"]);
 
     let as_node = Tunnel::to(addr, &token, b"VSPEER2\n");
     for rpc in rpcs() {
@@ -402,7 +402,7 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     let file = numbered(Clip::Short, 1, &library.node.work_dir());
     eva.try_upload(&file, &[])
         .fails(4, "VS-E0401")
-        .says(&["needs the role uploader", "vsctl user set eva"]);
+        .says(&["requires the role uploader", "vsctl user set eva"]);
     let video = Video::store(&ana, &file, &["--title", "Holiday"]);
     let id = video.id.as_str();
     video.assert_reads(&eva);
@@ -522,18 +522,18 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     let stranger = admin.other_user("stranger");
     let foreign = token_of(other.admin());
     for (token, why, way_out) in [
-        (&*wrong, "is not known", "vsctl login"),
+        (&*wrong, "is not recognized", "vsctl login"),
         (&brief.secret, "has expired", "vsctl login"),
         (&reader.secret, "was revoked", "vsctl login"),
-        (&scraper.secret[..100], "cut off", "copy all of it"),
-        ("hunter2", "no token", "begins with vs1_"),
+        (&scraper.secret[..100], "truncated", "copy the whole token"),
+        ("hunter2", "not a V-Stack token", "starts with vs1_"),
     ] {
         log_in(&stranger, token).fails(4, "VS-E0402").says(&[why, way_out]);
         assert_answers(&library.ask_with(token, "GET", "/videos"), 401, why);
     }
     log_in(&stranger, &foreign)
         .fails(4, "VS-E0403")
-        .says(&["not of the expected cluster", "no secret was sent"]);
+        .says(&["does not belong to the expected cluster", "no secret was sent"]);
     assert_answers(&library.ask_with(&foreign, "GET", "/videos"), 401, "another library");
     assert_answers(
         &library.ask_with(&Issued::by(admin, &["node", "token"]).secret, "GET", "/videos"),
@@ -549,7 +549,7 @@ fn a_new_password_and_a_log_out_end_sessions() {
     let laptop = library.add_user("eva", "viewer");
     let phone = library.admin().other_user("phone");
     let unasked = typing(&phone, &["login", "--user", "eva", "--password-stdin"], PASSWORD);
-    unasked.fails(12, "VS-E1201").says(&["trust the authority"]);
+    unasked.fails(12, "VS-E1201").says(&["trust the certificate authority"]);
     let [unknown, mistyped] =
         ["adam", "eva"].map(|name| log_in_as(&phone, name, "not the password"));
     assert_eq!(

@@ -102,7 +102,7 @@ fn registration_is_closed_until_an_admin_opens_it() {
     register("invitation", invitation.trim(), 403);
     vsctl(&library.add_user("olga", "operator"), "settings set accounts.registration open")
         .fails(4, "VS-E0401")
-        .says(&["needs the role admin"]);
+        .says(&["requires the role admin"]);
     vsctl(admin, "settings set accounts.registration on")
         .fails(2, "VS-E0201")
         .says(&["closed, invitation, open"]);

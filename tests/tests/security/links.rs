@@ -24,7 +24,7 @@ fn a_link_ends_with_a_revoked_token_and_neither_with_a_log_out_nor_with_a_passwo
     let library = Library::start(&[]);
     let ana = library.add_user("ana", "uploader");
     let video = ana.upload(&Clip::Short.path(), &[]).id;
-    ana.try_upload(&Clip::Short.path(), &["--private"]).ok().says(&["is private now"]);
+    ana.try_upload(&Clip::Short.path(), &["--private"]).ok().says(&["is now private"]);
 
     let share = |tools: &Tools, label: &str| {
         Issued::by(tools, &["share", &video, "--download", "--label", label])
@@ -153,7 +153,7 @@ fn giving_a_video_away_names_the_links_that_stop() {
     vsctl(library.node.tools(), &format!("video owner {video} ben")).ok().says(&[
         "stop working",
         &link.id,
-        "ben is then over the quota",
+        "ben will be over quota",
     ]);
     assert_eq!(ana.items(&["share", "ls"])[0]["state"], "suspended");
 
@@ -172,7 +172,7 @@ fn a_refused_upload_is_answered_while_its_bytes_still_arrive() {
     );
 
     let answers = library.node.tools().shell(&line).ok().out();
-    assert_eq!(answers.matches("this library needs a log-in").count(), 2, "{answers}");
+    assert_eq!(answers.matches("authentication required").count(), 2, "{answers}");
 }
 
 /// A gateway keeps the videos that are playing open for all callers.
@@ -210,7 +210,7 @@ fn only_the_player_of_a_link_may_be_framed_and_oembed_tells_only_of_what_a_link_
     );
     vsctl(admin, &format!("share {video} --site school.example/page"))
         .fails(2, "VS-E0201")
-        .says(&["is not a site"]);
+        .says(&["invalid site"]);
 
     let ancestors = |answer: http::Answer| {
         let policy = answer.header("content-security-policy").expect("every answer has one");

@@ -184,7 +184,7 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
     let addr = cluster.node(0).addr().to_owned();
     let other = Library::start(&[]);
     let foreign = Issued::by(other.admin(), &["node", "token"]).secret;
-    try_join(&addr, Some(&foreign)).fails(4, "VS-E0403").says(&["does not speak TLS"]);
+    try_join(&addr, Some(&foreign)).fails(4, "VS-E0403").says(&["does not use TLS"]);
     secure(&cluster);
     let create = |flags: &[&str]| Issued::by(&admin, &[&["node", "token"], flags].concat());
     let brief = create(&["--ttl", "1s"]);
@@ -206,19 +206,19 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
     let wrong =
         Token { secret: Secret([7; 32]), ..once.secret.parse().expect("it is a token") }.reveal();
     for (token, why) in [
-        (None, "only with a join token"),
+        (None, "requires a join token"),
         (Some(&once.secret), "used"),
         (Some(&reusable.secret), "was revoked"),
         (Some(&brief.secret), "has expired"),
         (Some(&demoted.secret), "no longer an admin"),
-        (Some(&wrong), "is not known"),
-        (Some(&token_of(&admin)), "one of an account"),
+        (Some(&wrong), "is not recognized"),
+        (Some(&token_of(&admin)), "an account token"),
     ] {
         try_join(cluster.node(1).addr(), token.map(String::as_str))
             .fails(4, "VS-E0402")
             .says(&[why, "node token"]);
     }
-    try_join(&addr, Some(&once.secret[..100])).fails(4, "VS-E0402").says(&["cut off"]);
+    try_join(&addr, Some(&once.secret[..100])).fails(4, "VS-E0402").says(&["truncated"]);
     try_join(&addr, Some(&foreign))
         .fails(4, "VS-E0403")
         .says(&["no secret was sent", "node token"]);

@@ -105,7 +105,7 @@ fn an_original_stays_stored_where_deriving_gains_little_or_is_off() {
     assert_stored(&numbered(Clip::Short, 2, &node.work_dir()));
     vsctl(tools, "settings set originals.derive maybe")
         .fails(2, "VS-E0201")
-        .says(&["neither `on` nor `off`"]);
+        .says(&["expected `on` or `off`"]);
 }
 
 #[test]
@@ -284,7 +284,7 @@ fn a_removed_track_is_only_hidden_while_the_original_needs_it() {
     let physical_bytes = tools.show(&video.id)["physical_bytes"].clone();
 
     let remove = format!("track rm {} {german} --yes", video.id);
-    vsctl(tools, &remove).ok().says(&["nothing is freed"]);
+    vsctl(tools, &remove).ok().says(&["no space is freed"]);
     assert!(!names("tracks").contains(&german) && names("hidden_tracks").contains(&german));
     assert_eq!(tools.show(&video.id)["physical_bytes"], physical_bytes);
 

@@ -44,8 +44,8 @@ fn a_library_shrinks_in_a_job_that_can_be_paused_and_survives_kills() {
     await_healthy(&tools, &videos);
 
     let before = df(&tools);
-    vsctl(&tools, "df").ok().says(&["come back with", "originals.derive on"]);
-    assert!(!vsctl(&tools, "doctor").ok().out().contains("name chunks that are gone"));
+    vsctl(&tools, "df").ok().says(&["will be freed with", "originals.derive on"]);
+    assert!(!vsctl(&tools, "doctor").ok().out().contains("refer to deleted chunks"));
 
     // At this rate the job takes minutes.
     tools.configure(&[("repair.rate", "64KiB/s"), ("originals.derive", "on")]);
@@ -81,10 +81,10 @@ fn a_library_shrinks_in_a_job_that_can_be_paused_and_survives_kills() {
     assert!(freed.abs_diff(promised) < promised / 20, "{freed} of {promised} bytes came back");
     assert_eq!(after["shrinkable_bytes"], 0);
 
-    vsctl(&tools, "doctor").ok().says(&["name chunks that are gone", "cluster snapshot --save"]);
+    vsctl(&tools, "doctor").ok().says(&["refer to deleted chunks", "cluster snapshot --save"]);
     must(&tools, &format!("cluster snapshot --save {}/new", cluster.work_dir().display()));
     poll_slowly("the snapshot to be known", || {
-        (!vsctl(&tools, "doctor").ok().out().contains("name chunks that are gone")).then_some(())
+        (!vsctl(&tools, "doctor").ok().out().contains("refer to deleted chunks")).then_some(())
     });
 }
 

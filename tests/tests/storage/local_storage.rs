@@ -21,9 +21,7 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
     let tools = node.tools().clone();
     let video = store(&node, 1);
     tools.shell("mkdir moved && mv ../library/chunks/*.vsb moved").ok();
-    poll_slowly("the rescue", || {
-        tools.vsctl(&["status"]).out().find("the chunks were written again")
-    });
+    poll_slowly("the rescue", || tools.vsctl(&["status"]).out().find("the chunks were rewritten"));
     node.kill();
     node.restart();
     video.assert_downloads(&tools, &[]);
@@ -36,7 +34,9 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
     node.signal(Signal::SIGSTOP);
     tools.shell("rm -r ../library/chunks").ok();
     node.signal(Signal::SIGCONT);
-    poll_slowly("the loss", || tools.vsctl(&["status"]).out().find("the chunks count as damaged"));
+    poll_slowly("the loss", || {
+        tools.vsctl(&["status"]).out().find("the chunks are marked as damaged")
+    });
     tools.vsctl(&["scrub", "start", "--wait"]).fails(8, "VS-E0801").says(&["0 repaired"]);
     assert_eq!(tools.items(&["chunk", "ls", "--damaged"]).len() as u64, video.chunks);
 }

@@ -157,7 +157,7 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
     let plan = node.tools().vsctl(&["scrub", "start", "--dry-run"]).ok();
     assert!(plan.out().starts_with("plan: check ") && scrub(&node)["state"] == "idle", "{plan}");
     assert!(vsctl(&node, "start").contains("vsctl scrub status --node n1"));
-    assert!(vsctl(&node, "start").contains("runs already"));
+    assert!(vsctl(&node, "start").contains("is already running"));
     let (done_chunks, total) = wait_for("some chunks to be checked", || {
         let status = scrub(&node);
         let count = |key: &str| status[key].as_u64();
@@ -175,7 +175,7 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
     );
     assert_eq!(status["rate_max_bytes_per_s"], 64 << 10);
 
-    assert!(vsctl(&node, "stop").contains("is stopped"));
+    assert!(vsctl(&node, "stop").contains("scrub stopped"));
     let mut command = node.tools().command("vsctl");
     let waiting = start(command.args(["scrub", "start", "--wait", "--progress", "none"]), None);
     wait_for("the scrub to start", || (scrub(&node)["state"] == "running").then_some(()));
@@ -192,7 +192,7 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
         (&"paused".into(), &began, &Value::Null)
     );
     assert!(status["done_chunks"].as_u64() >= done, "the progress was kept: {status}");
-    assert!(vsctl(&node, "resume").contains("goes on"));
+    assert!(vsctl(&node, "resume").contains("scrub resumed"));
     assert_eq!((&scrub(&node)["state"], &scrub(&node)["began_at"]), (&"running".into(), &began));
     node.kill();
     node.restart();

@@ -19,7 +19,7 @@ fn store(tools: &Tools, clip: Clip, flags: &[&str]) -> Video {
 /// Presses the key of an action, waits for its dry run, and confirms it.
 fn act(console: &Screen, key: &str, plan: &[&str]) {
     console.press(&[key]);
-    console.shows(&[plan, &["y do it"]].concat());
+    console.shows(&[plan, &["y apply"]].concat());
     console.press(&["y"]);
 }
 
@@ -60,14 +60,14 @@ fn a_development_cluster_is_a_playground() {
     console.shows(&["3 of 3 up", "n1 is up again"]);
 
     select(&console, "n3");
-    act(&console, "C", &["Cut n3 off?"]);
+    act(&console, "C", &["Isolate n3?"]);
     console.shows(&["n3 is down"]);
     await_event(&survivor, "n3 is down");
     act(&console, "U", &["Revive n3?"]);
     console.shows(&["3 of 3 up", "n3 is up again"]);
 
     must(tools, "repair pause");
-    act(&console, "D", &["Damage a chunk of n3?"]);
+    act(&console, "D", &["Damage a chunk on n3?"]);
     console.shows(&["a chunk on n3 is damaged"]);
     assert_eq!(sum(&tools.items(&["where", "Regatta"]), "damaged_chunks"), 1);
     let map = vsctl(tools, "where Regatta").ok();
@@ -95,7 +95,7 @@ fn an_action_of_the_console_is_its_command() {
     select(&console, "n4");
 
     console.press(&["K", "d"]);
-    let shown = console.shows(&["plan: ", "node drain n4", "y do it"]);
+    let shown = console.shows(&["plan: ", "node drain n4", "y apply"]);
     assert!(!shown.contains("kill"), "only `vsd dev` takes faults: {shown}");
     assert_eq!(cluster.state("n4", 0).as_deref(), Some("up"));
 

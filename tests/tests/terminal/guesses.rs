@@ -18,7 +18,7 @@ fn a_wrong_guess_changes_no_video() {
     must(tools, "trash ls Algebra");
     vsctl(tools, "share create Algebra").exits_nonzero().says(&["share ID"]);
     let screen = Screen::open(tools, 80, 24, "vsctl rm Linear Algebra");
-    screen.shows(&["Linear", "go on with “Algebra”?"]);
+    screen.shows(&["Linear", "continue with “Algebra”?"]);
     screen.press(&["Enter"]);
     screen.shows(&["exit 12"]);
     assert_eq!(tools.show(&video.id)["status"], "ready");

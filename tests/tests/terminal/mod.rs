@@ -4,4 +4,5 @@ mod completion;
 mod console;
 mod failures;
 mod guesses;
+mod names;
 mod width;

@@ -205,6 +205,6 @@ fn a_recording_or_a_dvd_that_is_cut_off_is_noticed() {
         library.write("VIDEO_TS/VTS_01_0.IFO", index);
 
         let plan = library.upload(&["VIDEO_TS", "--dry-run"]);
-        assert_eq!(plan.err.contains("VIDEO_TS is cut off"), is_cut_off, "{plan}");
+        assert_eq!(plan.err.contains("VIDEO_TS is truncated"), is_cut_off, "{plan}");
     }
 }

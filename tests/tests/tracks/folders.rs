@@ -16,8 +16,8 @@ fn a_folder_that_is_uploaded_again_adds_subtitles_and_posters_and_they_come_back
     library.write("in/Stray.en.srt", subrip("alone"));
 
     let first = library.upload(&["-r", "in"]);
-    first.says(&["in/Stray.en.srt belongs to no video"]);
-    assert_eq!(first.err.matches("belongs to no video").count(), 1, "{first}");
+    first.says(&["in/Stray.en.srt does not match any video"]);
+    assert_eq!(first.err.matches("does not match any video").count(), 1, "{first}");
     assert_eq!(column(&library.tracks("Harbour", "subtitle"), "language_tag"), json!(["fr", "en"]));
 
     library.write("in/Harbour/Harbour.pob.forced.srt", subrip("Olá"));
@@ -78,11 +78,11 @@ fn previews_are_skipped_and_each_linked_folder_is_read_once() {
 
     let output = vsctl(library.tools(), "upload -r in").ok();
     output.says(&[
-        "in/a/Linked.mp4 is left out",
-        "in/b is left out",
-        "in/c is left out",
-        "in/gone is left out",
-        "in/up is left out",
+        "skipped in/a/Linked.mp4:",
+        "skipped in/b:",
+        "skipped in/c:",
+        "skipped in/gone:",
+        "skipped in/up:",
     ]);
     let videos = library.tools().ls(&["--sort", "title"]);
     assert_eq!(column(&videos, "title"), json!(["GX01", "Other", "Single"]));
@@ -109,5 +109,5 @@ fn videos_with_one_title_are_downloaded_with_their_own_subtitles() {
 
     // The subtitles of a video that is left out on purpose are no orphans.
     let plan = library.upload(&["-r", "out", "--exclude", "*.m4v", "--dry-run"]);
-    assert!(!plan.err.contains("belongs to no video"), "{plan}");
+    assert!(!plan.err.contains("does not match any video"), "{plan}");
 }

@@ -98,7 +98,7 @@ fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
 
     vsctl(tools, "video reprocess Bare")
         .fails(6, "VS-E0601")
-        .says(&["left as it is", "no original"]);
+        .says(&["cannot reprocess", "no original"]);
     for video in ["Disc", "Camcorder", "Layout"] {
         assert_original_is_whole(tools, video);
     }
@@ -181,7 +181,7 @@ fn an_original_that_may_not_be_derived_again_is_stored_and_one_that_cannot_be_re
 
     tools.configure(&[("drop.delay", "1s"), ("originals.derive", "off")]);
     ffmpeg.become_other_release();
-    vsctl(&tools, "video reprocess @last").ok().says(&["made the tracks"]);
+    vsctl(&tools, "video reprocess @last").ok().says(&["rebuilt the tracks"]);
     let stored = tools.show(&video.id);
     assert!(!is_derived(&stored) && stored["hidden_tracks"] == json!([]), "{stored}");
     assert_whole_without_old_chunks(&mut node, &video);
@@ -227,7 +227,7 @@ fn reprocessing_keeps_an_added_file_as_it_is_and_refuses_shorter_tracks() {
     assert_eq!(tools.show("Heat")["tracks"], before);
 
     ffmpeg.end_early();
-    vsctl(tools, "video reprocess Heat").fails(6, "VS-E0601").says(&["were not made"]);
+    vsctl(tools, "video reprocess Heat").fails(6, "VS-E0601").says(&["cannot rebuild the tracks"]);
     assert_eq!(tools.show("Heat")["tracks"], before);
 }
 

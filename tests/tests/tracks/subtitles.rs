@@ -36,7 +36,7 @@ fn subtitles_are_read_in_their_encoding_and_the_upload_names_it() {
     assert!(text_in("de").contains("Schöne Grüße\n© 2020"), "{}", text_in("de"));
 
     library.write("typed.egn.srt", subrip("one") + "\n2\n00:00:03,600 -> 00:00:03,900\ntwo\n");
-    vsctl(library.tools(), "track add Codepage typed.egn.srt").ok().says(&["names no language"]);
+    vsctl(library.tools(), "track add Codepage typed.egn.srt").ok().says(&["has no language"]);
     let added = library.tracks("Codepage", "subtitle").pop().expect("it was added");
     assert!(library.subtitles("Codepage", &added).ends_with("03.600 --> 00:00:03.900\ntwo\n"));
 

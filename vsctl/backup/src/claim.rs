@@ -23,19 +23,21 @@ pub async fn run(target: &BackupPlace, context: &Context) -> Result<(), Failure>
     let needs_claim = library.needs_claim(&backup.header, &cluster);
     if !needs_claim && backup.header.cluster != cluster {
         let what = format!("{place} is the backup of another library");
-        let hint =
-            format!("after `vsctl backup restore {}` it needs no claim", backup.medium.arguments);
+        let hint = format!(
+            "run `vsctl backup restore {}`; no claim is needed after that",
+            backup.medium.arguments
+        );
         return Err(Failure::new(ErrorCode::Conflict, what).hint(hint));
     }
     if !needs_claim {
-        context.ui.message(&format!("{place} belongs to this library already"));
+        context.ui.message(&format!("{place} already belongs to this library"));
         return Ok(());
     }
 
     let mut kept = String::new();
     if !context.dry_run {
         let newer = if library.is_behind(&backup.header, &cluster) {
-            ", and replace the newer changes in it that `vsctl backup restore` has not brought back"
+            ", and overwrite its newer changes that `vsctl backup restore` has not restored"
         } else {
             ""
         };
@@ -47,7 +49,7 @@ pub async fn run(target: &BackupPlace, context: &Context) -> Result<(), Failure>
             lock.release().await;
         }
         if let Some(at) = claimed?.and_then(timestamp) {
-            kept = format!("\n  its last run stays for a year, for `restore --at {at}`");
+            kept = format!("\n  its last run is kept for a year, for `restore --at {at}`");
         }
     }
     context.report_change(&format!("claim {place}"), &format!("claimed {place}{kept}"));

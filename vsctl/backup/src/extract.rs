@@ -63,12 +63,12 @@ pub async fn run(
     for record in records {
         match Box::pin(extractor.extract(&record)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
-                let what = format!("there is no room in {}", to.display());
-                let hint = "free some space, then run the same command";
+                let what = format!("not enough space in {}", to.display());
+                let hint = "free some space, then run the same command again";
                 return Err(Failure::new(failure.code, what).hint(hint));
             }
             Err(failure) if backup.medium.is_outage(&failure) => {
-                return Err(failure.because("the same command resumes"));
+                return Err(failure.because("run the same command to resume"));
             }
             outcome => report.add(record.id, &record.title, outcome),
         }
@@ -171,7 +171,7 @@ impl Extractor<'_> {
             // An upload would read only one of the tracks back.
             Err(failure) if self.export.is_some() => {
                 return Err(failure.hint(
-                    "a video without an original needs ffmpeg; without `--export` it gets a file for each track",
+                    "a video without an original requires ffmpeg; omit `--export` to get one file per track",
                 ));
             }
             Err(failure) => failure,
@@ -186,7 +186,9 @@ impl Extractor<'_> {
         let paths = written.into_iter().collect::<Result<Vec<_>, _>>()?;
         let first = paths.into_iter().next().ok_or_else(|| why.clone())?;
         let title = &record.title;
-        self.context.ui.message(&sanitize(&format!("! {title} has a file for each track: {why}")));
+        self.context
+            .ui
+            .message(&sanitize(&format!("! {title} was extracted as one file per track: {why}")));
         Ok(first)
     }
 

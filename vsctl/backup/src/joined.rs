@@ -39,12 +39,14 @@ pub(crate) async fn join_tracks_of(
         let what = "the backup has neither its video nor its audio";
         return Err(Failure::new(ErrorCode::Integrity, what)
             .because("it was damaged when it was first backed up")
-            .hint("`vsctl backup extract` gives its subtitles and its poster"));
+            .hint("use `vsctl backup extract` to get its subtitles and poster"));
     }
 
     let joined = scratch.path("joined.mp4")?;
     join_tracks(&tracks, &joined).await.map_err(|failure| {
-        failure.hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video")
+        failure.hint(
+            "run `apt-get install ffmpeg`, and set TMPDIR to a folder with space for the video",
+        )
     })?;
     Ok(joined)
 }

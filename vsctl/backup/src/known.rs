@@ -74,7 +74,7 @@ pub(crate) async fn note(backup: v1::KnownBackup, context: &Context) {
         Err(failure) if !matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
             context
                 .ui
-                .message(&format!("! `vsctl doctor` will not know of this: {}", failure.what));
+                .message(&format!("! cannot record this for `vsctl doctor`: {}", failure.what));
         }
         _ => {}
     }

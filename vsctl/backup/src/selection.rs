@@ -68,7 +68,7 @@ impl Selected<'_> {
         let mut records = match earlier {
             Some(EarlierRun { run, history }) => {
                 let at = timestamp(run.date_ms()).map(|at| at.to_string()).unwrap_or_default();
-                context.ui.message(&format!("using the run of {at}"));
+                context.ui.message(&format!("using the run from {at}"));
                 history.records_of(backup, *run)
             }
             None => backup.records.values().cloned().chain(self.former_files(context)).collect(),
@@ -94,7 +94,7 @@ impl Selected<'_> {
             for former in records.extract_if(.., |record| !backup.records.contains_key(&record.id))
             {
                 context.ui.message(&sanitize(&format!(
-                    "! left out: {}; name it as {}, or add `--removed`",
+                    "! skipped {}; specify it as {}, or add `--removed`",
                     former.title,
                     former.id.short()
                 )));
@@ -104,7 +104,7 @@ impl Selected<'_> {
             if removed > 0 {
                 let videos = counted(removed, "video");
                 context.ui.message(&format!(
-                    "! left out: {videos} that had left the library; add `--removed`"
+                    "! skipped {videos} that had been removed from the library; add `--removed`"
                 ));
             }
         }
@@ -171,17 +171,18 @@ impl Selected<'_> {
             count => format!("the earlier records of {} are damaged", counted(count, "video")),
         };
         Err(Failure::new(ErrorCode::Integrity, what)
-            .hint("the last run may have them: leave `--at` out"))
+            .hint("the last run may have them: omit `--at`"))
     }
 }
 
 /// An earlier run changes the videos that are named, so a name has to mean one.
 fn ambiguous(name: &str, named: &[&Record]) -> Failure {
-    let failure = Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one video"));
+    let failure =
+        Failure::new(ErrorCode::Ambiguous, format!("`{name}` matches more than one video"));
     let list = |failure: Failure, record: &&Record| {
         failure.because(format!("{}  {}", record.id.short(), record.title))
     };
-    named.iter().fold(failure, list).hint("name it by its id")
+    named.iter().fold(failure, list).hint("specify the id instead")
 }
 
 fn warn_of_history(failure: &Failure, context: &Context) {

@@ -59,10 +59,8 @@ pub async fn run(
     let mut failures = report.failures.clone();
     failures.extend(access);
     if !backup.has_header {
-        failures.push(Failure::new(
-            ErrorCode::Integrity,
-            "backup.json, which has the settings, is missing",
-        ));
+        failures
+            .push(Failure::new(ErrorCode::Integrity, "the settings file backup.json is missing"));
     }
 
     // A backup that is incomplete but not damaged has its own error and hint.
@@ -73,10 +71,12 @@ pub async fn run(
     let mut failure = Failure::new(ErrorCode::Integrity, "the backup is damaged");
     failure.why.extend(failures.into_iter().map(|one| one.what));
     failure.why.extend(incomplete.into_iter().flat_map(|incomplete| incomplete.why));
-    Ok(Some(failure.hint(format!(
-        "write it again: `vsctl backup create {} --verify`",
-        backup.medium.arguments
-    ))))
+    Ok(Some(
+        failure.hint(format!(
+            "rewrite it: `vsctl backup create {} --verify`",
+            backup.medium.arguments
+        )),
+    ))
 }
 
 /// Reads the files of every video in all runs, and adds the outcomes to the report. Returns the
@@ -139,7 +139,7 @@ fn check_access(backup: &Backup, context: &Context) -> Result<(), Failure> {
     let saved = match SavedAccess::read(backup) {
         // Only the user who saved the file may read it, so this is no damage.
         Err(failure) if failure.code == ErrorCode::LocalFile => {
-            context.ui.message(&format!("! accounts and links are not checked: {}", failure.what));
+            context.ui.message(&format!("! cannot check accounts and links: {}", failure.what));
             return Ok(());
         }
         saved => saved?,
@@ -169,7 +169,7 @@ pub(crate) fn check_whole(record: &Record) -> Result<(), Failure> {
     if missing.is_empty() {
         return Ok(());
     }
-    let what = format!("the backup does not have its {}", missing.join(" and its "));
+    let what = format!("the backup is missing its {}", missing.join(" and its "));
     Err(Failure::new(ErrorCode::Integrity, what))
 }
 

@@ -62,6 +62,13 @@ impl Context {
         self.deadline
     }
 
+    /// Starts the time limit anew, if the command has one.
+    pub fn restart_deadline(&mut self) {
+        if self.deadline.is_some() {
+            self.deadline = Some(Instant::now() + self.connection.timeout.value);
+        }
+    }
+
     /// Time limit of the next call.
     pub fn call_timeout(&self) -> Duration {
         self.deadline
@@ -246,9 +253,12 @@ impl Context {
         if self.supports(feature).await? {
             return Ok(());
         }
-        Err(Failure::new(ErrorCode::NotSupported, format!("this library has no {what} yet"))
-            .because("that begins when the upgrade of all its nodes is finished")
-            .hint("vsctl cluster upgrade status"))
+        Err(Failure::new(
+            ErrorCode::NotSupported,
+            format!("this cluster does not support {what} yet"),
+        )
+        .because("the cluster upgrade must be finished first")
+        .hint("vsctl cluster upgrade status"))
     }
 
     /// The status without asking a quorum, for what does not change, such as the id of the cluster.

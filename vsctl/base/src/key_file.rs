@@ -60,14 +60,14 @@ impl KeyFile {
                     format!("cannot write the key to {}", self.path.display()),
                 )
                 .because(error)
-                .hint("name another file with `--key-file`")
+                .hint("choose another file with `--key-file`")
             })?;
         }
 
         let path = shell_quote_path(&self.path);
         context.report_change(
             &format!("write a new key to {path}"),
-            &format!("wrote a new key to {path}\n  keep a copy outside the house: nothing in {place} can be read without it"),
+            &format!("wrote a new key to {path}\n  keep a copy off-site: nothing in {place} can be read without it"),
         );
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use vs_core::unit::human_duration;
+use vs_core::unit::duration_in_words;
 use vs_wire::v1;
 
 /// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
@@ -15,9 +15,9 @@ pub fn short_id(id: &str) -> String {
 
 /// The warning for a file that ends earlier than its header says.
 pub fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
-    let missing = human_duration(Duration::from_millis(missing_ms));
-    let announced = human_duration(Duration::from_millis(duration_ms + missing_ms));
-    (missing_ms > 0).then(|| format!("the file is cut off: {missing} of {announced} are missing"))
+    let missing = duration_in_words(Duration::from_millis(missing_ms));
+    let announced = duration_in_words(Duration::from_millis(duration_ms + missing_ms));
+    (missing_ms > 0).then(|| format!("the file is truncated: {missing} of {announced} are missing"))
 }
 
 /// A hash from the wire in hexadecimal; empty if it is invalid.

@@ -97,8 +97,8 @@ impl Operation {
         match self {
             Self::Drain(node) => format!("Drain {node}?"),
             Self::Undrain(node) => format!("Undrain {node}?"),
-            Self::Remove(node) => format!("Remove {node} for good?"),
-            Self::RemoveLost(node) => format!("Give {node} up for good?"),
+            Self::Remove(node) => format!("Permanently remove {node}?"),
+            Self::RemoveLost(node) => format!("Remove {node} as lost?"),
             Self::MakeLeader(node) => format!("Make {node} the leader?"),
             Self::Scrub(node) => format!("Scrub {node}?"),
             Self::Repair => "Start a repair?".to_owned(),
@@ -134,10 +134,10 @@ impl Fault {
         match self {
             Self::Kill(node) => format!("Kill {node}?"),
             Self::Revive(node) => format!("Revive {node}?"),
-            Self::SlowDown(node) => format!("Slow {node} down?"),
-            Self::CutOff(node) => format!("Cut {node} off?"),
+            Self::SlowDown(node) => format!("Slow down {node}?"),
+            Self::CutOff(node) => format!("Isolate {node}?"),
             Self::AddNode => "Add a node?".to_owned(),
-            Self::DamageChunk { node: Some(node), .. } => format!("Damage a chunk of {node}?"),
+            Self::DamageChunk { node: Some(node), .. } => format!("Damage a chunk on {node}?"),
             Self::DamageChunk { .. } => "Damage a chunk of this video?".to_owned(),
         }
     }
@@ -242,7 +242,7 @@ fn node_offers(
         if status.is_up() {
             offers.push(fault('S', "slow", Fault::SlowDown(node)));
             if data.status.nodes.len() > 1 {
-                offers.push(fault('C', "cut off", Fault::CutOff(node)));
+                offers.push(fault('C', "isolate", Fault::CutOff(node)));
             }
             offers.push(fault('D', "damage", Fault::DamageChunk { node: Some(node), asset: None }));
         }

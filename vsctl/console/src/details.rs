@@ -110,7 +110,7 @@ impl<'a> Sheet<'a> {
         }
 
         match &log.failure {
-            Some(failure) => sheet.text(&format!("{node} does not answer: {failure}"), theme.bad()),
+            Some(failure) => sheet.text(&format!("{node} is unreachable: {failure}"), theme.bad()),
             None if sheet.lines.is_empty() => sheet.text("no lines", theme.dim()),
             None => {}
         }
@@ -222,7 +222,7 @@ impl<'a> Sheet<'a> {
     }
 
     fn add_disk(&mut self, node: &v1::NodeInfo, dir: &v1::DirReport) {
-        self.title = format!("Disk of {}", NodeId(node.id));
+        self.title = format!("Disk on {}", NodeId(node.id));
         self.field("path", &dir.path);
         self.field("state", disk_state(node, dir).0);
 
@@ -309,7 +309,7 @@ impl<'a> Sheet<'a> {
             Some((_, Err(failure))) => {
                 self.text(&format!("No chunk map: {failure}"), self.theme.warn())
             }
-            None => self.text("Asking the nodes for its chunks…", self.theme.dim()),
+            None => self.text("Loading the chunk map…", self.theme.dim()),
         }
     }
 

@@ -35,9 +35,9 @@ Examples:
   vsctl lab chaos --seconds 30
   vsctl lab chaos --faults crash,freeze,corrupt --seed 7 -o json
 
-Meanwhile clients upload, download and compare videos, and read and write
-metadata. Never more nodes fail at once than the cluster tolerates. Exits 8 when
-a guarantee did not hold.";
+During the faults, clients upload, download and compare videos, and read and
+write metadata. No more nodes fail at once than the cluster tolerates. Exits 8
+if a guarantee did not hold.";
 
 /// Defaults of `--pause-max` and `--recovery-max`.
 const PAUSE_MAX: &str = "10s";
@@ -215,7 +215,7 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
     app.ui.set_interrupt_message(None);
     output::item(&app.style, &CHAOS, &report, render_chaos)?;
 
-    let repeat = format!("repeat it: `{}`", args.repro_command(seed));
+    let repeat = format!("to reproduce: `{}`", args.repro_command(seed));
     let exit = exit_for_verdicts(&verdicts, &repeat)?;
     match lab_failure {
         Some(failure) => Err(failure.hint(repeat).into()),
@@ -441,7 +441,10 @@ impl ChaosRun<'_> {
                         break;
                     }
                     Ok(false) => {
-                        lost.push(format!("video {} was read back with other bytes", video.video));
+                        lost.push(format!(
+                            "video {} was read back with different content",
+                            video.video
+                        ));
                         break;
                     }
                     Err(failure) if self.load.now() >= until => {

@@ -44,7 +44,7 @@ impl TestVideos {
             None => {
                 make(Command::new("ffmpeg").args(FFMPEG_ARGS.split_whitespace()).arg(&made))
                     .map_err(|failure| {
-                        failure.hint("install ffmpeg; a lab also takes `--video FILE.mp4`")
+                        failure.hint("install ffmpeg; labs also accept `--video FILE.mp4`")
                     })?;
                 &made
             }
@@ -62,7 +62,7 @@ impl TestVideos {
                     "a lab uploads it many times; the limit is {}",
                     human_bytes(VIDEO_BYTES_MAX)
                 ))
-                .hint("use a shorter one, or leave `--video` out"));
+                .hint("use a shorter video, or omit `--video`"));
         }
 
         clips.video = fs::read(path).map_err(unread)?;
@@ -71,8 +71,8 @@ impl TestVideos {
                 ErrorCode::Invalid,
                 format!("{} is not an MP4 file", path.display()),
             )
-            .because("a lab needs copies that differ and play the same")
-            .hint("use an MP4 file, or leave `--video` out"));
+            .because("a lab needs MP4 to make distinct copies that play identically")
+            .hint("use an MP4 file, or omit `--video`"));
         }
         Ok(clips)
     }

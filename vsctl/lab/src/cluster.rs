@@ -16,7 +16,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
     state::NodeState,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_wire::{
     MemberStatus, ProcessStatus,
@@ -121,7 +121,7 @@ impl Cluster {
         let locked: io::Result<_> = supervisors.into_iter().map(lock).collect();
         locked.map_err(|error| match error.kind() {
             io::ErrorKind::AddrInUse => {
-                Failure::new(ErrorCode::Conflict, "another lab uses this cluster")
+                Failure::new(ErrorCode::Conflict, "another lab is using this cluster")
                     .because("two labs at once could cause more failures than it tolerates")
                     .hint("wait for it, or start another cluster: `vsd dev --nodes 3 --port 7410`")
             }
@@ -134,7 +134,7 @@ impl Cluster {
     pub(crate) fn check_size(&self) -> Result<(), Failure> {
         let nodes = self.members.len();
         if nodes < 3 {
-            let what = format!("a cluster of {nodes} tolerates no failure");
+            let what = format!("a {nodes}-node cluster cannot tolerate a failure");
             return Err(Failure::new(ErrorCode::Conflict, what)
                 .hint("start a larger one with `vsd dev --nodes 3`"));
         }
@@ -320,7 +320,7 @@ impl Cluster {
         let processes = match self.processes().await {
             Ok(processes) => processes,
             Err(failure) if failure.code == ErrorCode::Unreachable => {
-                let what = "the `vsd dev` of this cluster and its nodes have ended";
+                let what = "this cluster's `vsd dev` process and its nodes have exited";
                 return Err(Failure::new(ErrorCode::Unreachable, what).hint(hint));
             }
             // A supervisor that is busy is asked again later.
@@ -349,10 +349,10 @@ impl Cluster {
             Ok(())
         };
         tokio::time::timeout(limit, healthy).await.unwrap_or_else(|_| {
-            let waited = human_duration(limit);
+            let waited = duration_in_words(limit);
             Err(Failure::new(
                 ErrorCode::Timeout,
-                format!("the cluster was not healthy within {waited}"),
+                format!("the cluster did not become healthy within {waited}"),
             )
             .hint("see which nodes are down: `vsctl cluster status`"))
         })

@@ -7,7 +7,7 @@ use uuid::Uuid;
 use vs_client::{connect::FailoverClient, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_wire::v1::{self, Blow};
 use vsctl_base::clock::millis;
@@ -27,7 +27,7 @@ Examples:
   vsctl lab failover
   vsctl lab failover --times 20 --fault freeze -o json
 
-The times are those of a client that knows all nodes and uses any that answers.
+Times are measured by a client that knows all nodes and uses any that responds.
 Exits 8 when one failover took longer than --pause-max.";
 
 /// How long the old leader is down: longer than an election takes.
@@ -39,7 +39,7 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub struct FailoverArgs {
-    /// How many times
+    /// Number of failovers
     #[arg(long, value_name = "N", default_value_t = 5)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=1_000))]
     times: u16,
@@ -93,7 +93,7 @@ pub(crate) async fn run(args: FailoverArgs, app: &App) -> anyhow::Result<Exit> {
     cluster.check_size()?;
     if app.dry_run {
         let fault = args.fault.name();
-        let downtime = human_duration(LEADER_DOWNTIME);
+        let downtime = duration_in_words(LEADER_DOWNTIME);
         app.ui.plan(&format!("plan: {fault} the leader {} times, for {downtime} each", args.times));
         let plan =
             FailoverPlanRow { blow: fault, times: args.times, away_ms: millis(LEADER_DOWNTIME) };
@@ -177,7 +177,10 @@ fn verdict(failovers: &[Failover], pause_max: Duration) -> Verdict {
     for Failover { leader, write, read } in failovers {
         for (what, took) in [("write", *write), ("read", *read)] {
             if took > pause_max {
-                why.push(format!("first {what} {} after {leader} went down", human_duration(took)));
+                why.push(format!(
+                    "first {what} {} after {leader} went down",
+                    duration_in_words(took)
+                ));
             }
         }
     }

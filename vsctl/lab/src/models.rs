@@ -41,7 +41,7 @@ pub struct RedundancyArgs {
     /// Size of the library
     #[arg(long, value_name = "SIZE", default_value = "1TiB", value_parser = parse_bytes)]
     size: u64,
-    /// How much of the time each node is down
+    /// Share of time that each node is down
     #[arg(long, value_name = "PERCENT", default_value = "1", value_parser = percent)]
     downtime: f64,
 }

@@ -14,9 +14,9 @@ pub(crate) async fn play(
     app: &App,
 ) -> Result<Value, Failure> {
     let failed = |why: &dyn std::fmt::Display| {
-        Failure::new(ErrorCode::TargetMissed, "vsplay has failed")
+        Failure::new(ErrorCode::TargetMissed, "vsplay failed")
             .because(why)
-            .hint("see whether it runs: `vsplay @last --headless`")
+            .hint("check that it runs: `vsplay @last --headless`")
     };
 
     let mut command = vsplay::command(endpoints, app);

@@ -14,7 +14,7 @@ const MEMORY_BYTES: u64 = 512 << 20;
 pub(crate) enum FaultKind {
     /// Kill nodes, then restart them
     Crash,
-    /// Freeze nodes, then let them go on
+    /// Freeze nodes, then resume them
     Freeze,
     /// Cut nodes off from the others
     Partition,
@@ -24,11 +24,11 @@ pub(crate) enum FaultKind {
     Loss,
     /// Slow disks down
     SlowDisk,
-    /// Let disks report that they are full
+    /// Make disks report that they are full
     FullDisk,
-    /// Let reads from disks fail
+    /// Make disk reads fail
     ReadError,
-    /// Take memory away
+    /// Simulate memory pressure
     Memory,
     /// Flip bits of stored chunks
     Corrupt,

@@ -96,8 +96,7 @@ fn durable(evidence: &Evidence<'_>) -> Verdict {
         violations.push("no upload was acknowledged".to_owned());
     }
     for fault in evidence.faults.iter().filter(|fault| fault.recovered_after.is_none()) {
-        violations
-            .push(format!("not everything was recovered after {} in time", fault_label(fault)));
+        violations.push(format!("recovery timed out after {}", fault_label(fault)));
     }
     Verdict::new(
         "DUR-1",
@@ -111,7 +110,7 @@ fn intact(evidence: &Evidence<'_>) -> Verdict {
     let has_read = evidence.oracle.count(Operation::Chunk).acknowledged > 0;
     Verdict::new(
         "INT-1",
-        "no reader is given other bytes than those uploaded",
+        "reads return exactly the bytes that were uploaded",
         has_read,
         evidence.oracle.wrong.clone(),
     )
@@ -121,7 +120,7 @@ fn linearizable(evidence: &Evidence<'_>) -> Verdict {
     let has_read = evidence.oracle.count(Operation::Read).acknowledged > 0;
     Verdict::new(
         "CON-1",
-        "reads show every change acknowledged before",
+        "reads reflect all acknowledged changes",
         has_read,
         evidence.oracle.stale.clone(),
     )
@@ -138,7 +137,7 @@ fn minority_behaves(evidence: &Evidence<'_>) -> Verdict {
 
         let checks = [
             (*serves_chunks == Some(false), "served no chunks"),
-            (!reads_stale, "answered no stale read"),
+            (!reads_stale, "served no stale reads"),
             (!refuses_writes, "did not refuse a write with `no quorum`"),
         ];
         for (is_violated, what) in checks {
@@ -159,7 +158,7 @@ fn available(evidence: &Evidence<'_>) -> Verdict {
         .filter(|fault| matches!(fault.kind, FaultKind::Crash | FaultKind::Freeze));
     Verdict::new(
         "AVL-2",
-        "nodes die or freeze: reads go on, writes resume within seconds",
+        "node crash or freeze: reads continue, writes resume in seconds",
         dead.clone().next().is_some(),
         dead.flat_map(|fault| stalls_during(evidence, fault)).collect(),
     )
@@ -180,7 +179,7 @@ fn tolerates_bad_disks(evidence: &Evidence<'_>) -> Verdict {
         broken.push(format!("a node exited unexpectedly: {ended}"));
     }
 
-    let promise = "a bad disk stops no node and no client, and damage is repaired";
+    let promise = "nodes and clients survive a bad disk, and damage is repaired";
     Verdict::new("DSK-1", promise, bad.clone().next().is_some(), broken)
 }
 

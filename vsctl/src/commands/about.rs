@@ -22,8 +22,8 @@ Examples:
   vsctl completions bash > ~/.local/share/bash-completion/completions/vsctl
   vsctl completions fish > ~/.config/fish/completions/vsctl.fish
 
-Packages and `make install` bring these scripts. They complete titles, folders,
-playlists, nodes, settings and keys, and are silent when no daemon answers.";
+Packages and `make install` include these scripts. They complete titles,
+folders, playlists, nodes, settings and keys, if a daemon is reachable.";
 const MAN_AFTER_HELP: &str = "\
 Examples:
   vsctl man ~/.local/share/man/man1
@@ -33,27 +33,27 @@ Examples:
   vsctl version
   vsctl version -o json";
 
-/// Guarantees of reads and writes, for `vsctl help consistency`.
+/// Read and write guarantees, for `vsctl help consistency`.
 pub(crate) const CONSISTENCY: &str = "\
-Guarantees of reads and writes
+Read and write guarantees
 
 Metadata (videos, nodes, settings) is replicated with Raft to one, three or five
-voters. Any node accepts any call and asks the leader itself.
+voters. Any node accepts any request, and contacts the leader as needed.
 
 A write is acknowledged once a majority of the voters has it on disk. If the
-answer is lost, vsctl retries, on another node if needed, and the write is
+response is lost, vsctl retries, on another node if needed, and the write is
 applied only once. After a timeout the error says if the outcome is unknown:
 check before you repeat the command.
 
 Reads are linearizable: they see every write acknowledged before they began.
 With --stale a node answers from its own copy, which may be behind; stderr says
-for how long it has been out of contact.
+how long it has been out of contact.
 
 Without a majority (a partition, two of three voters down) changes and
-ordinary reads end with `no quorum` (VS-E0701, exit 7) within seconds. Reads
-with --stale still work, and so does downloading with it; vsplay falls back to
-such reads by itself. Nothing has to be done when the nodes are back;
-`vsctl cluster status --stale` shows who is missing.
+ordinary reads fail with `no quorum` (VS-E0701, exit 7) within seconds. Reads
+and downloads with --stale still work; vsplay falls back to stale reads
+automatically. No action is needed when the nodes come back.
+`vsctl cluster status --stale` shows which nodes are down.
 
   vsctl ls --stale
   vsctl cluster status --stale -e 10.0.0.12:7400
@@ -63,7 +63,7 @@ such reads by itself. Nothing has to be done when the nodes are back;
 #[derive(Args, Debug)]
 #[command(after_help = COMPLETIONS_AFTER_HELP)]
 pub(crate) struct CompletionsArgs {
-    /// For which shell
+    /// The shell to generate a script for
     #[arg(value_enum)]
     shell: Shell,
     /// Accepted for earlier releases, whose scripts were static without it
@@ -75,7 +75,7 @@ pub(crate) struct CompletionsArgs {
 #[derive(Args, Debug)]
 #[command(after_help = MAN_AFTER_HELP)]
 pub(crate) struct ManArgs {
-    /// The folder, made where it is missing
+    /// Output folder; created if missing
     #[arg(value_name = "DIR", value_hint = clap::ValueHint::DirPath)]
     dir: PathBuf,
 }
@@ -100,7 +100,7 @@ pub(crate) fn explain_errors(typed: Option<&str>, app: &App) -> anyhow::Result<E
 
     let number = typed.trim_matches(|char: char| !char.is_ascii_digit());
     let code: ErrorCode = format!("VS-E{number}").parse().map_err(|()| {
-        Failure::new(ErrorCode::Invalid, format!("no error code `{typed}`"))
+        Failure::new(ErrorCode::Invalid, format!("unknown error code `{typed}`"))
             .hint("vsctl help errors")
     })?;
     let text = format!(
@@ -141,7 +141,7 @@ pub(crate) fn man(args: &ManArgs, manual: &Manual, app: &App) -> anyhow::Result<
         .collect();
     if app.style.is_plain() && !app.dry_run {
         app.ui.message(&format!(
-            "✓ {} pages in {}",
+            "✓ wrote {} pages to {}",
             rows.len(),
             sanitize(&args.dir.display().to_string())
         ));

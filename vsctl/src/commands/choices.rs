@@ -11,6 +11,6 @@ pub(crate) fn one_of<T: Copy + Send + Sync>(
             .iter()
             .find(|(name, _)| *name == typed)
             .map(|(_, value)| *value)
-            .ok_or("no such value")
+            .ok_or("invalid value")
     })
 }

@@ -68,19 +68,19 @@ pub(crate) enum ChunkCommand {
     Verify(VerifyArgs),
 }
 
-/// List what a node holds, or the chunks of a video in play order
+/// List a node's chunks, or a video's chunks in playback order
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// List this video's chunks, and what the node has of them
+    /// List this video's chunks, and their state on the node
     #[arg(value_name = "VIDEO", add = ArgValueCompleter::new(completion::videos))]
-    video: Option<String>,
+    pub(crate) video: Option<String>,
     #[command(flatten)]
     node: NodeArgs,
     /// List only chunks of this asset
     #[arg(long, value_name = "A", conflicts_with = "video")]
     asset: Option<AssetId>,
-    /// List only chunks that were found damaged and not repaired since
+    /// List only damaged chunks that are not yet repaired
     #[arg(long)]
     damaged: bool,
     /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
@@ -95,10 +95,10 @@ pub(crate) struct LsArgs {
 #[derive(Args, Debug)]
 #[command(after_help = SHOW_AFTER_HELP)]
 pub(crate) struct ShowArgs {
-    /// The chunk's hash, or its first 8 digits or more
+    /// The chunk's hash, or a prefix of at least 8 digits
     #[arg(value_name = "HASH", value_parser = hash_prefix)]
     hash: String,
-    /// Which asset's copy, where several have the same bytes
+    /// Select the asset, if several contain this chunk
     #[arg(long, value_name = "A")]
     asset: Option<AssetId>,
     #[command(flatten)]
@@ -109,11 +109,11 @@ pub(crate) struct ShowArgs {
 #[derive(Args, Debug)]
 #[command(after_help = VERIFY_AFTER_HELP)]
 pub(crate) struct VerifyArgs {
-    /// Hashes of chunks, or videos: all their chunks
+    /// Chunk hashes, or videos whose chunks to verify
     #[arg(value_name = "HASH|VIDEO", required_unless_present = "all")]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
-    what: Vec<String>,
-    /// Everything that the node holds
+    pub(crate) what: Vec<String>,
+    /// Verify all chunks on the node
     #[arg(long, conflicts_with = "what")]
     all: bool,
     #[command(flatten)]
@@ -124,7 +124,7 @@ fn hash_prefix(text: &str) -> Result<String, String> {
     if is_hash_prefix(text) {
         Ok(text.to_ascii_lowercase())
     } else {
-        Err(format!("a chunk is named by {PREFIX_MIN} to 64 hexadecimal digits"))
+        Err(format!("expected {PREFIX_MIN} to 64 hexadecimal digits"))
     }
 }
 
@@ -177,7 +177,7 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     output::list(&app.style, &CHUNKS, &items, next.as_deref())?;
     app.print_next_page(next.as_deref());
     if items.is_empty() && app.style.format == OutputFormat::Table {
-        let what = if args.damaged { "no damaged chunks are known" } else { "no chunks" };
+        let what = if args.damaged { "no known damaged chunks" } else { "no chunks" };
         let repaired = if args.damaged { "; repaired ones are not listed" } else { "" };
         app.ui.message(&format!("{what} on {}{repaired}", at.node));
     }
@@ -190,8 +190,8 @@ async fn ls_of_video(video: &str, args: &LsArgs, app: &App) -> anyhow::Result<Ex
     // The page token is the index of the next chunk in play order.
     let token = args.page_token.as_deref().unwrap_or("0");
     let invalid = || {
-        Failure::new(ErrorCode::Invalid, format!("`{token}` is not a page token"))
-            .hint("use `next` of the previous page: `vsctl chunk ls VIDEO --json`")
+        Failure::new(ErrorCode::Invalid, format!("invalid page token `{token}`"))
+            .hint("use the `next` token from the previous page: `vsctl chunk ls VIDEO --json`")
     };
     let from: usize = token.parse().map_err(|_| invalid())?;
     let limit = usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX);
@@ -273,7 +273,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
         [] => {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                format!("no chunk `{}` on {}", args.hash, at.node),
+                format!("chunk `{}` not found on {}", args.hash, at.node),
             )
             .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node))
             .into());
@@ -289,7 +289,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
             };
             failure.why.extend(several.iter().take(NAMED_MAX).map(line));
             return Err(failure
-                .hint("type more of the hash, or name the asset: `--asset A`")
+                .hint("use a longer prefix, or specify the asset: `--asset A`")
                 .into());
         }
     };
@@ -389,13 +389,23 @@ async fn resolve_chunks(
         if what.len() > PREFIX_MIN {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                format!("no chunk `{what}` on {}", at.node),
+                format!("chunk `{what}` not found on {}", at.node),
             )
             .hint(format!("list its chunks: `vsctl chunk ls --node {}`", at.node)));
         }
     }
-    let (asset, chunks) = chunks_of(what, app).await?;
-    Ok(chunks.iter().map(|chunk| name(asset, chunk.chunk.hash)).collect())
+
+    // The node is not asked for the chunks that belong on other nodes.
+    let manifest = app.load_manifest(&app.resolve_video(what).await?).await?;
+    let chunks = manifest.chunks_on(at.node).await?;
+    if chunks.is_empty() {
+        let id = manifest.id.short();
+        app.ui.message(&format!(
+            "! {} holds no chunks of {id}; `vsctl where {id}` shows where they are",
+            at.node
+        ));
+    }
+    Ok(chunks.iter().map(|chunk| name(manifest.asset, chunk.hash)).collect())
 }
 
 async fn verify_all(
@@ -438,8 +448,7 @@ async fn verify_some(
 
     loop {
         let message = tokio::time::timeout(app.call_timeout(), answers.message()).await;
-        let slow =
-            |_| Failure::new(ErrorCode::Timeout, format!("{} has stopped answering", at.node));
+        let slow = |_| Failure::new(ErrorCode::Timeout, format!("{} stopped responding", at.node));
         let Some(chunk) =
             message.map_err(slow)?.map_err(|status| vs_wire::failure_from_status(&status))?
         else {
@@ -497,7 +506,7 @@ impl VerifyResult {
         failure.why.extend(self.bad.iter().find_map(|row| row.why.clone()));
         Err(failure.hint(if self.damaged > 0 {
             format!(
-                "repair replaces those that other nodes can supply, and the rest need a backup; \
+                "repair restores chunks from other nodes where possible, and the rest require a backup; \
                  list them: `vsctl chunk ls --damaged --node {node}`"
             )
         } else {

@@ -31,20 +31,20 @@ Examples:
   vsctl clip Wedding --from 12:30 --to 14:05 --title \"The toast\"
   vsctl clip @last --from 3m --replace
 
-Nothing is encoded again, so the clip begins at the first keyframe from --from
-on. Subtitles, chapters and messages move along.";
+Nothing is re-encoded, so the clip starts at the first keyframe at or after
+--from. Subtitles, chapters and messages are shifted to match.";
 
-/// Cut a part out of a video, without loss
+/// Cut a clip from a video, losslessly
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ClipArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
-    /// Keep from here, as in 1:30 or 90s [default: the start]
+    pub(crate) id: String,
+    /// Start time, such as 1:30 or 90s [default: the start]
     #[arg(long, value_name = "TIME", value_parser = parse_position, required_unless_present = "to")]
     from: Option<Duration>,
-    /// Keep until here [default: the end]
+    /// End time [default: the end]
     #[arg(long, value_name = "TIME", value_parser = parse_position)]
     to: Option<Duration>,
     /// The new video's title
@@ -100,7 +100,7 @@ async fn cut(
         "vsctl ls".to_owned()
     };
     app.ui.set_interrupt_message(Some(format!(
-        "interrupted; the library goes on cutting, so look before you cut again: {look}"
+        "interrupted; the cut continues on the server, so check before retrying: {look}"
     )));
 
     if io::stderr().is_terminal() {
@@ -119,16 +119,16 @@ async fn print_outcome(clip: &v1::Clip, uncut: &v1::Video, replaces: bool, app: 
     let id = short_id(&result.id);
 
     if replaces {
-        let plan = format!("keep {kept} of {title} ({id}), and put the uncut video into the trash");
+        let plan = format!("keep {kept} of {title} ({id}), and move the uncut video to the trash");
         app.report_change(&plan, &format!("trimmed {title} ({id}), keeping {kept}"));
     } else {
-        let done = format!("made {} ({id}) of {kept}", sanitize(&result.title));
-        app.report_change(&format!("make a new video of {kept} of {title}"), &done);
+        let done = format!("created {} ({id}) from {kept}", sanitize(&result.title));
+        app.report_change(&format!("create a new video from {kept} of {title}"), &done);
     }
 
     if clip.start_moved_ms > 0 {
         let seconds = clip.start_moved_ms as f64 / 1_000.0;
-        app.ui.message(&format!("  it begins {seconds} s after --from, at the next keyframe"));
+        app.ui.message(&format!("  it starts {seconds} s after --from, at the next keyframe"));
     }
     for warning in &clip.warnings {
         app.ui.message(&format!("! {}", sanitize(warning)));
@@ -148,7 +148,7 @@ pub(super) async fn print_former(noun: &str, id: &str, app: &App) {
         app.query(request, rpc!(meta.get_video)).await.ok().and_then(|detail| detail.video);
     let expiry = match former.map_or(0, |video| video.purge_at_ms) {
         0 => String::new(),
-        at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
+        at_ms => format!(", to be purged {}", human::when(&app.style, at_ms)),
     };
 
     let id = short_id(id);

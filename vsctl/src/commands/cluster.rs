@@ -14,7 +14,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     text::sanitize,
-    unit::{format_hms, human_duration},
+    unit::{duration_in_words, format_hms},
 };
 use vs_json::{
     cluster::{ClusterRow, MemberRow, fault_tolerance},
@@ -65,14 +65,14 @@ Examples:
   vsctl cluster transfer n2
   vsctl cluster transfer --dry-run
 
-With two machines only one votes. Naming the other moves the vote there.";
+In a two-node cluster only one node votes. Specify the other to move the vote.";
 const ACCEPT_SIZE_AFTER_HELP: &str = "\
 Examples:
   vsctl cluster accept-size --dry-run
   vsctl cluster accept-size --yes
 
-It ends the alarm that stays after `vsctl node rm --lost`. No copy is deleted,
-and videos get more copies again when you add a node.";
+Clears the alarm that remains after `vsctl node rm --lost`. No replicas are
+deleted, and redundancy is restored when you add a node.";
 const SNAPSHOT_AFTER_HELP: &str = "\
 Examples:
   vsctl cluster snapshot
@@ -85,10 +85,10 @@ Examples:
   vsctl cluster verify
   vsctl cluster verify -o wide
 
-Exits 8 when a node differs from the leader, 9 when some did not answer.";
+Exits 8 when a node differs from the leader, 9 when some did not respond.";
 
 /// Either side may be the one with the newer videos, so the hint retires neither.
-const DIVERGED_HINT: &str = "remove no node yet; to keep the videos of both sides, follow \"Two \
+const DIVERGED_HINT: &str = "do not remove any node yet; to keep the videos from both sides, follow \"Two \
                              histories\" in the guide's operate/disaster-recovery.md";
 
 /// Older states are shown with their age. Nodes hear from the leader once a second.
@@ -118,17 +118,17 @@ pub(crate) enum ClusterCommand {
 #[command(after_help = STATUS_AFTER_HELP)]
 pub(crate) struct StatusArgs {}
 
-/// Follow the members until interrupted
+/// Watch the members until interrupted
 #[derive(Args, Debug)]
 #[command(after_help = WATCH_AFTER_HELP)]
 pub(crate) struct WatchArgs {}
 
-/// List the members: who votes, who learns
+/// List the voters and learners
 #[derive(Args, Debug)]
 #[command(after_help = MEMBERS_AFTER_HELP)]
 pub(crate) struct MembersArgs {}
 
-/// Go on with fewer nodes after a loss; asks first
+/// Accept a smaller cluster after node loss; asks first
 #[derive(Args, Debug)]
 #[command(after_help = ACCEPT_SIZE_AFTER_HELP)]
 pub(crate) struct AcceptSizeArgs {}
@@ -142,19 +142,19 @@ pub(crate) struct TransferArgs {
     node: Option<NodeId>,
 }
 
-/// Make a snapshot of the metadata on every member, or on one
+/// Take a metadata snapshot on one or all members
 #[derive(Args, Debug)]
 #[command(after_help = SNAPSHOT_AFTER_HELP)]
 pub(crate) struct SnapshotArgs {
-    /// Which member [default: all that answer]
+    /// The member [default: all reachable members]
     #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
     node: Option<NodeId>,
-    /// Fetch one into a new file, for `vsd snapshot load`
+    /// Save a snapshot to a new file, for `vsd snapshot load`
     #[arg(long, value_name = "FILE")]
     pub(crate) save: Option<PathBuf>,
 }
 
-/// Compare the metadata of all members after the same entry
+/// Compare the metadata of all members at the same log index
 #[derive(Args, Debug)]
 #[command(after_help = VERIFY_AFTER_HELP)]
 pub(crate) struct VerifyArgs {}
@@ -206,7 +206,7 @@ fn footer(state: &v1::ClusterState) -> String {
         words.push(format!("last election {} ago", format_hms(Duration::from_millis(ago_ms))));
     }
     if let Some(age_ms) = state.age_ms.filter(|age_ms| *age_ms > STALE_AFTER_MS) {
-        words.push(format!("as of {} ago", human_duration(Duration::from_millis(age_ms))));
+        words.push(format!("as of {} ago", duration_in_words(Duration::from_millis(age_ms))));
     }
     words.join(" · ")
 }
@@ -306,9 +306,9 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
     let term = answer.term;
     output::item(&app.style, &TRANSFERS, &TransferRow::new(&answer), |_, _| {
         match (app.dry_run, answer.from == answer.to) {
-            (_, true) => format!("{to} leads already, term {term}\n"),
+            (_, true) => format!("{to} is already the leader, term {term}\n"),
             (true, false) if answer.from == 0 => {
-                format!("plan: make {to} the leader; there is none now\n")
+                format!("plan: make {to} the leader; there is currently no leader\n")
             }
             (true, false) => format!("plan: transfer leadership from {from} to {to}\n"),
             (false, false) => format!(
@@ -324,13 +324,13 @@ async fn accept_size(app: &App) -> anyhow::Result<Exit> {
     let call = rpc!(operations.accept_cluster_size);
     let plan = app.query(v1::AcceptClusterSizeRequest { dry_run: true }, call).await?;
     if !plan.changed {
-        app.ui.message("nothing to accept: the alarms miss no node that was removed");
+        app.ui.message("nothing to accept: no alarm is caused by a removed node");
         return Ok(Exit::Ok);
     }
 
     let outlook = sanitize(&plan.outlook);
     if !app.dry_run {
-        app.ui.confirm(&format!("{outlook}; accept that?")).await?;
+        app.ui.confirm(&format!("{outlook}; accept?")).await?;
         app.query(v1::AcceptClusterSizeRequest { dry_run: false }, call).await?;
     }
     app.report_change(&format!("accept that {outlook}"), &format!("accepted: {outlook}"));
@@ -352,7 +352,7 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
         nodes.map(|taken| NodeId(taken.node).to_string()).collect::<Vec<_>>()
     };
     if app.dry_run {
-        app.ui.plan(&format!("plan: make a snapshot on {}", names(false).join(" ")));
+        app.ui.plan(&format!("plan: take a snapshot on {}", names(false).join(" ")));
         return Ok(Exit::Ok);
     }
 
@@ -362,7 +362,7 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
         [] => Ok(Exit::Ok),
         failed => Err(Failure::new(
             ErrorCode::Partial,
-            format!("{} of {} nodes made no snapshot", failed.len(), items.len()),
+            format!("{} of {} nodes failed to take a snapshot", failed.len(), items.len()),
         )
         .because(failed.join(" "))
         .into()),
@@ -388,7 +388,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
     if !different.is_empty() {
         let failure = Failure::new(
             ErrorCode::Integrity,
-            format!("{} differ from the leader", different.join(" ")),
+            format!("metadata on {} differs from the leader", different.join(" ")),
         );
         return Err(failure
             .because(format!("compared at index {index}"))
@@ -397,9 +397,9 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
     }
     if !unknown.is_empty() {
         let failure =
-            Failure::new(ErrorCode::Partial, format!("{} did not answer", unknown.join(" ")));
+            Failure::new(ErrorCode::Partial, format!("{} did not respond", unknown.join(" ")));
         return Err(failure
-            .because(format!("{} are identical at index {index}", same.join(" ")))
+            .because(format!("metadata is identical on {} at index {index}", same.join(" ")))
             .into());
     }
 

@@ -25,7 +25,7 @@ Examples:
   vsctl config view --origin
   vsctl config set timeout 1min
 
-A value is taken from the first of: flag, environment, context, file, default.
+Order of precedence: flag, environment, context, file, default.
 Keys: endpoints timeout stale color output progress bytes utc.";
 const VIEW_AFTER_HELP: &str = "\
 Examples:
@@ -72,15 +72,15 @@ pub(crate) struct ViewArgs {
 #[derive(Args, Debug)]
 #[command(after_help = GET_AFTER_HELP)]
 pub(crate) struct GetArgs {
-    /// Which setting
+    /// The setting's name
     key: String,
 }
 
-/// Set a default, or a value of one context
+/// Set a value, globally or for one context
 #[derive(Args, Debug)]
 #[command(after_help = SET_AFTER_HELP)]
 pub(crate) struct SetArgs {
-    /// Which setting
+    /// The setting's name
     key: String,
     /// The new value; endpoints are separated by commas
     value: String,
@@ -89,18 +89,18 @@ pub(crate) struct SetArgs {
     only: Option<String>,
 }
 
-/// Remove a default, or a value of one context
+/// Remove a value, globally or for one context
 #[derive(Args, Debug)]
 #[command(after_help = UNSET_AFTER_HELP)]
 pub(crate) struct UnsetArgs {
-    /// Which setting
+    /// The setting's name
     key: String,
     /// For this context only
     #[arg(long = "for", value_name = "CONTEXT")]
     only: Option<String>,
 }
 
-/// Print where the configuration file is
+/// Print the path of the configuration file
 #[derive(Args, Debug)]
 #[command(after_help = PATH_AFTER_HELP)]
 pub(crate) struct PathArgs {}
@@ -150,7 +150,7 @@ pub(crate) fn run(command: ConfigCommand, app: &App) -> anyhow::Result<Exit> {
         ConfigCommand::View(args) => view(&args, app),
         ConfigCommand::Get(args) => get(&args, app),
         ConfigCommand::Set(args) if args.key == "token" => {
-            Err(Failure::new(ErrorCode::Invalid, "a token is never an argument")
+            Err(Failure::new(ErrorCode::Invalid, "a token cannot be passed as an argument")
                 .hint("vsctl login")
                 .into())
         }
@@ -204,8 +204,8 @@ fn get(args: &GetArgs, app: &App) -> anyhow::Result<Exit> {
     let rows = effective_settings(app);
     let row = rows.iter().find(|row| row.key == args.key).ok_or_else(|| {
         let keys: Vec<_> = rows.iter().map(|row| row.key).collect();
-        Failure::new(ErrorCode::Invalid, format!("no setting `{}`", args.key))
-            .because(format!("the settings are {}", keys.join(", ")))
+        Failure::new(ErrorCode::Invalid, format!("unknown setting `{}`", args.key))
+            .because(format!("valid settings: {}", keys.join(", ")))
             .hint("see all: `vsctl config view`")
     })?;
     output::item(&app.style, &SETTINGS_WITH_ORIGIN, row, |row, _| text(row, "value") + "\n")?;

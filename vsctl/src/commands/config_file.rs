@@ -70,7 +70,7 @@ impl ConfigFile {
             "stale" | "bytes" | "utc" => {
                 let parsed = text.parse::<bool>();
                 value(parsed.map_err(|_| {
-                    Failure::new(ErrorCode::Invalid, format!("`{key}` is true or false"))
+                    Failure::new(ErrorCode::Invalid, format!("`{key}` must be true or false"))
                 })?)
             }
             _ => value(text),
@@ -206,7 +206,7 @@ fn check_key(key: &str) -> Result<(), Failure> {
     if ContextSettings::KEYS.iter().any(|(known, _)| *known == key) {
         return Ok(());
     }
-    let mut failure = Failure::new(ErrorCode::Invalid, format!("no setting `{key}`"));
+    let mut failure = Failure::new(ErrorCode::Invalid, format!("setting `{key}` not found"));
     failure
         .why
         .extend(ContextSettings::KEYS.iter().map(|(key, meaning)| format!("{key:<10} {meaning}")));
@@ -222,7 +222,7 @@ pub(crate) fn save_or_preview(file: &ConfigFile, app: &App) -> anyhow::Result<Ex
     if app.dry_run {
         let lines: Vec<_> = redact(&file.text()).lines().map(sanitize).collect();
         let path = sanitize(&config_file::config_path(Program::Vsctl)?.display().to_string());
-        app.ui.plan(&format!("plan: {path} would be\n  {}", lines.join("\n  ")));
+        app.ui.plan(&format!("plan: {path} would contain\n  {}", lines.join("\n  ")));
     } else {
         file.save()?;
     }

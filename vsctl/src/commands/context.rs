@@ -54,14 +54,14 @@ Examples:
   vsctl context accept
   vsctl context accept --context home
 
-A context notes the id of its cluster and its certificate authority at its first
-use, and refuses any other.";
+A context pins the cluster id and certificate authority on first use, and
+rejects any other.";
 const RM_AFTER_HELP: &str = "\
 Examples:
   vsctl context rm home
   vsctl context rm home --dry-run";
 
-/// Name clusters and choose between them
+/// Save clusters and switch between them
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum ContextCommand {
@@ -75,7 +75,7 @@ pub(crate) enum ContextCommand {
     Rm(RmArgs),
 }
 
-/// List contexts, the current one marked
+/// List contexts and mark the current one
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
 pub(crate) struct LsArgs {}
@@ -94,16 +94,16 @@ pub(crate) struct AddArgs {
     make_current: bool,
 }
 
-/// Make a context the current one
+/// Switch to a context
 #[derive(Args, Debug)]
 #[command(after_help = USE_AFTER_HELP)]
 pub(crate) struct UseArgs {
-    /// Which context
+    /// The context's name
     #[arg(add = ArgValueCandidates::new(completion::contexts))]
     name: String,
 }
 
-/// Accept the cluster that answers now as that of the context
+/// Trust the cluster that is now at the context's endpoints
 #[derive(Args, Debug)]
 #[command(after_help = ACCEPT_AFTER_HELP)]
 pub(crate) struct AcceptArgs {}
@@ -112,7 +112,7 @@ pub(crate) struct AcceptArgs {}
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
 pub(crate) struct RmArgs {
-    /// Which context
+    /// The context's name
     #[arg(add = ArgValueCandidates::new(completion::contexts))]
     name: String,
 }
@@ -194,8 +194,8 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     if !shares_addr(before) {
         if let Some(cluster) = known.and_then(|context| context.cluster) {
             app.ui.message(&format!(
-                "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows \
-                 which one answers",
+                "! all addresses are new, so the context is no longer pinned to cluster {}; run \
+                 `vsctl status` to see which cluster it reaches",
                 cluster.short()
             ));
         }
@@ -241,9 +241,9 @@ fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 async fn accept(app: &App) -> anyhow::Result<Exit> {
     let Origin::Context(name) = &app.connection.endpoints.origin else {
         let failure =
-            Failure::new(ErrorCode::Invalid, "the endpoints in use are not those of a context");
+            Failure::new(ErrorCode::Invalid, "the current endpoints do not come from a context");
         return Err(failure
-            .hint("name one, without --endpoint: `vsctl context accept --context NAME`")
+            .hint("specify a context instead of --endpoint: `vsctl context accept --context NAME`")
             .into());
     };
 
@@ -288,7 +288,7 @@ async fn with_answering_authority(
     let authority = match confirm_authority(&app.connection.endpoints.value, app).await {
         Err(failure) if failure.code == ErrorCode::Untrusted => {
             app.ui
-                .confirm(&format!("{}: forget the token, and go on without TLS?", failure.what))
+                .confirm(&format!("{}: forget the token, and continue without TLS?", failure.what))
                 .await?;
             let (mut file, cluster) = with_answering_cluster(context, app).await?;
             file.unset(Some(context), "authority")?;
@@ -313,5 +313,5 @@ async fn with_answering_authority(
         }
         Err(failure) => return Err(failure),
     }
-    Ok((file, format!("with the authority {}", authority.short())))
+    Ok((file, format!("with certificate authority {}", authority.short())))
 }

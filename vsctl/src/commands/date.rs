@@ -19,34 +19,34 @@ Examples:
   vsctl video date @last --set 1987-06
   vsctl ls -q --folder Trip | xargs vsctl video date --starting 2018-08-05
 
-It changes up to 1,000 videos at once, and no file. To go back to the date in a
-file: vsctl video edit ID --clear recorded";
+Changes up to 1,000 videos at once; files are not modified. To revert to the
+date in the file: vsctl video edit ID --clear recorded";
 
-/// Correct the dates on which videos were recorded
+/// Correct the recording dates of videos
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP, group(ArgGroup::new("change").required(true)))]
 #[command(override_usage = "vsctl video date <ID>... <--set|--shift|--starting|--read-again>")]
 pub(crate) struct DateArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
-    /// Give all this year, month, day or time
+    pub(crate) ids: Vec<String>,
+    /// Set all to this year, month, day or time
     #[arg(long, value_name = "DATE", group = "change")]
     set: Option<String>,
-    /// Shift all, as in -2h or 8y7mo4d
+    /// Shift all dates, such as -2h or 8y7mo4d
     #[arg(long, value_name = "SPAN", group = "change", allow_hyphen_values = true)]
     shift: Option<String>,
     /// Shift all so that the earliest has this day or time
     #[arg(long, value_name = "DATE", group = "change")]
     starting: Option<String>,
-    /// Read files and names again; a set date stays
+    /// Reread files and names; keep manually set dates
     #[arg(long, group = "change")]
     read_again: bool,
 }
 
 pub(super) async fn run(args: DateArgs, app: &App) -> anyhow::Result<Exit> {
     CHANGED_DATES.check(&app.style)?;
-    app.require(Feature::RecordedDates, "changes of dates").await?;
+    app.require(Feature::RecordedDates, "date changes").await?;
     let videos = resolve_all(&args.ids, app).await?;
     let typed = args
         .set

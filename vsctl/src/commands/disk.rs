@@ -24,11 +24,11 @@ ONLY HERE counts the videos that would be damaged without that disk.
 Disks are added, mirrored and drained in the node's configuration, with
 storage.dirs, storage.copies and storage.drain_dirs.";
 
-/// Show the disks, and the videos that depend on one alone
+/// Show disks, and videos that depend on a single disk
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl disk ls\n  vsctl disk videos d2")]
 pub(crate) enum DiskCommand {
-    /// List each disk's state, room and healed chunks; wakes none
+    /// List disk state, space and repairs, without waking disks
     #[command(alias = "list", after_help = LS_AFTER_HELP)]
     Ls,
     /// List the videos that would be damaged without a disk
@@ -56,7 +56,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
     if rows.is_empty() {
         let failure = Failure::new(ErrorCode::NotSupported, "no node has reported its disks");
         return Err(failure
-            .because("they have just started, or run an older vsd")
+            .because("the nodes have just started, or run an older vsd")
             .hint("vsctl node ls")
             .into());
     }
@@ -99,14 +99,14 @@ fn find_dir(nodes: &[v1::NodeInfo], typed: &str) -> Result<(NodeId, DirId), Fail
     }
 
     match found[..] {
-        [] => Err(Failure::new(ErrorCode::NotFound, format!("no chunk directory {typed}"))
+        [] => Err(Failure::new(ErrorCode::NotFound, format!("chunk directory {typed} not found"))
             .hint("vsctl disk ls")),
         [(_, dir)] if matches!(dir.state(), DiskState::Absent | DiskState::Failed) => {
-            Err(Failure::new(ErrorCode::Conflict, format!("{typed} cannot be read"))
-                .hint("see what is missing without it: `vsctl ls --filter status=damaged`"))
+            Err(Failure::new(ErrorCode::Conflict, format!("cannot read {typed}"))
+                .hint("list the affected videos: `vsctl ls --filter status=damaged`"))
         }
         [(node, dir)] => Ok((node, DirId(dir.id))),
         _ => Err(Failure::new(ErrorCode::Ambiguous, format!("several nodes have {typed}"))
-            .hint("name its id from `vsctl disk ls`")),
+            .hint("specify the disk id from `vsctl disk ls`")),
     }
 }

@@ -12,7 +12,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_json::values::{node_name, non_empty};
 use vs_wire::{CheckStatus, v1};
@@ -40,11 +40,11 @@ const CLOCK_WARN_MS: u64 = 5_000;
 const CLOCK_FAIL_MS: u64 = 600_000;
 const NODE_TIMEOUT: Duration = Duration::from_secs(25);
 
-/// Check cluster, nodes and disks, and say what to do
+/// Check cluster, nodes and disks, and suggest fixes
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct DoctorArgs {
-    /// Resume what is paused, start overdue scrubs, close secret files
+    /// Resume paused work, start overdue scrubs, make secret files private
     #[arg(long)]
     fix: bool,
 }
@@ -131,16 +131,16 @@ async fn connect(
     match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
         (Ok(client), _) => Ok((
             client,
-            finding("reachable", CheckStatus::Ok, format!("it answers at {}", node.addr), ""),
+            finding("reachable", CheckStatus::Ok, format!("reachable at {}", node.addr), ""),
         )),
         (Err(_), Some(NodeConnection { client, .. })) => {
             let detail = format!(
-                "it answers at {}, but from here not at its node.advertise, {}",
+                "reachable at {}, but its node.advertise address {} is unreachable from here",
                 client.addr(),
                 node.addr
             );
-            let remedy = "browsers do not mind; vsplay and `vsctl download` need that address, so \
-                          turn on the router's hairpin NAT";
+            let remedy = "browsers are not affected; vsplay and `vsctl download` need that address, so \
+                          enable hairpin NAT on the router";
             Ok((client.clone(), finding("reachable", CheckStatus::Warning, detail, remedy)))
         }
         (Err(failure), None) => Err(failure),
@@ -162,12 +162,12 @@ async fn check_node(
         CLOCK_WARN_MS.. => CheckStatus::Warning,
         _ => CheckStatus::Ok,
     };
-    let off = human_duration(Duration::from_millis(off_ms));
+    let off = duration_in_words(Duration::from_millis(off_ms));
     let clock = finding(
         "clock",
         status,
-        format!("it differs from this machine's by {off}"),
-        "on both: `timedatectl set-ntp true`",
+        format!("differs from this machine's clock by {off}"),
+        "run `timedatectl set-ntp true` on both machines",
     );
     Ok([reachable, clock].into_iter().chain(answer.items).collect())
 }
@@ -177,14 +177,14 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
         ErrorCode::NotSupported => finding(
             "reachable",
             CheckStatus::Warning,
-            "its vsd has no checks".to_owned(),
+            "this version of vsd does not support checks".to_owned(),
             "vsctl cluster upgrade status",
         ),
         _ => finding(
             "reachable",
             CheckStatus::Failed,
             format!("{}: {}", node.addr, failure.what),
-            "start it; players need its node.advertise too",
+            "start the node; players must also be able to reach its node.advertise address",
         ),
     }
 }

@@ -16,11 +16,11 @@ Examples:
   vsctl cluster explain
   vsctl cluster explain --nodes 4 -o json";
 
-/// Say which failures the voters survive, and why
+/// Explain which failures the cluster tolerates
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ExplainArgs {
-    /// Number of voters [default: those of this cluster]
+    /// Number of voters [default: the current number]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_000))]
     nodes: Option<u16>,
 }
@@ -49,7 +49,7 @@ pub(super) async fn run(args: ExplainArgs, app: &App) -> anyhow::Result<Exit> {
 fn explain(row: &VotersRow) -> String {
     let VotersRow { voters, quorum, survives_failed, byzantine_protocol_survives_lying, .. } = row;
     let even = if voters % 2 == 0 {
-        "\n         One voter fewer survives as much, and cannot split in halves."
+        "\n         One voter fewer tolerates as many failures, and cannot split evenly."
     } else {
         ""
     };
@@ -57,16 +57,16 @@ fn explain(row: &VotersRow) -> String {
         "\
 With {}, {survives_failed} may fail at a time.
 
-quorum   A change counts once it is on the disks of {quorum}. Any two such groups
-         share a voter, so a new leader knows every change that counted.{even}
-split    Only a side with {quorum} or more goes on writing. Without a quorum,
+quorum   A change is committed once it is written to {quorum} of them. Two quorums
+         always share a voter, so a new leader has every committed change.{even}
+split    Only a side with {quorum} or more accepts writes. Without a quorum,
          playback and --stale reads still work.
-lying    None may lie about metadata: Raft believes its members. A Byzantine
-         protocol needs 3f+1 voters for f liars, and would survive \
+lying    No voter may lie about metadata: Raft trusts its members. A Byzantine
+         protocol needs 3f+1 voters for f liars, and would tolerate \
          {byzantine_protocol_survives_lying} here.
-         `vsctl cluster verify` finds a copy that differs by accident.
-chunks   A node that sends wrong bytes is found out by their SHA-256, and counts
-         as failed. What videos survive: `vsctl lab redundancy`.
+         `vsctl cluster verify` detects a replica that has diverged by accident.
+chunks   A node that sends corrupt data is detected by SHA-256, and counts
+         as failed. For video redundancy, see `vsctl lab redundancy`.
 ",
         counted(voters, "voter")
     )

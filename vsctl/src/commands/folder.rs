@@ -1,11 +1,14 @@
 //! `vsctl folder …` and `vsctl mv`: list and rename folders, limit who sees them, and move videos.
 
+use std::collections::{BTreeMap, HashMap};
+
 use clap::{ArgGroup, Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::rpc;
+use vs_client::{cli::complete_hint, rpc};
 use vs_core::{
-    error::{Exit, Failure},
-    text::{counted, sanitize, shell_quote},
+    error::{ErrorCode, Exit, Failure},
+    id::VideoId,
+    text::{counted, fold, sanitize, shell_quote},
 };
 use vs_json::{
     library::{FolderRow, FolderViewersRow, RenamedFolderRow},
@@ -13,11 +16,13 @@ use vs_json::{
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1::{self, Shelf};
+use vsctl_base::text::short_id;
 use vsctl_terminal::{app::App, output};
 
 use super::{
     access::{lists::list_item, seen_by},
     listing::browse,
+    names::find_video,
     related::RelatedArgs,
     widening::asking_if_wider,
 };
@@ -51,23 +56,24 @@ Examples:
   vsctl folder viewers Family ana,group:adults
   vsctl folder viewers Family --everyone
 
-This also holds for subfolders, and for videos that are added later. A video
+This also applies to subfolders, and for videos that are added later. A video
 that is private stays private. For an uploader it covers only their own videos.";
 const MV_AFTER_HELP: &str = "\
 Examples:
   vsctl mv @last Holidays/2024
   vsctl mv 8f3c2a1e 77aa01bc /
 
-It asks first if more people would see a video. To change a title: vsctl rename";
+It asks before it creates a folder, and if more people would see a video.
+To change a title, use `vsctl rename`.";
 
-/// List and rename folders, and choose who sees them
+/// List and rename folders, and set their viewers
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum FolderCommand {
     /// List folders, with the number of their videos
     #[command(alias = "list", after_help = LS_AFTER_HELP)]
     Ls {
-        /// The folder to look into
+        /// The folder to list
         #[arg(default_value = "/")]
         #[arg(add = ArgValueCompleter::new(completion::folders))]
         path: String,
@@ -75,7 +81,7 @@ pub(crate) enum FolderCommand {
         #[arg(short, long)]
         recursive: bool,
     },
-    /// Give a folder another name or place
+    /// Rename or move a folder
     #[command(alias = "mv", after_help = RENAME_AFTER_HELP)]
     Rename {
         /// The folder's current path
@@ -88,12 +94,12 @@ pub(crate) enum FolderCommand {
     Viewers(ViewersArgs),
 }
 
-/// Choose the accounts that see a folder
+/// Set which accounts can see a folder
 #[derive(Args, Debug)]
 #[command(after_help = VIEWERS_AFTER_HELP, group = ArgGroup::new("audience").required(true))]
 #[command(override_usage = "vsctl folder viewers <PATH> <NAMES|--nobody|--everyone>")]
 pub(crate) struct ViewersArgs {
-    /// The folder; it need not have videos yet
+    /// The folder; it may still be empty
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     path: String,
     /// Only these accounts, and groups as group:NAME
@@ -113,10 +119,10 @@ pub(crate) struct ViewersArgs {
 pub(crate) struct MvArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos_and_folders))]
-    ids: Vec<String>,
+    pub(crate) ids: Vec<String>,
     /// An existing or a new folder; / is the top
     #[arg(add = ArgValueCompleter::new(completion::folders))]
-    folder: String,
+    pub(crate) folder: String,
     #[command(flatten)]
     related: RelatedArgs,
 }
@@ -151,7 +157,7 @@ async fn ls(path: &str, is_recursive: bool, app: &App) -> anyhow::Result<()> {
 
     output::list(&app.style, &FOLDERS, &rows, None)?;
     if rows.is_empty() && app.style.is_plain() {
-        app.ui.message("no folders here; `vsctl ls --folder PATH` lists videos");
+        app.ui.message("no subfolders; `vsctl ls --folder PATH` lists videos");
     }
     Ok(())
 }
@@ -165,7 +171,7 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
         if left > 0 {
             let videos = counted(left, "video");
             app.ui.confirm(&format!(
-                "the folder would be split in two, since {videos} of other accounts would stay; go on?"
+                "the folder would be split in two, since {videos} of other accounts would stay; continue?"
             ))
             .await?;
         }
@@ -182,7 +188,7 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     app.report_change(&format!("rename {what}"), &format!("renamed {what}"));
     if renamed.left > 0 {
         let left = counted(renamed.left, "video");
-        app.ui.message(&format!("! left in the old folder: {left} of other accounts"));
+        app.ui.message(&format!("! not moved: {left} owned by other accounts"));
     }
     seen_by::print_for_folder(&request.to, app).await;
     output::data(&app.style, &RENAMED_FOLDERS, &RenamedFolderRow::new(&request.to, &renamed))
@@ -221,7 +227,7 @@ async fn confirm_shortfall(
     path: &str,
     app: &App,
 ) -> Result<(), Failure> {
-    let asked = app.ui.confirm(&sanitize(&format!("{}; go on?", shortfall.what))).await;
+    let asked = app.ui.confirm(&sanitize(&format!("{}; continue?", shortfall.what))).await;
     asked.map_err(|failure| match &shortfall.move_to {
         Some(to) => failure.hint(sanitize(&format!(
             "it works outside that folder: add `--yes`, and then run `vsctl folder rename {} {}`",
@@ -239,6 +245,17 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
     let mut videos = Vec::new();
     for id in &ids {
         videos.push(app.resolve_video(id).await?);
+    }
+
+    let mut origins = HashMap::new();
+    if app.style.is_plain() && !app.dry_run {
+        for name in &videos {
+            let video = find_video(name, app).await?;
+            origins.insert(video.id.clone(), video.folder());
+        }
+    }
+    if app.is_interactive() && !app.dry_run {
+        confirm_new_folder(&typed, &ids, app).await?;
     }
 
     let related = related.decide(&videos, "move them too?", app).await?;
@@ -261,12 +278,24 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
             &sanitize(&format!("moved {} to {}", video.title, video.folder())),
         );
     }
+    if app.style.is_plain() && !app.dry_run {
+        origins.extend(
+            related
+                .videos
+                .iter()
+                .map(|video| (video.id.clone(), FolderPath::of_tag(&video.path).parent())),
+        );
+        for command in undo_commands(&moved.videos, &origins) {
+            app.ui.message(&format!("  undo: {}", sanitize(&command)));
+        }
+    }
+
     let ids: Vec<_> = moved.videos.iter().map(|video| video.id.clone()).collect();
     seen_by::print_for_videos(&ids, app).await;
     if related.are_meant {
         for left in related.videos.iter().filter(|video| !ids.contains(&video.id)) {
             app.ui.message(&sanitize(&format!(
-                "! {} stays where it is, since more people would see it",
+                "! {} was not moved, because more people would see it",
                 left.path
             )));
         }
@@ -279,4 +308,50 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
         output::list(&app.style, &VIDEOS, &rows, None)?;
     }
     Ok(Exit::Ok)
+}
+
+/// Asks before `mv` creates a folder, since its user may expect it to rename, as in a shell.
+async fn confirm_new_folder(
+    folder: &FolderPath,
+    names: &[String],
+    app: &App,
+) -> Result<(), Failure> {
+    if folder.is_top() {
+        return Ok(());
+    }
+    let siblings = browse(Shelf::Subfolders, folder.parent().as_str(), 0, u32::MAX, app).await;
+    let is_same = |sibling: &v1::Folder| fold(&sibling.path) == fold(folder.as_str());
+    match siblings {
+        Ok(siblings) if siblings.folders().any(is_same) => return Ok(()),
+        Err(failure) if failure.code != ErrorCode::NotFound => return Err(failure),
+        _ => {}
+    }
+
+    let mut question = format!("the folder {} does not exist\n", sanitize(folder.as_str()));
+    if let [name] = names {
+        let name = if name.parse::<VideoId>().is_ok() { short_id(name) } else { shell_quote(name) };
+        let rename =
+            complete_hint(&format!("vsctl rename {name} {}", shell_quote(folder.as_str())));
+        question += &format!("  to change the title instead: {}\n", sanitize(&rename));
+    }
+    app.ui.confirm(&format!("{question}create it?")).await
+}
+
+/// Returns the commands that move videos back, one for each folder that they came from.
+fn undo_commands(moved: &[v1::Video], origins: &HashMap<String, FolderPath>) -> Vec<String> {
+    let mut ids_by_origin = BTreeMap::<&str, Vec<String>>::new();
+    for video in moved {
+        if let Some(origin) = origins.get(&video.id)
+            && *origin != video.folder()
+        {
+            ids_by_origin.entry(origin.as_str()).or_default().push(short_id(&video.id));
+        }
+    }
+
+    let command = |(origin, ids): (&str, Vec<String>)| {
+        // A leading slash names the top, and keeps a folder such as `-x` from being an option.
+        let slash = if origin.is_empty() || origin.starts_with('-') { "/" } else { "" };
+        format!("vsctl mv {} {}", ids.join(" "), shell_quote(&format!("{slash}{origin}")))
+    };
+    ids_by_origin.into_iter().map(command).collect()
 }

@@ -42,7 +42,7 @@ pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<
     let manifest = app.load_manifest(&video).await?;
     let track =
         manifest.track(track).filter(|track| track.kind.is_audio_or_video()).ok_or_else(|| {
-            Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
+            Failure::new(ErrorCode::NotFound, format!("video or audio track `{track}` not found"))
                 .hint(format!("list the tracks: `vsctl show {}`", manifest.id))
         })?;
 

@@ -61,7 +61,7 @@ Examples:
   vsctl job watch j7
   vsctl job watch j7 --progress json
 
-The job goes on when this is interrupted. Exits 1 when the job failed, 6 when
+The job keeps running if you interrupt this. Exits 1 if the job failed, 6 if
 it was paused or cancelled.";
 const LOGS_AFTER_HELP: &str = "\
 Examples:
@@ -112,7 +112,7 @@ pub(crate) enum JobCommand {
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// Include those that have finished
+    /// Include finished jobs
     #[arg(short, long)]
     all: bool,
 }
@@ -149,7 +149,7 @@ pub(crate) struct CancelArgs {
     job: JobArg,
 }
 
-/// Show progress until a job has ended
+/// Show progress until a job finishes
 #[derive(Args, Debug)]
 #[command(after_help = WATCH_AFTER_HELP)]
 pub(crate) struct WatchArgs {
@@ -175,7 +175,7 @@ pub(crate) struct ResumeArgs {
 
 #[derive(Args, Debug)]
 struct JobArg {
-    /// The id of the job, as in `vsctl job ls`
+    /// The job id, from `vsctl job ls`
     #[arg(value_name = "JOB", add = ArgValueCompleter::new(completion::jobs))]
     job: JobId,
 }
@@ -289,19 +289,17 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
     let job = app.mutate(request, rpc!(admin.control_job)).await?;
 
     let (plan, done) = match action {
-        JobAction::Pause => {
-            ("pause", format!("{id} is paused\n  resume it: vsctl job resume {id}"))
-        }
+        JobAction::Pause => ("pause", format!("paused {id}\n  resume it: vsctl job resume {id}")),
         JobAction::Cancel => {
-            ("cancel", format!("{id} is cancelled\n  restart it: vsctl job retry {id}"))
+            ("cancel", format!("cancelled {id}\n  restart it: vsctl job retry {id}"))
         }
         JobAction::Retry => {
             let new = JobId(job.id);
-            ("restart", format!("{id} is restarted as {new}\n  watch it: vsctl job watch {new}"))
+            ("restart", format!("restarted {id} as {new}\n  watch it: vsctl job watch {new}"))
         }
-        _ => ("resume", format!("{id} goes on\n  watch it: vsctl job watch {id}")),
+        _ => ("resume", format!("resumed {id}\n  watch it: vsctl job watch {id}")),
     };
-    app.report_change(&format!("{plan} {id}, which is {} now", sanitize(&job.state)), &done);
+    app.report_change(&format!("{plan} {id} (currently {})", sanitize(&job.state)), &done);
     output::data(&app.style, &JOBS, &JobRow::new(&job))?;
     Ok(Exit::Ok)
 }
@@ -319,8 +317,9 @@ pub(crate) fn is_finished(job: &v1::Job) -> bool {
 
 /// Waits until a job has ended or is paused.
 pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failure> {
-    app.ui
-        .set_interrupt_message(Some(format!("interrupted; the job goes on: vsctl job watch {id}")));
+    app.ui.set_interrupt_message(Some(format!(
+        "interrupted; the job is still running: vsctl job watch {id}"
+    )));
     let reporter = app.ui.progress_reporter();
     let task = reporter.task(&id.to_string());
 

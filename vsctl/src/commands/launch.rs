@@ -27,7 +27,7 @@ Examples:
   vsctl open
   vsctl open @last
 
-It prints the address, and starts $BROWSER, or xdg-open if there is a display.";
+Prints the URL and opens it with $BROWSER, or xdg-open if there is a display.";
 
 /// Play videos in the terminal, with vsplay
 #[derive(Args, Debug)]
@@ -45,7 +45,7 @@ pub(crate) struct PlayArgs {
 pub(crate) struct OpenArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(add = ArgValueCompleter::new(completion::videos))]
-    id: Option<String>,
+    pub(crate) id: Option<String>,
 }
 
 row! {
@@ -85,7 +85,7 @@ pub(crate) fn play(args: PlayArgs, app: &App) -> anyhow::Result<Exit> {
     let error = player.args(args.words).exec();
     Err(Failure::new(ErrorCode::LocalFile, "cannot run vsplay")
         .because(error)
-        .hint("install it beside vsctl")
+        .hint("install it in the same directory as vsctl")
         .into())
 }
 
@@ -103,9 +103,12 @@ pub(crate) async fn open(args: OpenArgs, app: &App) -> anyhow::Result<Exit> {
 
     // The address comes from the server, and xdg-open would start other programs for other schemes.
     if !url.starts_with("http://") && !url.starts_with("https://") {
-        return Err(Failure::new(ErrorCode::NotSupported, "the node names no web address")
-            .hint("set gateway.url in its configuration")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::NotSupported,
+            "the node has no web address configured",
+        )
+        .hint("set gateway.url in its configuration")
+        .into());
     }
     output::item(&app.style, &PAGE, &PageRow::new(&url), |_, _| format!("{url}\n"))?;
 

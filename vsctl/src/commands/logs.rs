@@ -38,8 +38,8 @@ const MEMBERS_INTERVAL: Duration = Duration::from_secs(3);
 
 /// Show the last log lines of all nodes, or of one
 #[derive(Args, Debug)]
-#[command(after_help = "Examples:\n  vsctl logs\n  vsctl logs n2 --follow\n\nA node keeps its \
-                        last 2000 lines since it started.")]
+#[command(after_help = "Examples:\n  vsctl logs\n  vsctl logs n2 --follow\n\nEach node keeps its \
+                        last 2000 lines, until it restarts.")]
 pub(crate) struct LogsArgs {
     /// Which node [default: all]
     #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
@@ -51,10 +51,10 @@ pub(crate) struct LogsArgs {
 // The options that `logs` and `events` share.
 #[derive(Args, Debug)]
 pub(crate) struct TailArgs {
-    /// Go on until interrupted
+    /// Print new lines until interrupted
     #[arg(short, long)]
     pub(crate) follow: bool,
-    /// Begin with so many lines [default: 50]
+    /// Show the last N lines [default: 50]
     #[arg(short = 'n', long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(PAGE_ITEMS_MAX)))]
     pub(super) limit: Option<u32>,
@@ -67,8 +67,11 @@ impl TailArgs {
 
     pub(super) fn check_format(&self, app: &App) -> Result<(), Failure> {
         if self.follow && app.style.is_document() {
-            return Err(Failure::new(ErrorCode::Invalid, "one document cannot go on for ever")
-                .hint("use `-o jsonl`"));
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "this output format does not support --follow",
+            )
+            .hint("use `-o jsonl`"));
         }
         Ok(())
     }

@@ -54,9 +54,9 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
     /// Only videos with all these words in title, text, tags or file name
-    #[arg(value_name = "WORD")]
+    #[arg(value_name = "WORD", add = ArgValueCompleter::new(completion::videos_and_folders))]
     pub(super) words: Vec<String>,
-    /// List only videos for which all of these hold
+    /// Only videos that match all of these conditions
     #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
     #[arg(add = ArgValueCompleter::new(completion::filters))]
     pub(super) filter: String,
@@ -68,11 +68,11 @@ pub(crate) struct LsArgs {
     #[arg(long, value_name = "NAME")]
     #[arg(conflicts_with_all = ["words", "filter", "folder", "sort", "watch", "posters"])]
     list: Option<VideoList>,
-    /// Sort by this key; -KEY for the greatest first
+    /// Sort by this key; -KEY for descending order
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
     #[arg(add = ArgValueCompleter::new(completion::sort_keys))]
     pub(super) sort: Option<String>,
-    /// At most so many [default: 100; all in a pipe, but for JSON and YAML]
+    /// Maximum results [default: 100; all if piped, except JSON and YAML]
     #[arg(short = 'n', long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue from the previous page's `next` token
@@ -139,19 +139,21 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
         && app.style.is_document()
         && word.contains(',')
     {
-        app.ui.message("no video has that word; to choose keys, use `--columns id,title`");
+        app.ui.message("no matches; to select keys, use `--columns id,title`");
     }
 
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
         if let Some(account) = account {
-            app.ui.message(&format!("{} sees no such video", sanitize(account)));
+            app.ui.message(&format!("no matching videos are visible to {}", sanitize(account)));
         } else if args.words.is_empty() && !args.folder.is_empty() {
-            app.ui.message("no video is in this folder; see `vsctl folder ls`");
+            app.ui.message("no videos in this folder; see `vsctl folder ls`");
         } else if args.words.is_empty() {
             app.ui.message("no videos yet; upload one: `vsctl upload FILE`");
         } else {
-            app.ui.message("no video has all these words; other lists go like `vsctl node ls`");
+            app.ui.message(
+                "no matches; to list something other than videos, try e.g. `vsctl node ls`",
+            );
         }
     }
     Ok(Exit::Ok)
@@ -161,8 +163,8 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
 async fn print_list(VideoList(shelf): VideoList, args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     EPISODES.check(&app.style)?;
     let offset = args.page_token.as_deref().unwrap_or("0").parse();
-    let offset = offset
-        .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not one of this list"))?;
+    let offset =
+        offset.map_err(|_| Failure::new(ErrorCode::Invalid, "invalid page token for this list"))?;
 
     let listed = browse(shelf, "", offset, app.list_limit(args.limit), app).await?;
     let next = listed.next_offset(offset).map(|next| next.to_string());
@@ -213,14 +215,14 @@ async fn fetch_page_as(
 ) -> Result<v1::ListVideosResponse, Failure> {
     let Some(account) = account else { return fetch_page(request, app).await };
     if account.is_empty() {
-        return Err(Failure::new(ErrorCode::Invalid, "`--as` needs the name of an account"));
+        return Err(Failure::new(ErrorCode::Invalid, "`--as` requires an account name"));
     }
 
     let request = v1::ListVideosRequest { as_account: account.to_owned(), ..request };
     let page = fetch_page(request, app).await?;
     if page.as_account != account {
         let what = "this node cannot list what another account sees";
-        return Err(Failure::new(ErrorCode::NotSupported, what).hint("upgrade its vsd"));
+        return Err(Failure::new(ErrorCode::NotSupported, what).hint("upgrade vsd on that node"));
     }
     Ok(page)
 }

@@ -11,7 +11,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{DirId, NodeId},
     text::sanitize,
-    unit::{human_bytes, human_duration},
+    unit::{duration_in_words, human_bytes},
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
 use vsctl_base::{calls::fetch_tiers, ui::ProgressTask};
@@ -33,14 +33,14 @@ Examples:
   vsctl scrub status
   vsctl scrub start --node n2 --wait
 
-Every chunk is read and checked at least every 30 days without being asked.";
+Every chunk is read and checked automatically at least every 30 days.";
 const SCRUB_START_AFTER_HELP: &str = "\
 Examples:
   vsctl scrub start --wait
   vsctl scrub start --node n2 --dry-run
 
-A paused scrub goes on. With --wait it exits 8 when a chunk is damaged.
-Without --node it also reads all tiers, which their stores may charge for.";
+Resumes a paused scrub. With --wait, exits 8 if a chunk is damaged.
+Without --node it also reads all tiers, which providers may charge for.";
 const COMPACT_AFTER_HELP: &str = "\
 Examples:
   vsctl compact status
@@ -52,7 +52,7 @@ Examples:
   vsctl compact start --node n2
   vsctl compact start --garbage-percent 5 --dry-run
 
-A paused compaction goes on.";
+Resumes a paused compaction.";
 
 /// How often `--wait` asks for the progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -80,7 +80,7 @@ Examples:
   vsctl scrub resume
   vsctl scrub resume --node n2")]
     Resume(NodeArgs),
-    /// End the pass under way; the next begins when it is due
+    /// Stop the current pass; the next one starts on schedule
     #[command(after_help = "\
 Examples:
   vsctl scrub stop
@@ -94,7 +94,7 @@ Examples:
 pub(crate) struct ScrubStartArgs {
     #[command(flatten)]
     node: NodeArgs,
-    /// Wait until every chunk was checked
+    /// Wait until all chunks are checked
     #[arg(long)]
     wait: bool,
 }
@@ -143,7 +143,7 @@ Examples:
 pub(crate) struct CompactStartArgs {
     #[command(flatten)]
     node: NodeArgs,
-    /// Take superblocks with this much garbage [default: as the node is set]
+    /// Compact superblocks with this much garbage [default: node setting]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=99))]
     garbage_percent: Option<u32>,
 }
@@ -356,28 +356,28 @@ fn action_message(job: MaintenanceJob, action: CareAction, changed: bool, node: 
     match (action, changed) {
         (CareAction::Start, true) => {
             format!(
-                "✓ the {noun} of {node} has started\n  watch it: vsctl {command} status --node \
+                "✓ {noun} started on {node}\n  watch it: vsctl {command} status --node \
                  {node}"
             )
         }
         (CareAction::Start, false) => {
             format!(
-                "the {noun} of {node} runs already\n  watch it: vsctl {command} status --node \
+                "{noun} is already running on {node}\n  watch it: vsctl {command} status --node \
                  {node}"
             )
         }
         (CareAction::Pause, true) => format!(
-            "✓ the {noun} of {node} is paused, also after restarts\n  resume it: vsctl {command} \
+            "✓ {noun} paused on {node}, even across restarts\n  resume it: vsctl {command} \
              resume --node {node}"
         ),
-        (CareAction::Pause, false) => format!("the {noun} of {node} is paused already"),
-        (CareAction::Resume, true) => format!("✓ the {noun} of {node} goes on"),
-        (CareAction::Resume, false) => format!("the {noun} of {node} was not paused"),
+        (CareAction::Pause, false) => format!("{noun} is already paused on {node}"),
+        (CareAction::Resume, true) => format!("✓ {noun} resumed on {node}"),
+        (CareAction::Resume, false) => format!("{noun} was not paused on {node}"),
         (_, true) => format!(
-            "✓ the {noun} of {node} is stopped; the next begins when it is due\n  prevent that: \
+            "✓ {noun} stopped on {node}; the next one starts on schedule\n  prevent that: \
              vsctl {command} pause --node {node}"
         ),
-        (_, false) => format!("no {noun} of {node} is under way"),
+        (_, false) => format!("no {noun} is running on {node}"),
     }
 }
 
@@ -397,7 +397,7 @@ fn print_dry_run(
                 let dir = DirId(status.dir);
                 let rate = status.bytes_per_s_max;
                 let seconds = Duration::from_secs(status.bytes_total.div_ceil(rate.max(1)));
-                let about = human_duration(seconds);
+                let about = duration_in_words(seconds);
                 let rate = human_bytes(rate);
                 app.ui.plan(&format!(
                     "plan: check {chunks} chunks, {size}, on {node} {dir} at {rate}/s: about \
@@ -421,7 +421,7 @@ fn print_dry_run(
                 ));
             }
             if answer.plan.is_empty() {
-                app.ui.plan(&format!("plan: no superblock of {node} has enough garbage"));
+                app.ui.plan(&format!("plan: no superblock on {node} has enough garbage"));
             }
         }
         (_, action) => {
@@ -430,7 +430,7 @@ fn print_dry_run(
                 CareAction::Resume => "resume",
                 _ => "stop",
             };
-            app.ui.plan(&format!("plan: {act} the {} of {node}", job.noun()));
+            app.ui.plan(&format!("plan: {act} the {} on {node}", job.noun()));
         }
     }
     Ok(())
@@ -445,7 +445,7 @@ async fn wait_until_done(
 ) -> anyhow::Result<Vec<v1::CareStatus>> {
     let node = at.node;
     app.ui.set_interrupt_message(Some(format!(
-        "interrupted; the scrub goes on: vsctl scrub status --node {node}"
+        "interrupted; the scrub is still running: vsctl scrub status --node {node}"
     )));
 
     let reporter = app.ui.progress_reporter();
@@ -528,9 +528,9 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
                 damaged.saturating_sub(left)
             ));
     let hint = match left {
-        0 => "nothing is lost; watch that disk".to_owned(),
+        0 => "no data was lost; monitor that disk".to_owned(),
         _ => format!(
-            "list those that repair has not replaced by now: `vsctl chunk ls --damaged --node {}`",
+            "list the chunks that are still damaged: `vsctl chunk ls --damaged --node {}`",
             at.node
         ),
     };
@@ -544,7 +544,7 @@ fn scrub_summary(status: &v1::CareStatus, node: NodeId, app: &App) -> String {
     let chunks = last.chunks;
     let size = human::bytes(&app.style, last.bytes);
     let took_ms = last.ended_at_ms.unwrap_or(last.began_at_ms).saturating_sub(last.began_at_ms);
-    let took = human_duration(Duration::from_millis(took_ms));
+    let took = duration_in_words(Duration::from_millis(took_ms));
     let (mark, damaged) = match last.damaged {
         0 => ("✓", "all intact".to_owned()),
         damaged => ("✗", format!("{damaged} damaged")),

@@ -33,14 +33,14 @@ Examples:
   vsctl video mark @last sponsor --rm
 
 Without a kind it lists the marks. A new mark replaces those that it overlaps,
-and any other of its kind but `sponsor`. Nothing is cut from the video.";
+and any other of its kind except `sponsor`. Nothing is cut from the video.";
 const SKIP_AFTER_HELP: &str = "\
 Examples:
   vsctl video skip intro,sponsor
   vsctl video skip --nothing
 
-This holds for your account, in vsplay and in the pages. Without an argument
-it prints your choice.";
+Applies to your account, in vsplay and in the browser. Without an argument,
+prints the current setting.";
 
 /// Mark an intro, a recap, credits or a sponsor
 #[derive(Args, Debug)]
@@ -48,7 +48,7 @@ it prints your choice.";
 pub(crate) struct MarkArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
     /// intro, recap, credits or sponsor
     #[arg(value_parser = MarkKind::parse, requires = "change")]
     kind: Option<MarkKind>,
@@ -67,10 +67,10 @@ pub(crate) struct MarkArgs {
 #[derive(Args, Debug)]
 #[command(after_help = SKIP_AFTER_HELP)]
 pub(crate) struct SkipArgs {
-    /// Some of intro, recap, credits and sponsor
+    /// Any of intro, recap, credits and sponsor
     #[arg(value_delimiter = ',', value_parser = |name: &str| MarkKind::parse(name.trim()))]
     kinds: Vec<MarkKind>,
-    /// Players only offer to skip
+    /// Never skip automatically
     #[arg(long, conflicts_with = "kinds")]
     nothing: bool,
 }
@@ -105,12 +105,12 @@ pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
             if marks.extract_if(.., |mark| mark.kind == kind).count() == 0 {
                 return Err(Failure::new(
                     ErrorCode::NotFound,
-                    format!("{title} has no mark of the kind {kind}"),
+                    format!("{title} has no {kind} mark"),
                 )
                 .into());
             }
             store(&marks, &video, app).await?;
-            let what = format!("the marks of the kind {kind} from {title}");
+            let what = format!("the {kind} marks from {title}");
             app.report_change(&format!("remove {what}"), &format!("removed {what}"));
         }
         Some(kind) => {
@@ -123,7 +123,7 @@ pub(super) async fn mark(args: MarkArgs, app: &App) -> anyhow::Result<Exit> {
                 &format!("marked the {new} in {title}"),
             );
             for replaced in before.iter().filter(|old| !marks.contains(old)) {
-                app.ui.message(&format!("! it takes the place of the {replaced}"));
+                app.ui.message(&format!("! this replaces the {replaced}"));
             }
         }
     }
@@ -138,7 +138,10 @@ fn new_mark(kind: MarkKind, args: &MarkArgs, duration_ms: u64) -> Result<Mark, F
     if start_ms >= duration_ms {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("--from is not in the video, which ends at {}", format_position(duration_ms)),
+            format!(
+                "--from must be before the end of the video ({})",
+                format_position(duration_ms)
+            ),
         ));
     }
 
@@ -182,8 +185,8 @@ pub(super) async fn skip(args: SkipArgs, app: &App) -> anyhow::Result<Exit> {
     let kinds = if row.kinds.is_empty() { "nothing".to_owned() } else { row.kinds.join(", ") };
     if chosen.is_some() {
         app.report_change(
-            &format!("have your players skip {kinds}"),
-            &format!("your players skip {kinds} by themselves"),
+            &format!("set your players to skip {kinds}"),
+            &format!("your players now skip {kinds} automatically"),
         );
         output::data(&app.style, &SKIPS, &row)?;
     } else {

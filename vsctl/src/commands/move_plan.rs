@@ -9,7 +9,7 @@ use vs_core::{
     id::NodeId,
     limit::DEFAULT_WEIGHT_MILLI,
     text::sanitize,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_wire::v1::{self, NodeChange, NodeWish, PlannedNode};
 use vsctl_terminal::{
@@ -21,9 +21,7 @@ use vsctl_terminal::{
     },
 };
 
-use crate::tables::plan::{
-    PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow, planned_virtual_nodes,
-};
+use crate::tables::plan::{PLANNED_NODES, PlannedNodeRow, REBALANCE_PLAN, RebalancePlanRow};
 
 /// Changes of nodes, and what they would move.
 #[derive(Clone, Debug)]
@@ -56,7 +54,7 @@ impl RebalancePlan {
         .await
     }
 
-    /// The changes in words: `+n6 (150 virtual nodes, weight 1.0)`.
+    /// The changes in words: `+n6 (weight 1.0)`.
     fn describe_changes(&self) -> String {
         let newcomers = self.answer.nodes.iter().filter(|node| node.newcomer).map(added);
         let known = self.changes.iter().filter(|change| change.node > 0).map(|change| {
@@ -66,10 +64,10 @@ impl RebalancePlan {
             }
         });
         let words: Vec<_> = newcomers.chain(known).collect();
-        if words.is_empty() { "as it is".to_owned() } else { words.join(", ") }
+        if words.is_empty() { "no changes".to_owned() } else { words.join(", ") }
     }
 
-    /// The plan in one line, such as `plan: +n6 (150 virtual nodes, weight 1.0) → 8 035 chunks,
+    /// The plan in one line, such as `plan: +n6 (weight 1.0) → 8 035 chunks,
     /// 15.7 GiB move; n1 2 011 n2 1 998`.
     pub(crate) fn summary(&self, style: &Style) -> String {
         match self.answer.chunks {
@@ -139,7 +137,7 @@ impl RebalancePlan {
         if let Some(ms) = self.answer.eta_ms.filter(|ms| *ms > 0) {
             app.ui.message(&format!(
                 "  takes about {} at the configured rate",
-                human_duration(Duration::from_millis(ms))
+                duration_in_words(Duration::from_millis(ms))
             ));
         }
     }
@@ -193,7 +191,7 @@ impl RebalancePlan {
 }
 
 fn added(node: &PlannedNode) -> String {
-    format!("+{} ({}, weight {})", NodeId(node.node), virtual_of(node), weight_of(node))
+    format!("+{} (weight {})", NodeId(node.node), weight_of(node))
 }
 
 fn changed(change: &NodeChange, planned: Option<&PlannedNode>) -> String {
@@ -205,19 +203,14 @@ fn changed(change: &NodeChange, planned: Option<&PlannedNode>) -> String {
         NodeWish::Out => return format!("-{id}"),
         NodeWish::Draining => return format!("drain {id}"),
         NodeWish::In if change.zone.is_none() && change.weight_milli.is_none() => {
-            return format!("undrain {id} ({}, weight {})", virtual_of(node), weight_of(node));
+            return format!("undrain {id} (weight {})", weight_of(node));
         }
         NodeWish::In | NodeWish::Unspecified => {}
     }
 
     let zone = change.zone.as_ref().map(|zone| format!("zone {}", sanitize(zone)));
-    let weight =
-        change.weight_milli.map(|_| format!("weight {} ({})", weight_of(node), virtual_of(node)));
+    let weight = change.weight_milli.map(|_| format!("weight {}", weight_of(node)));
     format!("{id}: {}", zone.into_iter().chain(weight).collect::<Vec<_>>().join(", "))
-}
-
-fn virtual_of(node: &PlannedNode) -> String {
-    format!("{} virtual nodes", planned_virtual_nodes(node))
 }
 
 /// The weight with at least one decimal, as in tables.
@@ -253,7 +246,7 @@ mod tests {
         let nodes =
             [node(1, 0, 2_011), node(2, 0, 1_998), node(3, 0, 2_040), node(4, 0, 1_986), newcomer];
         let add = NodeChange { zone: Some("eu-2".to_owned()), ..NodeChange::default() };
-        let expected = "plan: +n6 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; \
+        let expected = "plan: +n6 (weight 1.0) → 8 035 chunks, 15.7 GiB move; \
                         n1 2 011 n2 1 998 n3 2 040 n4 1 986";
         assert_eq!(line(&[add], 8_035, 16_858_000_000, &nodes), expected);
 
@@ -270,7 +263,7 @@ mod tests {
             assert_eq!(line(&[change(5, wish)], 3, 6 << 20, &leaves), expected);
         }
         let back = line(&[change(5, NodeWish::In)], 0, 0, &[node(5, 0, 0)]);
-        assert_eq!(back, "plan: undrain n5 (150 virtual nodes, weight 1.0) → nothing moves");
+        assert_eq!(back, "plan: undrain n5 (weight 1.0) → nothing moves");
     }
 
     #[test]
@@ -284,11 +277,11 @@ mod tests {
         };
         let shown =
             line(&[set], 11, 11 << 20, &[node(1, 9, 2), half, node(3, 2, 0), node(4, 0, 0)]);
-        let expected = "plan: n2: zone b, weight 0.5 (75 virtual nodes) → 11 chunks, 11.0 MiB \
+        let expected = "plan: n2: zone b, weight 0.5 → 11 chunks, 11.0 MiB \
                         move; n1 +9 -2 n3 +2";
         assert_eq!(shown, expected);
         let still = line(&[], 5, 5 << 20, &[node(1, 0, 5), node(2, 5, 0)]);
-        assert_eq!(still, "plan: as it is → 5 chunks, 5.0 MiB move; n1 -5 n2 +5");
+        assert_eq!(still, "plan: no changes → 5 chunks, 5.0 MiB move; n1 -5 n2 +5");
     }
 
     #[test]

@@ -70,7 +70,7 @@ pub(super) async fn confirm_unless_all_found(typed: &[String], app: &App) -> Res
     } else {
         counted(titles.len(), "other video")
     };
-    let confirmed = app.ui.confirm(&format!("{problems}go on with {others}?")).await;
+    let confirmed = app.ui.confirm(&format!("{problems}continue with {others}?")).await;
     confirmed.map_err(|failure| failure.hint("put a title that has spaces in quotes"))
 }
 

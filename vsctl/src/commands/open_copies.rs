@@ -40,7 +40,7 @@ pub(super) async fn offer_to_trash(
             let request = v1::VideoRef { video: id.clone(), dry_run: false, with_related: false };
             app.mutate(request, rpc!(meta.trash_video)).await?;
             app.ui.message(&format!(
-                "✓ it is in the trash\n  undo: vsctl video restore {}",
+                "✓ moved to the trash\n  undo: vsctl video restore {}",
                 short_id(&id)
             ));
         } else {

@@ -39,14 +39,14 @@ Examples:
   vsctl playlist create \"Summer 2024\" Beach Harbour
   vsctl playlist create Algebra --viewers group:class-9
 
-Every account sees it, unless you choose otherwise. Each sees in it only the
-videos that it sees anyway.";
+By default, a playlist is visible to all accounts. Each account sees only the
+videos that it already has access to.";
 const ADD_AFTER_HELP: &str = "\
 Examples:
   vsctl playlist add watch-later @last
   vsctl ls -q --folder Algebra --sort title | xargs vsctl playlist add Algebra
 
-It asks first if a link to the playlist would then play a private video.";
+Asks first if a link to the playlist would expose a private video.";
 const MV_AFTER_HELP: &str = "\
 Examples:
   vsctl playlist mv Algebra Fractions --position 1
@@ -62,12 +62,12 @@ To delete the playlist itself: vsctl playlist delete NAME";
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum PlaylistCommand {
-    /// Make a playlist
+    /// Create a playlist
     #[command(alias = "new", after_help = CREATE_AFTER_HELP)]
     Create {
-        /// What it is called
+        /// The playlist's name
         name: String,
-        /// The playlist's first videos
+        /// Videos to add to it
         #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
         ids: Vec<String>,
         #[command(flatten)]
@@ -79,7 +79,7 @@ pub(crate) enum PlaylistCommand {
         after_help = "Examples:\n  vsctl playlist ls\n  vsctl playlist ls --owner ana"
     )]
     Ls {
-        /// Only those of this account
+        /// Only this account's playlists
         #[arg(long, value_name = "NAME")]
         owner: Option<String>,
     },
@@ -91,16 +91,16 @@ pub(crate) enum PlaylistCommand {
         #[command(flatten)]
         playlist: Named,
     },
-    /// Add videos, at the end unless you name a place
+    /// Add videos, at the end by default
     #[command(after_help = ADD_AFTER_HELP)]
     Add(PlaceArgs),
-    /// Move videos, to the end unless you name a place
+    /// Move videos, to the end by default
     #[command(alias = "move", after_help = MV_AFTER_HELP)]
     Mv(PlaceArgs),
-    /// Take videos out; they stay in the library
+    /// Remove videos from a playlist, but not from the library
     #[command(alias = "remove", after_help = RM_AFTER_HELP)]
     Rm(VideosArgs),
-    /// Change its name, who sees it, or who adds to it
+    /// Change a playlist's name, viewers or contributors
     #[command(alias = "edit", mut_group("ViewersArgs", |group| group.args(["name", "contributors"]).required(true)))]
     #[command(override_usage = "vsctl playlist set <PLAYLIST> <OPTIONS>")]
     #[command(
@@ -112,13 +112,13 @@ pub(crate) enum PlaylistCommand {
         /// The playlist's new name
         #[arg(long)]
         name: Option<String>,
-        /// These accounts and groups may add; '' for none
+        /// Who can add (accounts, groups); '' for none
         #[arg(long, value_name = "NAMES", value_delimiter = ',')]
         contributors: Option<Vec<String>>,
         #[command(flatten)]
         viewers: ViewersArgs,
     },
-    /// Give a playlist another name
+    /// Rename a playlist
     #[command(
         after_help = "Examples:\n  vsctl playlist rename Algebra Maths\n  vsctl playlist rename 3f2a Maths"
     )]
@@ -128,7 +128,7 @@ pub(crate) enum PlaylistCommand {
         /// The playlist's new name
         name: String,
     },
-    /// Delete a playlist and end its links; asks first
+    /// Delete a playlist and revoke its links; asks first
     #[command(
         after_help = "Examples:\n  vsctl playlist delete Algebra\n  vsctl playlist delete Algebra --dry-run"
     )]
@@ -151,14 +151,14 @@ pub(crate) struct VideosArgs {
     of: Named,
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
+    pub(crate) ids: Vec<String>,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct PlaceArgs {
     #[command(flatten)]
-    videos: VideosArgs,
-    /// The first of them gets this number, from 1
+    pub(crate) videos: VideosArgs,
+    /// Position of the first video, from 1
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=PLAYLIST_VIDEOS_MAX as u64))]
     position: Option<u64>,
     /// Put the videos before this one
@@ -169,13 +169,13 @@ pub(crate) struct PlaceArgs {
 
 #[derive(Args, Debug, Default)]
 pub(crate) struct ViewersArgs {
-    /// Only these accounts see it, and groups as group:NAME
+    /// Show it only to these accounts or group:NAME
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item())]
     viewers: Vec<String>,
-    /// No other account sees it
+    /// Hide it from other accounts
     #[arg(long, conflicts_with = "viewers")]
     private: bool,
-    /// Every account sees it
+    /// Show it to all accounts
     #[arg(long, conflicts_with_all = ["viewers", "private"])]
     everyone: bool,
 }
@@ -269,8 +269,8 @@ async fn create(
 
     let count = if app.dry_run { videos.len() as u64 } else { playlist.videos };
     let what =
-        format!("the playlist {}, with {}", sanitize(&playlist.name), counted(count, "video"));
-    app.report_change(&format!("make {what}"), &format!("made {what}"));
+        format!("the playlist {} with {}", sanitize(&playlist.name), counted(count, "video"));
+    app.report_change(&format!("create {what}"), &format!("created {what}"));
     Ok(playlist)
 }
 
@@ -280,7 +280,7 @@ async fn add(args: PlaceArgs, app: &App) -> Result<v1::Playlist, Failure> {
 
     let what = format!("{} to {}", counted(added.changed, "video"), sanitize(&playlist.name));
     let is_short = added.changed < args.videos.ids.len() as u64;
-    let others = if is_short { "; those that it has keep their places" } else { "" };
+    let others = if is_short { "; videos already in it keep their positions" } else { "" };
     app.report_change(&format!("add {what}{others}"), &format!("added {what}{others}"));
     if added.links > 0 && added.changed > 0 {
         app.ui.message(&format!(
@@ -320,8 +320,8 @@ async fn rm(args: VideosArgs, app: &App) -> Result<v1::Playlist, Failure> {
         return Err(Failure::new(ErrorCode::NotFound, what)
             .hint(format!("vsctl playlist show {}", short_id(&playlist.id))));
     }
-    let what = format!("{} out of {}", counted(removed, "video"), sanitize(&playlist.name));
-    app.report_change(&format!("take {what}"), &format!("took {what}"));
+    let what = format!("{} from {}", counted(removed, "video"), sanitize(&playlist.name));
+    app.report_change(&format!("remove {what}"), &format!("removed {what}"));
     Ok(playlist)
 }
 

@@ -16,12 +16,9 @@ const IN_FLIGHT: usize = 4;
 /// Prints each video's poster, with its title and other facts to the right of it.
 pub(super) async fn draw(videos: &[v1::Video], app: &App) -> anyhow::Result<()> {
     if !app.style.is_for_people() || !app.style.color {
-        return Err(Failure::new(
-            ErrorCode::Invalid,
-            "posters are drawn only in a table, and in colour",
-        )
-        .hint("vsctl ls --posters -o table --color always")
-        .into());
+        return Err(Failure::new(ErrorCode::Invalid, "--posters requires table output and colour")
+            .hint("vsctl ls --posters -o table --color always")
+            .into());
     }
 
     let mut nodes = app.stale_status().await?.nodes.into_iter();

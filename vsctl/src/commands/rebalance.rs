@@ -3,7 +3,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::rpc;
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
     text::sanitize,
@@ -40,7 +40,7 @@ Examples:
   vsctl rebalance start --dry-run
   vsctl rebalance start
 
-A move that was paused or stopped goes on.";
+Resumes a paused or stopped rebalance.";
 const PAUSE_AFTER_HELP: &str = "\
 Examples:
   vsctl rebalance pause
@@ -56,7 +56,7 @@ Examples:
   vsctl rebalance stop --dry-run
   vsctl rebalance stop
 
-What was moved stays where it is. The next change of the layout begins anew.";
+Moved data stays where it is. The next layout change starts a new rebalance.";
 
 /// Move data to match the current layout, and show progress
 #[derive(Debug, Subcommand)]
@@ -74,7 +74,7 @@ pub(crate) enum RebalanceCommand {
 #[command(after_help = START_AFTER_HELP)]
 pub(crate) struct StartArgs {}
 
-/// Show how far it is, and what it waits for
+/// Show progress and what it is waiting for
 #[derive(Args, Debug)]
 #[command(after_help = STATUS_AFTER_HELP)]
 pub(crate) struct StatusArgs {}
@@ -120,17 +120,21 @@ async fn status(app: &App) -> anyhow::Result<Exit> {
 fn render_text(status: &Value, style: &Style) -> String {
     let behind = match number(status, "assets_behind") {
         0 => "all data is in place".to_owned(),
-        behind => {
-            let behind = group_digits(behind);
-            let epoch = number(status, "oldest_epoch");
-            format!("{behind} assets still placed by older layouts, the oldest from epoch {epoch}")
-        }
+        1 => "1 video still has to move".to_owned(),
+        behind => format!("{} videos still have to move", group_digits(behind)),
     };
 
     let mut lines = vec![
         format!("rebalance  {} on {}", text(status, "state"), text(status, "leader")),
-        format!("layout     epoch {} · {behind}", number(status, "epoch")),
+        format!("data       {behind}"),
     ];
+    if style.format == OutputFormat::Wide {
+        let oldest = number(status, "oldest_epoch");
+        lines.push(format!(
+            "layout     epoch {} · the oldest in use is {oldest}",
+            number(status, "epoch")
+        ));
+    }
     lines.extend(current_work_lines(status, 10, style));
     lines.join("\n") + "\n"
 }
@@ -149,21 +153,21 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
         let state = sanitize(&answer.state);
         plan.write_remaining(app, |rest| match action {
             RebalanceAction::Pause => {
-                format!("plan: pause the move, which is {state} now; it leaves {rest}")
+                format!("plan: pause the rebalance (currently {state}); it leaves {rest}")
             }
             RebalanceAction::Stop => {
-                format!("plan: stop the move, which is {state} now; it leaves {rest}")
+                format!("plan: stop the rebalance (currently {state}); it leaves {rest}")
             }
-            _ => format!("plan: resume the move, which is {state} now; it moves {rest}"),
+            _ => format!("plan: resume the rebalance (currently {state}); it moves {rest}"),
         })?;
         return Ok(Exit::Ok);
     }
 
     app.ui.message(match action {
-        RebalanceAction::Pause => "✓ the move is paused\n  resume it: vsctl rebalance resume",
-        RebalanceAction::Resume => "✓ the move goes on\n  watch it: vsctl rebalance status",
+        RebalanceAction::Pause => "✓ rebalance paused\n  resume it: vsctl rebalance resume",
+        RebalanceAction::Resume => "✓ rebalance resumed\n  watch it: vsctl rebalance status",
         RebalanceAction::Stop => {
-            "✓ the move is stopped until the next layout\n  start it again: vsctl rebalance start"
+            "✓ rebalance stopped until the layout changes\n  start it again: vsctl rebalance start"
         }
         _ => "✓ moving misplaced data\n  watch it: vsctl rebalance status",
     });

@@ -44,13 +44,13 @@ Examples:
   vsctl redundancy set @last replicate:5 --dry-run
 
 The cluster rewrites the videos in the background: `vsctl job ls`. A scheme that
-needs more nodes than there are is deferred until they come.";
+needs more nodes than the cluster has is deferred until they are added.";
 const CLEAR_AFTER_HELP: &str = "\
 Examples:
   vsctl redundancy clear 8f3c2a1e
   vsctl redundancy clear @last --dry-run
 
-The policy decides again, by age and views.";
+The scheme is chosen automatically again, based on age and views.";
 const RECOMMEND_AFTER_HELP: &str = "\
 Examples:
   vsctl redundancy recommend
@@ -81,8 +81,8 @@ pub(crate) enum RedundancyCommand {
 pub(crate) struct ShowArgs {
     /// Ids, unique prefixes, exact titles or @last [default: all]
     #[arg(value_name = "VIDEO", add = ArgValueCompleter::new(completion::videos))]
-    videos: Vec<String>,
-    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    pub(crate) videos: Vec<String>,
+    /// List at most this many [default: 100; all if piped, except JSON and YAML]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue from the previous page's `next` token
@@ -96,7 +96,7 @@ pub(crate) struct ShowArgs {
 pub(crate) struct SetArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "VIDEO", required = true, add = ArgValueCompleter::new(completion::videos))]
-    videos: Vec<String>,
+    pub(crate) videos: Vec<String>,
     /// auto, replicate:N, erasure or tier:NAME
     #[arg(value_name = "SCHEME", required = true)]
     scheme: Redundancy,
@@ -108,7 +108,7 @@ pub(crate) struct SetArgs {
 pub(crate) struct ClearArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "VIDEO", required = true, add = ArgValueCompleter::new(completion::videos))]
-    videos: Vec<String>,
+    pub(crate) videos: Vec<String>,
 }
 
 /// List videos whose redundancy differs from the target
@@ -116,7 +116,7 @@ pub(crate) struct ClearArgs {
 #[command(after_help = RECOMMEND_AFTER_HELP)]
 pub(crate) struct RecommendArgs {}
 
-/// Compare what the schemes cost, on paper and in this library
+/// Compare the theoretical and measured cost of each scheme
 #[derive(Args, Debug)]
 #[command(after_help = EFFICIENCY_AFTER_HELP)]
 pub(crate) struct EfficiencyArgs {}
@@ -200,7 +200,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
         if !planned.shared_with.is_empty() {
             let others = sanitize(&planned.shared_with.join(", "));
             app.ui.message(&format!(
-                "! this also changes what has the same bytes as {}: {others}",
+                "! this also changes videos with the same content as {}: {others}",
                 sanitize(&planned.title)
             ));
             if app.ui.can_prompt() && !app.dry_run {
@@ -229,14 +229,14 @@ fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let target = wanted.unwrap_or_default();
     let shown = with_replicas(&now, info.logical_bytes, info.physical_bytes);
     let step = if now == target {
-        format!("is {shown} already")
+        if info.note.is_empty() { format!("is already {shown}") } else { format!("stays {shown}") }
     } else {
         format!("{now} {becomes} {target}")
     };
     let cost = match info.get_requests {
         0 => String::new(),
         gets => format!(
-            "; {} by {}",
+            "; {} in {}",
             human_bytes(info.logical_bytes),
             requests(info.put_requests, gets)
         ),

@@ -14,7 +14,7 @@ const LINES_MAX: usize = 20;
 
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub(crate) struct RelatedArgs {
-    /// Also its copies, parts and extras; a terminal asks
+    /// Include copies, parts and extras [default: ask]
     #[arg(long)]
     with_related: bool,
 }
@@ -60,7 +60,7 @@ impl RelatedArgs {
     ) -> Result<Related, Failure> {
         let mut are_meant = self.with_related;
         if !are_meant && !videos.is_empty() && app.ui.asks() {
-            app.ui.message(&format!("by their names, these belong to it:{}", lines(&videos)));
+            app.ui.message(&format!("these videos look related by name:{}", lines(&videos)));
             are_meant = agrees(question, app).await?;
         }
         Ok(Related { videos, are_meant })
@@ -77,7 +77,7 @@ impl Related {
         let heading = if self.are_meant {
             "  together with"
         } else {
-            "! without --with-related, these stay as they are"
+            "! without --with-related, these are not changed"
         };
         app.ui.message(&format!("{heading}:{}", lines(&self.videos)));
     }

@@ -35,7 +35,7 @@ Examples:
   vsctl repair start
   vsctl repair start --dry-run
 
-A paused repair goes on.";
+Resumes repair if it is paused.";
 const PAUSE_AFTER_HELP: &str = "\
 Examples:
   vsctl repair pause
@@ -126,13 +126,13 @@ async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
             ("pause repair", "repair is paused\n  resume it: vsctl repair resume")
         }
         RepairAction::Resume => {
-            ("resume repair", "repair goes on\n  watch it: vsctl repair status")
+            ("resume repair", "repair resumed\n  watch it: vsctl repair status")
         }
         _ => {
             ("check all chunks for repair", "checking all chunks\n  watch it: vsctl repair status")
         }
     };
-    app.report_change(&format!("{plan}; it is {} now", sanitize(&answer.state)), done);
+    app.report_change(&format!("{plan} (currently {})", sanitize(&answer.state)), done);
     output::data(&app.style, &REPAIR, &RepairRow::new(&answer))?;
     Ok(Exit::Ok)
 }

@@ -39,8 +39,8 @@ Examples:
   vsctl video replace \"Lecture 3\" lecture-3-corrected.mp4
   vsctl video replace 8f3c2a1e new.mkv --dry-run
 
-It keeps its id, links, details and messages. The former file goes to the trash
-as a video of its own. Subtitles beside the file take the place of the old ones.";
+The video keeps its id, links, details and messages. The former file moves to
+the trash as a separate video. Subtitles next to the file replace the old ones.";
 
 /// Give a video a corrected file
 #[derive(Args, Debug)]
@@ -48,7 +48,7 @@ as a video of its own. Subtitles beside the file take the place of the old ones.
 pub(crate) struct ReplaceArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
     /// The new file
     #[arg(value_hint = ValueHint::FilePath)]
     file: PathBuf,
@@ -58,7 +58,7 @@ pub(crate) struct ReplaceArgs {
 pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> anyhow::Result<Exit> {
     REPLACEMENTS.check(&app.style)?;
     FileSource::open(&file)?;
-    app.require(Feature::Channels, "replaced videos").await?;
+    app.require(Feature::Channels, "replacing videos").await?;
 
     // A video that cannot get another file is refused before that is sent.
     let request = v1::ReplaceContentRequest {
@@ -88,8 +88,10 @@ pub(super) async fn run(ReplaceArgs { id, file }: ReplaceArgs, app: &App) -> any
     }
 
     app.report_change(
-        &format!("give {named} the file {file_name}, and put its former file into the trash"),
-        &format!("{named} has the file {file_name} now"),
+        &format!(
+            "replace the file of {named} with {file_name}, and move the former file to the trash"
+        ),
+        &format!("replaced the file of {named} with {file_name}"),
     );
     for notice in &replacement.notices {
         app.ui.message(&format!("note: {}", sanitize(notice)));
@@ -128,7 +130,7 @@ async fn upload_source(video: &v1::Video, file: PathBuf, app: &App) -> Result<St
     match outcome.failure {
         None => Ok(source),
         Some(failure) => {
-            Err(remove_source(source, failure.because("the video is as it was"), app).await)
+            Err(remove_source(source, failure.because("the video was not changed"), app).await)
         }
     }
 }
@@ -159,7 +161,7 @@ async fn options_for(video: &v1::Video, app: &App) -> Result<VideoOptions, Failu
 fn undecided(failure: Failure, video: &str, source: &str) -> Failure {
     failure
         .because(format!(
-            "unless the video has got the file, that is a private video of its own, {}",
+            "if the file was not replaced, the upload remains as private video {}",
             short_id(source)
         ))
         .hint(format!("see which file it has: `vsctl show {}`", short_id(video)))
@@ -171,7 +173,7 @@ async fn remove_source(source: String, failure: Failure, app: &App) -> Failure {
         return failure;
     }
 
-    let left = format!("the upload may be left as video {}", short_id(&source));
+    let left = format!("the upload may remain as video {}", short_id(&source));
     match app
         .mutate(
             v1::VideoRef { video: source, dry_run: false, with_related: false },

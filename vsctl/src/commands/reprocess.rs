@@ -26,7 +26,7 @@ Examples:
   vsctl video reprocess 8f3c2a1e
   vsctl video reprocess @last --no-wait
 
-The id, the title, links, added subtitles and the poster stay. The old tracks
+The id, title, links, added subtitles and poster are kept. The old tracks
 play until the new ones are complete.";
 
 /// Make the tracks of videos anew from their originals
@@ -35,8 +35,8 @@ play until the new ones are complete.";
 pub(crate) struct ReprocessArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
-    /// Open the jobs, and do not wait for them
+    pub(crate) ids: Vec<String>,
+    /// Start the jobs without waiting for them
     #[arg(long)]
     pub(crate) no_wait: bool,
 }
@@ -91,20 +91,21 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
 
     let job = opened.job.map(JobId);
     match job {
-        None => app.ui.plan(&format!("plan: make the tracks of {named} anew")),
+        None => app.ui.plan(&format!("plan: rebuild the tracks of {named}")),
         Some(job) if !waits => app.ui.message(&format!(
-            "making the tracks of {named} anew\n  watch it: vsctl job watch {job}"
+            "rebuilding the tracks of {named}\n  watch it: vsctl job watch {job}"
         )),
         Some(job) => {
             let ended = job::wait_for_job(job, app).await?;
             if ended.status() != JobStatus::Done {
-                let what = format!("the tracks of {named} were not made: {job} is {}", ended.state);
-                let hint = format!("see its steps: `vsctl job logs {job}`");
+                let what =
+                    format!("cannot rebuild the tracks of {named}: {job} is {}", ended.state);
+                let hint = format!("see the log: `vsctl job logs {job}`");
                 let mut failure = Failure::new(ErrorCode::Conflict, what).hint(hint);
                 failure.why.extend(ended.log.last().map(|line| line.text.clone()));
                 return Err(failure);
             }
-            app.ui.message(&format!("✓ made the tracks of {named} anew"));
+            app.ui.message(&format!("✓ rebuilt the tracks of {named}"));
         }
     }
     Ok(ReprocessRow::new(&video, job))

@@ -62,7 +62,7 @@ pub(crate) struct LsArgs {}
 #[derive(Args, Debug)]
 #[command(after_help = GET_AFTER_HELP)]
 pub(crate) struct GetArgs {
-    /// As `settings ls` names it
+    /// Name from `settings ls`
     #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
 }
@@ -71,7 +71,7 @@ pub(crate) struct GetArgs {
 #[derive(Args, Debug)]
 #[command(after_help = SET_AFTER_HELP)]
 pub(crate) struct SetArgs {
-    /// As `settings ls` names it
+    /// Name from `settings ls`
     #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
     /// The new value with its unit, as in 30d or 50MiB/s; a count; or on or off
@@ -82,7 +82,7 @@ pub(crate) struct SetArgs {
 #[derive(Args, Debug)]
 #[command(after_help = RESET_AFTER_HELP)]
 pub(crate) struct ResetArgs {
-    /// As `settings ls` names it
+    /// Name from `settings ls`
     #[arg(add = ArgValueCompleter::new(completion::settings))]
     name: String,
 }
@@ -118,7 +118,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
 
 async fn find(name: &str, app: &App) -> anyhow::Result<v1::Setting> {
     let unknown = || {
-        Failure::new(ErrorCode::NotFound, format!("no setting `{name}`"))
+        Failure::new(ErrorCode::NotFound, format!("unknown setting `{name}`"))
             .hint("list them: `vsctl settings ls`")
     };
     let settings = fetch_settings(app).await?;
@@ -140,7 +140,7 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
         SWITCH => match text {
             "on" | "true" | "1" => Ok(1),
             "off" | "false" | "0" => Ok(0),
-            _ => Err(format!("`{text}` is neither `on` nor `off`")),
+            _ => Err(format!("invalid value `{text}`: expected `on` or `off`")),
         },
         _ if choices(unit).next().is_some() => {
             match choices(unit).find(|(_, word)| *word == text) {
@@ -148,7 +148,7 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
                 None => Err(format!("`{text}` is not one of {}", unit.replace('|', ", "))),
             }
         }
-        _ => text.parse().map_err(|_| format!("`{text}` is not a number; write it like `1000`")),
+        _ => text.parse().map_err(|_| format!("`{text}` is not a number such as `1000`")),
     };
     let number = parsed.map_err(|why| {
         // Usually only the unit is missing.
@@ -164,7 +164,7 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
         return Ok(number);
     }
     let range =
-        format!("{name} must lie between {} and {}", quantity(*min, unit), quantity(*max, unit));
+        format!("{name} must be between {} and {}", quantity(*min, unit), quantity(*max, unit));
     Err(invalid(range, &quantity(number.clamp(*min, *max), unit)))
 }
 
@@ -205,6 +205,6 @@ mod tests {
             );
         }
         let what = parse_value("31d", &grace).expect_err("too long").what;
-        assert_eq!(what, "repair.grace must lie between 1s and 30d");
+        assert_eq!(what, "repair.grace must be between 1s and 30d");
     }
 }

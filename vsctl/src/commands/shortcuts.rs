@@ -27,7 +27,7 @@ use crate::completion;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Shortcut {
-    /// Give a video another title
+    /// Change a video's title
     #[command(
         after_help = "Examples:\n  vsctl rename 8f3 \"Heat (1995)\"\n  vsctl rename @last Holiday"
     )]
@@ -115,16 +115,25 @@ enum Verb {
     Restore,
 }
 
+/// Whether `trash` and `tag` may take this word for a verb.
+pub(crate) fn is_verb(word: &str) -> bool {
+    Verb::parse(word).is_some()
+}
+
 impl Verb {
+    fn parse(word: &str) -> Option<Self> {
+        match word {
+            "ls" | "list" | "show" | "get" | "status" | "info" => Some(Self::List),
+            "add" | "set" | "put" => Some(Self::Add),
+            "rm" | "remove" | "delete" | "del" | "empty" | "clear" | "purge" => Some(Self::Remove),
+            "restore" | "undo" | "recover" => Some(Self::Restore),
+            _ => None,
+        }
+    }
+
     /// Returns `None` for any other word, and for a verb that is the name of a video.
     async fn of(word: &str, next: Option<&String>, app: &App) -> Result<Option<Self>, Failure> {
-        let verb = match word {
-            "ls" | "list" | "show" | "get" | "status" | "info" => Self::List,
-            "add" | "set" | "put" => Self::Add,
-            "rm" | "remove" | "delete" | "del" | "empty" | "clear" | "purge" => Self::Remove,
-            "restore" | "undo" | "recover" => Self::Restore,
-            _ => return Ok(None),
-        };
+        let Some(verb) = Self::parse(word) else { return Ok(None) };
 
         // `add` is also hexadecimal, and so begins an id in most large libraries.
         let is_verb = match (match_name(word, app).await?, next) {
@@ -150,11 +159,11 @@ async fn trash_command(
         None => Ok(VideoCommand::Rm(RmArgs { ids: words, related })),
         Some(Verb::List) => Ok(VideoCommand::Ls(LsArgs::in_trash(ids))),
         Some(Verb::Remove) => {
-            Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` removes nothing"))
-                .because("videos leave the trash when their time is up, or when you purge them")
-                .hint("`vsctl trash` lists them, and `vsctl purge ID…` removes them for good"))
+            Err(Failure::new(ErrorCode::Invalid, format!("`trash {first}` is not supported"))
+                .because("videos in the trash are deleted when they expire or are purged")
+                .hint("`vsctl trash` lists them, and `vsctl purge ID…` deletes them permanently"))
         }
-        Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video is named")
+        Some(_) if ids.is_empty() => Err(Failure::new(ErrorCode::Invalid, "no video specified")
             .hint(format!("vsctl trash {first} ID…"))),
         Some(Verb::Add) => Ok(VideoCommand::Rm(RmArgs { ids, related })),
         Some(Verb::Restore) => Ok(VideoCommand::Restore(RestoreArgs { ids, related })),
@@ -176,7 +185,7 @@ fn tag_edit(
         _ => {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("`tag {first}` does not take these words"),
+                format!("invalid arguments for `tag {first}`"),
             )
             .hint("`vsctl tag add ID KEY=VALUE`, or `vsctl tag rm ID KEY`"));
         }

@@ -35,6 +35,9 @@ use crate::{
     },
 };
 
+/// The width of a terminal that has room for a track on one line.
+const WIDE_TRACK_COLUMNS: usize = 130;
+
 const AFTER_HELP: &str = "\
 Examples:
   vsctl show 8f3c2a1e
@@ -46,7 +49,7 @@ Examples:
 pub(crate) struct ShowArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
     /// List the fragments of this track instead
     #[arg(long, value_name = "TRACK")]
     fragments: Option<String>,
@@ -133,9 +136,8 @@ fn about_lines(about: &Value) -> Vec<String> {
 fn render_text(video: &Value, style: &Style) -> String {
     let bytes = |key: &str| human::bytes(style, number(video, key));
     let peak = video["peak_viewers"].as_u64();
-    let peak = peak
-        .map(|viewers| format!(", and {viewers} at one time while it was live"))
-        .unwrap_or_default();
+    let peak =
+        peak.map(|viewers| format!(", with a peak of {viewers} while live")).unwrap_or_default();
     let mut lines = vec![
         format!("{}  {}", text(video, "title"), text(video, "status")),
         format!("  id          {}", text(video, "id")),
@@ -149,13 +151,16 @@ fn render_text(video: &Value, style: &Style) -> String {
         format!("  views       {}{peak}", number(video, "views")),
         format!("  created     {}", human::when_of(video, "created_at", style)),
         format!("  file        {}", text(video, "file_name")),
-        format!("  asset       a{}  sha256 {}", number(video, "asset"), text(video, "sha256")),
+        format!("  sha256      {}", text(video, "sha256")),
     ];
+    if style.format == OutputFormat::Wide {
+        lines.push(format!("  asset       a{}", number(video, "asset")));
+    }
 
     if let Some(date) = video["recorded_date"].as_str() {
         let source =
             DateSource::ALL.into_iter().find(|source| video["recorded_source"] == source.name());
-        let guess = if video["recorded_guess"] == true { "a guess " } else { "" };
+        let guess = if video["recorded_guess"] == true { "guessed " } else { "" };
         let origin =
             source.map(|source| format!(", {guess}{}", source.origin())).unwrap_or_default();
         lines.push(format!("  recorded    {date}{origin}"));
@@ -192,7 +197,7 @@ fn render_text(video: &Value, style: &Style) -> String {
         }
     }
     if human::time_ms(video, "purge_at").is_some() {
-        lines.push(format!("  gone        {}", human::when_of(video, "purge_at", style)));
+        lines.push(format!("  expires     {}", human::when_of(video, "purge_at", style)));
     }
     if let Some(tags) = non_empty(&show_tags(video, style)) {
         lines.push(format!("  tags        {tags}"));
@@ -235,7 +240,7 @@ fn redundancy_lines(redundancy: &Value) -> Vec<String> {
 
     let mut lines = vec![chunks];
     if let Some(losses) = redundancy["survivable_losses"].as_u64().filter(|_| missing == 0) {
-        lines.push(format!("              they {}", vs_json::cluster::survival(losses, 0)));
+        lines.push(format!("              {}", vs_json::cluster::survival(losses, 0)));
     }
     if redundancy["note"].is_string() {
         lines.push(format!("              {}", text(redundancy, "note")));
@@ -291,23 +296,37 @@ fn source_lines(source: &Value, style: &Style) -> Vec<String> {
 }
 
 fn track_line(track: &Value, style: &Style) -> String {
-    let from = match track["transcoded_from"].as_str() {
-        Some(_) => format!("  from {}", text(track, "transcoded_from")),
-        None if track["derived_from"][0].is_string() => "  derived, not stored".to_owned(),
-        None => String::new(),
-    };
-    let details =
-        non_empty(&track_details(track)).map(|words| format!("  {words}")).unwrap_or_default();
-    format!(
-        "  track       {:<10} {:<8} {:<8} {:<22} {:>14}  {:>10}{from}{details}",
-        text(track, "name"),
-        text(track, "kind"),
-        // A container has several names, separated by commas.
-        text(track, "codec").split(',').next().unwrap_or_default(),
-        describe(track),
-        human::bitrate(number(track, "bitrate_bps")),
-        human::bytes(style, number(track, "bytes")),
-    )
+    let mut remarks = Vec::new();
+    if track["transcoded_from"].is_string() {
+        remarks.push(format!("from {}", text(track, "transcoded_from")));
+    } else if track["derived_from"][0].is_string() {
+        remarks.push("rebuilt on download, not stored".to_owned());
+    }
+    remarks.extend(non_empty(&track_details(track)).map(|details| details.to_string()));
+
+    let name = text(track, "name");
+    // A container has several names, separated by commas.
+    let codecs = text(track, "codec");
+    let codec = codecs.split(',').next().unwrap_or_default();
+    let format = describe(track);
+    let bitrate = human::bitrate(number(track, "bitrate_bps"));
+    let size = human::bytes(style, number(track, "bytes"));
+
+    // A narrow terminal does without the kind, and gets the remarks on a line of their own.
+    if style.width.is_some_and(|width| width < WIDE_TRACK_COLUMNS) {
+        let mut lines =
+            format!("  track       {name:<8} {codec:<8} {format:<21} {bitrate:>13} {size:>10}");
+        if !remarks.is_empty() {
+            lines += &format!("\n{:16}{}", "", remarks.join("  "));
+        }
+        return lines;
+    }
+
+    let kind = text(track, "kind");
+    let line = format!(
+        "  track       {name:<10} {kind:<8} {codec:<8} {format:<22} {bitrate:>14}  {size:>10}"
+    );
+    std::iter::once(line).chain(remarks).collect::<Vec<_>>().join("  ")
 }
 
 /// `1920x1080 24.000 fps`, `48000 Hz 2 ch eng`.

@@ -9,7 +9,7 @@ use vs_core::{
     error::Exit,
     state::NodeState,
     text::{copies_on_nodes, counted, sanitize},
-    unit::human_duration,
+    unit::duration_range_in_words,
 };
 use vs_json::{
     cluster::survival,
@@ -124,7 +124,7 @@ pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
 /// earlier wait to end.
 pub(super) fn reclaim_time(delay_ms: u64) -> String {
     let delay = Duration::from_millis(delay_ms);
-    format!("in about {} to {} (drop.delay)", human_duration(delay), human_duration(delay * 2))
+    format!("in {}", duration_range_in_words(delay, delay * 2))
 }
 
 fn tier_line(tier: &Value, style: &Style) -> String {
@@ -134,13 +134,13 @@ fn tier_line(tier: &Value, style: &Style) -> String {
     let mut stored =
         format!("tier      {} in {name}, as {}", size("bytes"), counted(objects, "object"));
     if tier["keeps_versions"] == true {
-        stored += ", beside old versions that the bucket keeps";
+        stored += ", plus old versions kept by the bucket";
     }
 
     match number(tier, "get_requests") {
-        0 => format!("{stored}; reading all takes {}", counted(objects, "request")),
+        0 => format!("{stored}; a full read takes {}", counted(objects, "request")),
         gets => format!(
-            "{stored}; {} arrive and {} leave by {}",
+            "{stored}; moving {} in and {} out takes {}",
             size("arriving_bytes"),
             size("leaving_bytes"),
             requests(number(tier, "put_requests"), gets)
@@ -156,7 +156,7 @@ pub(super) fn survival_line(row: &Value) -> Option<String> {
         return Some(format!("safety    {}", sanitize(sentence)));
     }
     let losses = row["survivable_losses"].as_u64()?;
-    Some(format!("safety    the videos {}", survival(losses, number(row, "videos_at_risk"))))
+    Some(format!("safety    {}", survival(losses, number(row, "videos_at_risk"))))
 }
 
 /// The text of a [`SpaceRow`] for people.
@@ -195,7 +195,7 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
             "on disk   {used} = {chunks} chunks{mirror} + {metadata} metadata + {reserves} reserves"
         ),
         format!(
-            "free      {} for chunks, on disks of {}",
+            "free      {} for chunks, of {} total",
             size("available_bytes"),
             size("disk_bytes")
         ),
@@ -205,22 +205,21 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
     lines.extend(row["tiers"].as_array().into_iter().flatten().map(|tier| tier_line(tier, style)));
     if number(row, "trash_bytes") > 0 {
         let until = human::when_of(row, "trash_until", style);
-        lines
-            .push(format!("trash     {} come back {until}, or after a purge", size("trash_bytes")));
+        lines.push(format!("trash     {} will be freed {until}, or on purge", size("trash_bytes")));
     }
     if number(row, "shrinkable_bytes") > 0 {
         let when = match row["shrink_state"].as_str() {
             Some("paused") => "when the paused shrink job is resumed: `vsctl job ls`",
             Some("off") => "with `vsctl settings set originals.derive on`",
             Some("awaits_upgrade") => "after the upgrade: `vsctl cluster upgrade status`",
-            _ => "as stored originals are derived: `vsctl job ls`",
+            _ => "as stored originals are shrunk: `vsctl job ls`",
         };
-        lines.push(format!("shrinks   about {} come back {when}", size("shrinkable_bytes")));
+        lines.push(format!("shrinks   about {} will be freed {when}", size("shrinkable_bytes")));
     }
     if number(row, "unneeded_bytes") > 0 {
         let when = reclaim_time(number(row, "reclaim_delay_ms"));
         lines.push(format!(
-            "unneeded  {} of purged, moved or derived chunks come back {when}",
+            "unneeded  {} of purged, moved or shrunk data will be freed {when}",
             size("unneeded_bytes")
         ));
     }

@@ -34,7 +34,7 @@ const BAR_CHARS: u64 = 40;
 pub(crate) struct StatsArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
     /// How many days to show, up to 365
     #[arg(long, value_name = "N", default_value_t = DAYS_SHOWN, value_parser = value_parser!(u32).range(1..=365))]
     days: u32,
@@ -76,11 +76,14 @@ pub(crate) async fn run(args: StatsArgs, app: &App) -> anyhow::Result<Exit> {
 fn no_history(video: &v1::Video) -> Failure {
     // The settings of a video come only for a caller who may change it.
     if video.settings.is_none() {
-        return Failure::new(ErrorCode::Denied, "only those who may change a video see its days")
-            .hint(format!("see its views of all time: `vsctl show {}`", video.id));
+        return Failure::new(
+            ErrorCode::Denied,
+            "permission denied: daily views require edit access to the video",
+        )
+        .hint(format!("see its total views: `vsctl show {}`", video.id));
     }
     Failure::new(ErrorCode::NotSupported, "this library does not count views by day yet")
-        .because("that begins when the upgrade of all its nodes is finished")
+        .because("the cluster upgrade must be finished first")
         .hint("vsctl status")
 }
 
@@ -98,7 +101,7 @@ fn chart(video: &v1::Video, days: &[v1::DayViews]) -> String {
     let mut lines = vec![sanitize(&video.title), "DAY (UTC)     VIEWS    WATCHED".to_owned()];
     lines.extend(days.iter().map(line));
     lines.push(format!(
-        "{} and {} watched in {}; {} of all time",
+        "{} and {} watched in {}; {} in total",
         counted(totals.views, "view"),
         format_length(totals.watched_ms),
         counted(days.len(), "day"),
@@ -107,7 +110,7 @@ fn chart(video: &v1::Video, days: &[v1::DayViews]) -> String {
 
     let served_bytes = days.iter().map(|day| day.served_bytes).fold(0, u64::saturating_add);
     if served_bytes > 0 {
-        lines.push(format!("{} served over HTTP in those days", human_bytes(served_bytes)));
+        lines.push(format!("{} served over HTTP in this period", human_bytes(served_bytes)));
     }
     lines.join("\n") + "\n"
 }
@@ -128,7 +131,7 @@ mod tests {
             "1970-01-01        1       1:00  █",
             "1970-01-02        0       0:00",
             &format!("1970-01-03     1000   16:40:00  {}", "█".repeat(40)),
-            "1001 views and 16:41:00 watched in 3 days; 2000 views of all time\n",
+            "1001 views and 16:41:00 watched in 3 days; 2000 views in total\n",
         ];
         assert_eq!(chart(&video, &[on(0, 1), on(1, 0), on(2, 1_000)]), expected.join("\n"));
     }

@@ -10,7 +10,7 @@ use vs_core::{
     id::NodeId,
     state::NodeState,
     text::{counted, sanitize},
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_json::{
     cluster::{ClusterRow, NodeRow, fault_tolerance},
@@ -104,7 +104,7 @@ async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
 fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String {
     let up = human::time_ms(row, "started_at").map(|at| style.now_ms.saturating_sub(at));
     let up = up.map_or_else(String::new, |ms| {
-        format!("  up {}", human_duration(Duration::from_millis(ms)))
+        format!("  up {}", duration_in_words(Duration::from_millis(ms)))
     });
     let id = short_id(&text(row, "cluster_id"));
     let mut lines = vec![format!(
@@ -127,7 +127,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
     lines.extend(space_lines(&row["space"], style));
     if cluster.leader.is_none() && style.is_on_screen() {
         lines.push(
-            "risk      unknown: without a leader, nothing counts or repairs missing copies"
+            "risk      unknown: missing copies are not counted or repaired without a leader"
                 .to_owned(),
         );
     }
@@ -159,7 +159,7 @@ fn show_quorum(cluster: &v1::ClusterState, style: &Style) -> String {
         Some(leader) => format!("{} leads term {term}", NodeId(leader)),
         None => format!("no leader in term {term}"),
     };
-    let ago = |ms| format!(", the last {} ago", human_duration(Duration::from_millis(ms)));
+    let ago = |ms| format!(", the last {} ago", duration_in_words(Duration::from_millis(ms)));
     let last = cluster.last_election_ms.map_or_else(String::new, ago);
     let elections = format!("{} seen{last}", counted(cluster.elections, "election"));
     format!("quorum    {leader} · {voters} · {} · {elections}", fault_tolerance(cluster))
@@ -245,7 +245,7 @@ videos    3 ready · 1 trashed
 uploaded  1.0 GiB
 stored    9.0 GiB = 2.0 GiB playable tracks + 1.0 GiB for originals + 6.0 GiB copies and parity
 on disk   0 B = 0 B chunks + 0 B metadata + 0 B reserves
-free      0 B for chunks, on disks of 0 B
+free      0 B for chunks, of 0 B total
 uploads   0 in flight
 
 NODE  ADDR  ROLES  ZONE  STATE       DISK  CHUNKS  LATENCY  VERSION

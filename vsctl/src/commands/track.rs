@@ -73,13 +73,13 @@ pub(crate) enum TrackCommand {
 pub(crate) struct VideoArg {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct AddArgs {
     #[command(flatten)]
-    video: VideoArg,
+    pub(crate) video: VideoArg,
     /// auto, a list such as 720p,360p,a0-aac, transcript, or a file
     what: String,
     /// Subtitle or speech language [default: by file name, or detected]
@@ -88,7 +88,7 @@ pub(crate) struct AddArgs {
     /// Subtitle character set [default: detected]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     encoding: Option<&'static encoding_rs::Encoding>,
-    /// Wait until the tracks are made
+    /// Wait until the tracks are ready
     #[arg(long)]
     wait: bool,
 }
@@ -186,22 +186,23 @@ async fn add(
     let sidecar = sidecar.transpose().map_err(|why| {
         Failure::new(ErrorCode::LocalFile, format!("cannot add {what}"))
             .because(why)
-            .hint("give subtitles (.srt, .vtt, .ass) or a poster, and a language such as `de`")
+            .hint("specify subtitles (.srt, .vtt, .ass) or a poster, and a language such as `de`")
     })?;
     if let Some(notice) = sidecar.as_ref().and_then(|read| read.notice.as_ref()) {
         app.ui.message(&sanitize(&format!("note: {what}: {notice}")));
     }
     let has_no_language = sidecar.as_ref().is_some_and(|read| read.message.language.is_empty());
     if has_no_language && is_text_subtitles(Path::new(&what)) {
-        app.ui.message(&sanitize(&format!("note: {what} names no language; see --language")));
+        app.ui
+            .message(&sanitize(&format!("note: {what} has no language; set one with --language")));
     }
 
     let nothing = if sidecar.is_some() {
-        "has this file"
+        "already has this file"
     } else if Transcript::is_named(&what) {
-        "has this transcript"
+        "already has this transcript"
     } else {
-        "has these renditions, or no source that is large enough"
+        "already has these renditions, or its resolution is too low"
     };
 
     let request = v1::AddTrackRequest {
@@ -226,7 +227,7 @@ async fn add(
         _ if exit != Exit::Ok => {}
         _ if names.is_empty() => app.ui.message(&format!("nothing to add: the video {nothing}")),
         Some(job) if !wait => {
-            app.ui.message(&format!("making {names}\n  watch it: vsctl job watch {job}"))
+            app.ui.message(&format!("creating {names}\n  watch it: vsctl job watch {job}"))
         }
         _ => app.report_change(&format!("add {names}"), &format!("added {names}")),
     }
@@ -245,10 +246,10 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     let is_hidden = app.query(request.clone(), remove).await?.hidden;
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
-            let gain = if is_hidden { ", although that frees nothing" } else { "" };
+            let gain = if is_hidden { ", although no space will be freed" } else { "" };
             app.ui
                 .confirm(&format!(
-                    "remove track {track} for good, from all videos of this file{gain}?"
+                    "permanently remove track {track} from all videos that share this file{gain}?"
                 ))
                 .await?;
         }
@@ -256,7 +257,7 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     }
 
     let hidden_note = if is_hidden {
-        "\n  nothing is freed: the original is rebuilt from this track, so it is only hidden"
+        "\n  no space is freed: the original is rebuilt from this track, so it is only hidden"
     } else {
         ""
     };

@@ -21,7 +21,7 @@ use vsctl_terminal::{
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade finish")]
 pub(crate) enum UpgradeCommand {
-    /// Show the versions, and until when nodes can go back
+    /// Show versions and how long a rollback is possible
     #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade \
                             status -o json")]
     Status,
@@ -70,7 +70,7 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
 
     if matches!(command, UpgradeCommand::Finish) && status.cluster_version < newest(&status) {
         let change = format!(
-            "raise the cluster version to {}, so that no node can go back to the release before",
+            "raise the cluster version to {}, which prevents rollback to the previous release",
             newest(&status)
         );
         if app.dry_run {
@@ -101,7 +101,7 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
     let next = match raised_at_ms {
         Some(at_ms) => {
             format!(
-                "the cluster version rises {}, or with `vsctl cluster upgrade finish`",
+                "the cluster version will be raised {}, or with `vsctl cluster upgrade finish`",
                 human::when(style, at_ms)
             )
         }
@@ -109,13 +109,13 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
         None => format!("upgrade {}, one at a time", older.join(" ")),
     };
     let back = if row.can_go_back {
-        "possible until the cluster version rises, except for encrypted chunks"
+        "possible until the cluster version is raised, except for encrypted chunks"
     } else {
         "not possible"
     };
 
     format!(
-        "cluster version  {}\nnodes can run    {}\ngoing back       {back}\nnext             \
+        "cluster version  {}\nnodes can run    {}\nrollback         {back}\nnext             \
          {next}\n",
         row.cluster_version,
         nodes.join(" · ")

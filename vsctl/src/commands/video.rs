@@ -94,8 +94,8 @@ Examples:
 pub(crate) struct WatchedArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
-    /// Mark them as not watched, and forget your positions
+    pub(crate) ids: Vec<String>,
+    /// Mark them as not watched, and clear your positions
     #[arg(long)]
     not: bool,
 }
@@ -106,7 +106,7 @@ pub(crate) struct WatchedArgs {
 pub(crate) struct RmArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
-    pub(super) ids: Vec<String>,
+    pub(crate) ids: Vec<String>,
     #[command(flatten)]
     pub(super) related: RelatedArgs,
 }
@@ -117,7 +117,7 @@ pub(crate) struct RmArgs {
 pub(crate) struct RestoreArgs {
     /// Ids, unique prefixes or exact titles
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::trash))]
-    pub(super) ids: Vec<String>,
+    pub(crate) ids: Vec<String>,
     #[command(flatten)]
     pub(super) related: RelatedArgs,
 }
@@ -128,7 +128,7 @@ pub(crate) struct RestoreArgs {
 pub(crate) struct PurgeArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::all_videos))]
-    ids: Vec<String>,
+    pub(crate) ids: Vec<String>,
 }
 
 /// Runs a subcommand of `vsctl video`.
@@ -167,16 +167,16 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         let id = short_id(&video.id);
         let expiry = match video.purge_at_ms {
             0 => String::new(),
-            at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
+            at_ms => format!(" and will be purged {}", human::when(&app.style, at_ms)),
         };
         let may_purge = video.reclaim.and_then(|reclaim| reclaim.may_purge);
         let sooner = if may_purge.unwrap_or(video.owner.is_empty()) {
-            format!("; sooner: vsctl purge {id}")
+            format!("; to purge now: vsctl purge {id}")
         } else {
             String::new()
         };
         let space = reclaim_line(&video, app, |size, _| {
-            format!("{size} of disk space come back then{sooner}")
+            format!("{size} of disk space will be freed then{sooner}")
         });
         let flag = if related.are_meant { " --with-related" } else { "" };
         app.report_change(
@@ -222,17 +222,17 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
         if app.dry_run {
-            app.ui.plan(&format!("plan: purge {named} for good"));
+            app.ui.plan(&format!("plan: permanently purge {named}"));
             return Ok(planned);
         }
 
-        app.ui.confirm(&format!("purge {named} for good?")).await?;
+        app.ui.confirm(&format!("permanently purge {named}?")).await?;
         // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false, with_related: false };
         let purged = app.mutate(request, call).await?;
 
         let space = reclaim_line(&purged, app, |size, delay| {
-            format!("{size} of disk space come back {delay}")
+            format!("{size} of disk space will be freed {delay}")
         });
         app.ui.message(&format!("✓ purged {named}{space}"));
         Ok(purged)
@@ -251,7 +251,7 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
             format!("\n  it takes no disk space, since it is in tier {}", sanitize(tier))
         }
         Some(v1::Reclaim { bytes: 0, .. }) => {
-            "\n  no disk space comes back: another video has the same bytes".to_owned()
+            "\n  no disk space is freed: another video has the same content".to_owned()
         }
         Some(v1::Reclaim { bytes, delay_ms, .. }) => {
             format!("\n  {}", word(human::bytes(&app.style, bytes), reclaim_time(delay_ms)))

@@ -20,7 +20,7 @@ pub(super) async fn asking_if_wider<T>(
     if app.dry_run {
         app.ui.message(&format!("! {consequence}"));
     } else {
-        app.ui.confirm(&format!("{consequence}; go on?")).await?;
+        app.ui.confirm(&format!("{consequence}; continue?")).await?;
     }
     Box::pin(change(true)).await
 }

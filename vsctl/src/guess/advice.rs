@@ -22,7 +22,7 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("playlist play", "vsplay --playlist NAME"),
     ("playlist share", "vsctl share --playlist NAME"),
     ("folder create|folder add|folder new|mkdir", "vsctl mv ID NEW_FOLDER"),
-    ("folder rm|folder delete|folder remove|rmdir", "vsctl folder rename FOLDER PARENT"),
+    ("folder rm|folder delete|folder remove|rmdir", "vsctl rm FOLDER/"),
     ("tree|folder tree", "vsctl folder ls --recursive"),
     ("embed", "vsctl share ID --embed"),
     ("share create|share add|share new|link", "vsctl share ID"),
@@ -51,10 +51,53 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("snapshots|backup status|backup run|backup start|backup now", "vsctl backup --help"),
     ("webhook|webhooks", "vsctl sink --help"),
     ("alerts|notifications", "vsctl notify --help"),
-    ("init|start|serve|join|stop|restart", "vsd --help"),
+    ("leader|raft|quorum|consensus|election|voters|members|term", "vsctl cluster status"),
+    (
+        "failover|elect|step-down|stepdown|promote|node promote|cluster leader",
+        "vsctl cluster transfer --help",
+    ),
+    ("erasure|ec|parity|stripes|reed-solomon", "vsctl redundancy set ID erasure"),
+    ("replica|replicate|replication|copies", "vsctl redundancy set ID replicate:3"),
+    ("mirror|raid", "vsctl disk ls"),
+    ("paxos|chunkpaxos", "vsctl lab consensus"),
+    ("score|scores|latency|bandwidth", "vsplay ID --dashboard"),
+    ("heal|fix", "vsctl doctor"),
+    ("upgrade|update", "vsctl cluster upgrade status"),
+    ("join|scale|node join|cluster join|cluster add|cluster grow", "vsctl node add"),
+    (
+        "leave|decommission|node leave|node decommission|cluster leave|cluster rm|cluster remove",
+        "vsctl node rm NODE",
+    ),
+    ("cordon|evict|node cordon", "vsctl node drain NODE"),
+    ("uncordon|node uncordon", "vsctl node undrain NODE"),
+    ("init|setup|cluster init|cluster create", "vsd init"),
 ];
+/// Beginnings of a line for which no single command of `vsctl` exists, and what to do instead.
+const ADVICE: &[(&str, &str)] = &[
+    ("start|serve|up|node start|cluster start", "run `vsd start` on the node's machine"),
+    (
+        "stop|shutdown|down|node stop|node shutdown|node kill|cluster stop",
+        "run `vsd stop` on the node's machine",
+    ),
+    (
+        "restart|reload|node restart|node reboot|cluster restart",
+        "run `vsd stop` and then `vsd start` on the node's machine",
+    ),
+    ("alias", "use an alias of your shell; `vsctl context add NAME HOST:PORT` names a cluster"),
+    (
+        "api|curl|http",
+        "every command takes `-o json`, and each node describes its HTTP API at /openapi.json",
+    ),
+];
+/// Options of `rm` in a shell. Videos go to the trash, so nothing has to be forced.
+const RM_OPTIONS: [&str; 5] = ["-r", "-R", "-f", "--recursive", "--force"];
 /// Options of other tools, and what does the same here.
-const OPTIONS: &[(&str, &str)] = &[("-l --long --wide", "-o wide"), ("--format --jq", "-o json")];
+const OPTIONS: &[(&str, &str)] = &[
+    ("-l --long --wide", "-o wide"),
+    ("-f --force", "--yes"),
+    ("--server --host --url --addr", "--endpoint HOST:PORT"),
+    ("--format --jq", "-o json"),
+];
 /// Options of other tools' lists, and what does the same in a list of videos.
 const LIST_OPTIONS: &[(&str, &str)] = &[
     ("-r --reverse --desc", "--sort -KEY"),
@@ -78,6 +121,19 @@ pub(crate) fn advise_on_usage(
     match error.kind() {
         _ if line.words().first() == Some(&"help") => {
             failure.hint("`vsctl help commands` lists all commands")
+        }
+        _ if let Some((_, advice)) =
+            ADVICE.iter().find(|(phrases, _)| line.match_phrases(phrases).is_some()) =>
+        {
+            Failure::new(failure.code, failure.what).hint(*advice)
+        }
+        ErrorKind::UnknownArgument
+            if line.depth == 1
+                && command.get_name() == "rm"
+                && RM_OPTIONS.contains(&unknown.as_str()) =>
+        {
+            Failure::new(failure.code, failure.what)
+                .hint("leave it out: `vsctl rm FOLDER` lists the folder's videos, and asks")
         }
         ErrorKind::InvalidSubcommand => advise_on_command(vsctl, line, failure),
         ErrorKind::UnknownArgument if unknown.starts_with('-') => {
@@ -110,8 +166,7 @@ fn advise_on_command(vsctl: &Command, line: &CommandLine, failure: Failure) -> F
             .get_subcommands()
             .map(Command::get_name)
             .filter(|name| *name != "help");
-        return failure
-            .because(format!("the subcommands are {}", Vec::from_iter(verbs).join(", ")));
+        return failure.because(format!("valid subcommands: {}", Vec::from_iter(verbs).join(", ")));
     }
 
     let verb = line.words().first().copied().unwrap_or_default();
@@ -130,7 +185,7 @@ fn advise_on_option(command: &Command, unknown: &str, mut failure: Failure) -> F
         .filter(|arg| !arg.is_hide_set() && !arg.is_global_set() && arg.get_id() != "help");
     let own = Vec::from_iter(own.filter_map(|arg| Some(format!("--{}", arg.get_long()?))));
     if !own.is_empty() {
-        failure = failure.because(format!("its options are {}", own.join(", ")));
+        failure = failure.because(format!("valid options: {}", own.join(", ")));
     }
 
     let of_lists = if own.iter().any(|option| option == "--sort") { LIST_OPTIONS } else { &[] };

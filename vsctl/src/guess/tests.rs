@@ -65,6 +65,16 @@ fn a_guess_without_a_plain_meaning_leads_on() {
         ("user passwd ana", "user invite"),
         ("ls -l", "-o wide"),
         ("ls --top", "--limit"),
+        ("leader", "vsctl cluster status"),
+        ("raft", "vsctl cluster status"),
+        ("quorum", "vsctl cluster status"),
+        ("replica a", "vsctl redundancy set"),
+        ("erasure a", "vsctl redundancy set"),
+        ("parity", "vsctl redundancy set"),
+        ("join", "vsctl node add"),
+        ("node stop n2", "vsd stop"),
+        ("restart", "vsd start"),
+        ("rm -rf Films", "vsctl rm FOLDER"),
     ] {
         let advice = outcome(guess).unwrap_err();
         assert!(advice.contains(hint), "{guess}: {advice}");

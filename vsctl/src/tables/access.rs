@@ -35,7 +35,7 @@ pub(crate) static ACCOUNTS: Schema = Schema {
 fn show_limit(account: &Value, _: &Style) -> String {
     let folders = match account["only"].as_array() {
         None => "no limit".to_owned(),
-        Some(folders) if folders.is_empty() => "only what names it".to_owned(),
+        Some(folders) if folders.is_empty() => "only shared videos".to_owned(),
         Some(_) => format!("only {}", comma_separated(account, "only")),
     };
     let Some(age) = account["age_limit"].as_u64() else { return folders };

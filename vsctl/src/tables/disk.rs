@@ -14,7 +14,7 @@ pub(crate) static DISKS: Schema = Schema {
         Column::text("state", "STATE").essential(),
         Column::bytes("total_bytes", "SIZE").wide(),
         Column::bytes("chunk_bytes", "USED"),
-        Column::bytes("room_bytes", "ROOM"),
+        Column::bytes("room_bytes", "FREE"),
         Column::number("damaged_chunks", "DAMAGED").wide(),
         Column::number("healed_chunks", "HEALED"),
         Column::number("sole_videos", "ONLY HERE").essential(),

@@ -30,9 +30,8 @@ pub(crate) struct EventRow {
 
 impl EventRow {
     pub(crate) fn parse(json: &str) -> Result<Self, Failure> {
-        serde_json::from_str(json).map_err(|error| {
-            Failure::new(ErrorCode::Internal, "an event is not valid").because(error)
-        })
+        serde_json::from_str(json)
+            .map_err(|error| Failure::new(ErrorCode::Internal, "invalid event").because(error))
     }
 
     /// The line for people, with its time in whole seconds.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use vs_core::{id::JobId, state::NodeState, unit::human_duration};
+use vs_core::{id::JobId, state::NodeState, unit::duration_in_words};
 use vs_json::{
     cluster::{MemberRow, NodeRow},
     values::{Timestamp, node_name},
@@ -102,7 +102,7 @@ pub(crate) fn age_of_figures(nodes: &[v1::NodeInfo], age_ms: Option<u64>) -> Opt
     for node in nodes.iter().filter(|node| !node.status().is_up() && !node.is_removed()) {
         let Some(heard_ms) = node.heard_ms else { continue };
         let age = Duration::from_secs(heard_ms.saturating_add(age_ms.unwrap_or(0)) / 1_000);
-        ages.push(format!("{} as of {} ago", node_name(node.id), human_duration(age)));
+        ages.push(format!("{} as of {} ago", node_name(node.id), duration_in_words(age)));
     }
     (!ages.is_empty()).then(|| ages.join(", "))
 }

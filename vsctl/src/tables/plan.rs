@@ -49,7 +49,7 @@ row! {
 }
 
 /// How many virtual nodes the node has on the ring.
-pub(crate) fn planned_virtual_nodes(node: &v1::PlannedNode) -> u64 {
+fn planned_virtual_nodes(node: &v1::PlannedNode) -> u64 {
     if node.weight_milli == 0 { 0 } else { virtual_nodes(node.weight_milli) }
 }
 

@@ -21,7 +21,10 @@ use vs_core::{
 };
 use vsctl_base::{clock::now_ms, context::Context};
 
-use crate::{output::style::Style, ui::TerminalUi};
+use crate::{
+    output::style::Style,
+    ui::{TerminalUi, read_answer},
+};
 
 /// The options and connections of one run of `vsctl`.
 #[derive(Debug)]
@@ -133,6 +136,34 @@ impl App {
         }
     }
 
+    /// Whether a person reads the output and can answer. A script that is started from a terminal
+    /// gives itself away by a pipe, a format for programs, `--yes` or `--no-input`.
+    pub fn is_interactive(&self) -> bool {
+        self.terminal.can_prompt
+            && !self.terminal.yes
+            && self.style.is_for_people()
+            && io::stdout().is_terminal()
+    }
+
+    /// Shows numbered options below a heading, and returns the index of the one that the user picks.
+    pub async fn choose(&self, heading: &str, options: &[String]) -> Result<usize, Failure> {
+        let mut prompt = format!("{heading}\n");
+        for (number, option) in (1..).zip(options) {
+            prompt += &format!("{number:>4}  {option}\n");
+        }
+
+        let answer = read_answer(&format!("{prompt}which one? [1-{}]", options.len())).await;
+        match answer.trim().parse::<usize>() {
+            Ok(number) if (1..=options.len()).contains(&number) => Ok(number - 1),
+            _ => Err(Failure::new(ErrorCode::NotConfirmed, "nothing was selected")),
+        }
+    }
+
+    /// Starts the command's time limit anew, after it has waited for a person or a pipe.
+    pub fn restart_deadline(&mut self) {
+        self.context.restart_deadline();
+    }
+
     /// How many items to list. Without `--limit` that is one page if the reader can see that there
     /// are more, and otherwise all.
     pub fn list_limit(&self, limit: Option<u32>) -> u32 {
@@ -154,7 +185,7 @@ impl App {
     /// Tells how old a stale answer is (CON-1).
     pub fn print_staleness(&self, age_ms: Option<u64>) {
         if let Some(age_ms) = age_ms {
-            let age = vs_core::unit::human_duration(Duration::from_millis(age_ms));
+            let age = vs_core::unit::duration_in_words(Duration::from_millis(age_ms));
             self.ui
                 .message(&format!("stale: this node was last in sync with the cluster {age} ago"));
         }
@@ -178,10 +209,7 @@ fn resolve_output_format(
         (Some((format, Origin::Flag(_))), Some(Origin::Flag(_)))
             if format != OutputFormat::Json =>
         {
-            Err(Failure::new(
-                ErrorCode::Invalid,
-                format!("`--json` and `-o {format}` contradict each other"),
-            ))
+            Err(Failure::new(ErrorCode::Invalid, format!("`--json` conflicts with `-o {format}`")))
         }
         (Some(given @ (_, Origin::Flag(_))), _) | (Some(given), None) => Ok(Some(given)),
         (_, Some(origin)) => Ok(Some((OutputFormat::Json, origin))),
@@ -192,7 +220,7 @@ fn resolve_output_format(
 /// Global options of `vsctl`, besides those of all clients.
 #[derive(Args, Clone, Debug)]
 pub struct GlobalArgs {
-    /// How to write results
+    /// Output format
     #[arg(short, long, global = true, value_name = "FORMAT", value_enum)]
     #[arg(help_heading = GLOBAL_HEADING)]
     pub output: Option<OutputFormat>,
@@ -203,7 +231,7 @@ pub struct GlobalArgs {
     #[arg(long, global = true, value_name = "A,B,…", value_delimiter = ',')]
     #[arg(help_heading = GLOBAL_HEADING)]
     pub columns: Vec<String>,
-    /// Leave out the header line
+    /// Omit the header line
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
     pub(crate) no_headers: bool,
     /// Exact sizes in tables

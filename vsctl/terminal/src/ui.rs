@@ -39,26 +39,31 @@ impl TerminalUi {
             |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
         if !self.can_prompt {
             let failure =
-                refused("not confirmed, and there is no terminal to ask on").because(question);
-            return Err(failure.hint("add `--yes` to do it without being asked"));
+                refused("confirmation required, but there is no terminal").because(question);
+            return Err(failure.hint("add `--yes` to skip the confirmation"));
         }
 
-        let prompt = wrap(&format!("{question} [y/N]"), terminal_columns(io::stderr()));
-        let _ = write!(io::stderr(), "{prompt} ");
-        let _ = io::stderr().flush();
-        // The answer is read on its own thread, so that Ctrl-C still works. A failed read means no.
-        let read = tokio::task::spawn_blocking(|| {
-            let mut answer = String::new();
-            let _ = io::stdin().lock().read_line(&mut answer);
-            answer
-        });
-        let answer = read.await.unwrap_or_default();
+        let answer = read_answer(&format!("{question} [y/N]")).await;
         if matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes") {
             Ok(())
         } else {
             Err(refused("not confirmed"))
         }
     }
+}
+
+/// Shows a prompt, and returns the line that the user types. A failed read gives an empty one.
+pub(crate) async fn read_answer(prompt: &str) -> String {
+    let _ = write!(io::stderr(), "{} ", wrap(prompt, terminal_columns(io::stderr())));
+    let _ = io::stderr().flush();
+
+    // The answer is read on its own thread, so that Ctrl-C still works.
+    let read = tokio::task::spawn_blocking(|| {
+        let mut answer = String::new();
+        let _ = io::stdin().lock().read_line(&mut answer);
+        answer
+    });
+    read.await.unwrap_or_default()
 }
 
 impl Ui for TerminalUi {

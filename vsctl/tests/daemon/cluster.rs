@@ -127,7 +127,7 @@ async fn cluster_transfer_moves_leadership() {
     let object = fake.run(&["cluster", "transfer", "3", "--json"]).await.json();
     assert_eq!(object, json!({ "from": "n2", "to": "n3", "term": 3, "took_ms": 210 }));
     let again = fake.run(&["cluster", "transfer", "n3"]).await;
-    assert_eq!(again.stdout, "n3 leads already, term 2\n", "{again:?}");
+    assert_eq!(again.stdout, "n3 is already the leader, term 2\n", "{again:?}");
 }
 
 #[tokio::test]
@@ -137,13 +137,13 @@ async fn snapshot_and_verify_print_a_row_per_node() {
     let expected = "NODE  INDEX     SIZE  ERROR\nn2       40  4.0 KiB  –\n";
     assert_eq!((taken.exit, taken.stdout.as_str()), (Some(0), expected), "{taken:?}");
     let planned = fake.run(&["cluster", "snapshot", "--dry-run"]).await;
-    assert_eq!(planned.stdout, "plan: make a snapshot on n1 n2 n3\n");
+    assert_eq!(planned.stdout, "plan: take a snapshot on n1 n2 n3\n");
     fake.state().snapshots[2].why = "no answer within 2s".to_owned();
     let partial = fake.run(&["cluster", "snapshot"]).await;
     assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert!(partial.stdout.contains("n3        –        –  no answer within 2s"), "{partial:?}");
     assert!(
-        partial.stderr.contains("1 of 3 nodes made no snapshot")
+        partial.stderr.contains("1 of 3 nodes failed to take a snapshot")
             && partial.stderr.contains("  n3\n"),
         "{partial:?}"
     );
@@ -161,13 +161,16 @@ n3    yes         9  cdcdcdcdcdcd  abababababab  –
     let unknown = fake.run(&["cluster", "verify"]).await;
     assert_eq!(unknown.exit, Some(9), "{unknown:?}");
     assert!(
-        unknown.stderr.contains("n2 did not answer") && unknown.stderr.contains("index 41"),
+        unknown.stderr.contains("n2 did not respond") && unknown.stderr.contains("index 41"),
         "{unknown:?}"
     );
     fake.state().replicas[2].same = Some(false);
     let other = fake.run(&["cluster", "verify", "--json"]).await;
     assert_eq!(other.exit, Some(8), "{other:?}");
-    assert!(other.stderr.contains("n3 differ") && other.stderr.contains("[VS-E0801]"), "{other:?}");
+    assert!(
+        other.stderr.contains("n3 differs") && other.stderr.contains("[VS-E0801]"),
+        "{other:?}"
+    );
     assert_eq!(other.json()["items"][2]["same"], false);
     assert_eq!(other.json()["items"][0]["chain"], "cd".repeat(32));
 }

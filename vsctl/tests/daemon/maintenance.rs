@@ -127,7 +127,7 @@ ID        TITLE           SCHEME        TARGET       SIZE     STORED  WHY
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
 
     let planned = fake.run(&["redundancy", "set", "8f3c", "erasure", "--dry-run"]).await;
-    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, is replicate(3) already; erasure \
+    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, is already replicate(3); erasure \
                   deferred: 5 nodes needed, 3 up\n";
     assert_eq!(planned.stdout, format!("plan: {output}"), "{planned:?}");
     assert_eq!(fake.state().storage.redundancies[0].chosen, "auto");
@@ -191,7 +191,7 @@ async fn repair_status_pause_and_resume() {
     assert!(output.stdout.ends_with("waiting   n3 is down: 3 chunks wait\n"), "{output:?}");
 
     let planned = fake.run(&["repair", "pause", "--dry-run"]).await;
-    assert_eq!(planned.stdout, "plan: pause repair; it is running now\n", "{planned:?}");
+    assert_eq!(planned.stdout, "plan: pause repair (currently running)\n", "{planned:?}");
     let paused = fake.run(&["repair", "pause", "--json"]).await;
     assert_eq!((paused.exit, &paused.json()["state"]), (Some(0), &json!("paused")));
     assert_eq!(fake.run(&["repair", "resume"]).await.exit, Some(0));
@@ -229,7 +229,7 @@ async fn job_ls_watch_and_pause() {
     );
 
     let planned = fake.run(&["job", "pause", "j7", "--dry-run"]).await;
-    assert_eq!(planned.stdout, "plan: pause j7, which is running now\n", "{planned:?}");
+    assert_eq!(planned.stdout, "plan: pause j7 (currently running)\n", "{planned:?}");
     assert_eq!(fake.run(&["job", "pause", "j7"]).await.exit, Some(0));
 
     let ends = [("j7", 6), ("j8", 0), ("j9", 1), ("j5", 5)];

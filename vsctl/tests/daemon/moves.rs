@@ -54,7 +54,8 @@ async fn node_drain_and_undrain() {
 
     fake.state().storage.jobs.clear();
     let drained = fake.run(&["node", "drain", "n3"]).await;
-    let output = "✓ drained n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s\n";
+    let output =
+        "✓ drained n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1 minute 12 seconds\n";
     assert_eq!(
         (drained.exit, drained.stdout.as_str(), drained.stderr),
         (Some(0), output, format!("{line}{ETA}"))
@@ -85,7 +86,8 @@ async fn node_rm_drains_first_unless_lost() {
     );
     fake.state().storage.jobs.clear();
     let removed = fake.run(&["node", "rm", "n3", "--yes"]).await;
-    let output = "✓ removed n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s\n";
+    let output =
+        "✓ removed n3: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1 minute 12 seconds\n";
     assert_eq!((removed.exit, removed.stdout.as_str()), (Some(0), output), "{removed:?}");
 
     "down".clone_into(&mut fake.state().nodes[1].state);
@@ -99,7 +101,7 @@ async fn node_rm_drains_first_unless_lost() {
     let again = fake.run(&["node", "rm", "n2", "--yes"]).await;
     assert_eq!(
         (again.exit, again.stdout.as_str()),
-        (Some(0), "n2 is removed already\n"),
+        (Some(0), "n2 is already removed\n"),
         "{again:?}"
     );
 }
@@ -146,13 +148,12 @@ async fn node_add_waits_for_join_and_data() {
     fake.state().storage.plan.nodes = vec![planned(1, 0, 8_035), newcomer];
     (fake.state().storage.plan.chunks, fake.state().storage.plan.bytes) = (8_035, 16_858_000_000);
     let dry = fake.run(&["node", "add", "10.0.0.16:7400", "--zone", "eu-2", "--dry-run"]).await;
-    let line =
-        "plan: +n4 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 8 035\n";
+    let line = "plan: +n4 (weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 8 035\n";
     assert_eq!(dry.stdout, line, "{dry:?}");
     assert_eq!(fake.state().storage.planned[0].zone.as_deref(), Some("eu-2"));
     let timed_out = fake.run(&["node", "add", "10.0.0.16:7400", "--timeout", "1s"]).await;
     assert_eq!(timed_out.exit, Some(10), "{timed_out:?}");
-    assert!(timed_out.stderr.contains("hint: start it there: `vsd serve --join "), "{timed_out:?}");
+    assert!(timed_out.stderr.contains("  vsd start --join "), "{timed_out:?}");
 
     fake.state().storage.plan.nodes = vec![planned(1, 0, 5), planned(2, 5, 0)];
     let job = v1::Job {
@@ -176,7 +177,7 @@ async fn node_add_waits_for_join_and_data() {
     assert_eq!(added.exit, Some(0), "{added:?}");
     assert!(added.stdout.starts_with("✓ added n2: 2 chunks (4.0 MiB) moved, "), "{added:?}");
     assert!(!added.stdout.contains("failed reads"), "reads were not counted: {added:?}");
-    assert!(added.stderr.contains("plan: +n2 (150 virtual nodes, weight 1.0) → "), "{added:?}");
+    assert!(added.stderr.contains("plan: +n2 (weight 1.0) → "), "{added:?}");
     let set = fake.state().nodes[1].clone();
     assert_eq!((set.zone.as_str(), set.weight_milli), ("us-1", 2_000));
 
@@ -228,7 +229,7 @@ async fn rebalance_status_and_actions() {
     assert_eq!(output.stdout, expected, "{output:?}");
 
     let dry = fake.run(&["rebalance", "stop", "--dry-run"]).await;
-    let expected = "plan: stop the move, which is waiting now; it leaves 5 chunks, 10.0 MiB; n1 \
+    let expected = "plan: stop the rebalance (currently waiting); it leaves 5 chunks, 10.0 MiB; n1 \
                     +3 n2 +2 n3 -5\n";
     assert_eq!(dry.stdout, expected, "{dry:?}");
 
@@ -268,7 +269,7 @@ WHEN                  DESCRIPTION
 
     "running".clone_into(&mut fake.state().storage.jobs[0].state);
     let planned = fake.run(&["job", "cancel", "j7", "--dry-run"]).await;
-    assert_eq!(planned.stdout, "plan: cancel j7, which is running now\n", "{planned:?}");
+    assert_eq!(planned.stdout, "plan: cancel j7 (currently running)\n", "{planned:?}");
     assert_eq!(fake.run(&["job", "cancel", "j7"]).await.exit, Some(0));
     let watched = fake.run(&["job", "watch", "j7"]).await;
     assert_eq!(watched.exit, Some(6), "{watched:?}");

@@ -74,15 +74,11 @@ pub fn metrics(view: &View<'_>, to: &mut Metrics) {
 
     let with_role = |role| accounts.iter().filter(|account| account.role == role).count() as u64;
     let by_role = AccountRole::ALL.iter().map(|role| (role, with_role(*role)));
-    to.by("role", "cluster_accounts", "The accounts of the library.", by_role);
+    to.by("role", "cluster_accounts", "Accounts in the library.", by_role);
 
     let limited = accounts.iter().filter(|account| account.is_limited()).count() as u64;
-    to.total(
-        "cluster_limited_accounts",
-        "The accounts that are limited to folders or by age.",
-        limited,
-    );
-    to.total("cluster_groups", "The groups of accounts.", groups.len() as u64);
+    to.total("cluster_limited_accounts", "Accounts restricted by folder or age.", limited);
+    to.total("cluster_groups", "Account groups.", groups.len() as u64);
 }
 
 /// What is done with an account.
@@ -166,7 +162,7 @@ impl AccessService {
         request: v1::ChangePasswordRequest,
     ) -> Result<v1::Account, Failure> {
         let Some(holder) = call.caller.holder() else {
-            return Err(Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"));
+            return Err(Failure::new(ErrorCode::Unauthenticated, "not logged in"));
         };
         let name = holder.account.name.clone();
         self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
@@ -189,7 +185,7 @@ impl AccessService {
 
         let limit = match (&request.only, request.everything) {
             (Some(_), true) => {
-                let what = "an account cannot be limited to folders and see everything";
+                let what = "cannot both limit an account to folders and allow everything";
                 return Err(Failure::new(ErrorCode::Invalid, what));
             }
             (Some(only), false) => {
@@ -251,8 +247,7 @@ impl AccessService {
         let mut warnings = Vec::new();
         for folder in folders {
             if self.library.find_folder(&call.caller, folder).await?.is_none() {
-                warnings
-                    .push(format!("the folder {folder} has no videos yet, so check its spelling"));
+                warnings.push(format!("the folder {folder} has no videos yet; check the spelling"));
             }
         }
         Ok(warnings)
@@ -268,7 +263,7 @@ impl AccessService {
         for folder in folders {
             if self.library.find_folder(&caller, &folder).await?.is_none() {
                 warnings.push(format!(
-                    "{name} sees no video in {folder}: it is empty or mistyped, or has other viewers"
+                    "{name} cannot see any videos in {folder}: it is empty, misspelled or private"
                 ));
             }
         }
@@ -296,8 +291,8 @@ fn age_limit_of(request: &v1::AccountRequest) -> Result<Option<NewAgeLimit>, Fai
     let what = match (request.age_limit.map(u8::try_from), request.any_age) {
         (None, any_age) => return Ok(any_age.then_some(NewAgeLimit::Lifted)),
         (Some(Ok(age @ ..=AGE_MAX)), false) => return Ok(Some(NewAgeLimit::UpTo(age))),
-        (Some(_), false) => format!("an age limit is between 0 and {AGE_MAX}"),
-        (Some(_), true) => "an age limit cannot be set and lifted at once".to_owned(),
+        (Some(_), false) => format!("the age limit must be between 0 and {AGE_MAX}"),
+        (Some(_), true) => "cannot both set and remove the age limit".to_owned(),
     };
     Err(Failure::new(ErrorCode::Invalid, what))
 }
@@ -316,8 +311,8 @@ fn complete_age_limit(
 
     if changes.unrated_in.is_some() {
         if !has_limit {
-            let what = "folders for unrated videos need an age limit";
-            return Err(Failure::new(ErrorCode::Invalid, what).hint("set an age too"));
+            let what = "folders for unrated videos require an age limit";
+            return Err(Failure::new(ErrorCode::Invalid, what).hint("also set an age limit"));
         }
         view.upgrade()?.require(Feature::UnratedFolders)?;
     } else if has_limit
@@ -389,7 +384,7 @@ fn warnings_of_new_owner(
     }
     if !stopped.is_empty() {
         let ids = stopped.join(", ");
-        warnings.push(format!("these links of the old owner stop working: {ids}"));
+        warnings.push(format!("the previous owner's links will stop working: {ids}"));
     }
 
     let rules = view.folder_rules()?;
@@ -398,13 +393,13 @@ fn warnings_of_new_owner(
     let viewers_of = |video: &VideoRecord| rules.viewers(view, &directory, &folder, &video.access);
     if viewers_of(video)? != viewers_of(&given)? {
         warnings.push(format!(
-            "other accounts then see it, since its owners have set different viewers for {folder}"
+            "other accounts will see it, because its owners set different viewers for {folder}"
         ));
     }
 
     let used_bytes = owner.used_bytes().saturating_add(asset_of(view, video)?.bytes);
     if owner.quota_bytes.is_some_and(|quota| used_bytes > quota) {
-        warnings.push(format!("{} is then over the quota, and cannot upload", owner.name));
+        warnings.push(format!("{} will be over quota and unable to upload", owner.name));
     }
     Ok(warnings)
 }

@@ -101,7 +101,7 @@ impl AccessService {
     ) -> Result<SessionTokens, Failure> {
         let refused = |what| Failure::new(ErrorCode::Unauthenticated, what).hint(LOG_IN_AGAIN);
         let RefreshToken { session, refreshes } = RefreshToken::read(&self.meta, token)
-            .ok_or_else(|| refused("this is no refresh token of this library"))?;
+            .ok_or_else(|| refused("invalid refresh token for this library"))?;
 
         let state = self.meta.read().await?;
         let record = check_token(state.view().token(session)?, "session", wall_ms())

@@ -22,7 +22,7 @@ use crate::{
 const REMEMBER: Duration = Duration::from_secs(600);
 const REMEMBERED_MAX: u64 = 1_000;
 const WRONG_PASSWORD_HINT: &str =
-    "type it again; to give a phone a new password, add it again under the same name";
+    "try again; to give a phone a new password, add it again under the same name";
 
 /// Checks names and passwords, and remembers the right ones for a while.
 #[derive(Debug)]

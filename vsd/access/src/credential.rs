@@ -48,7 +48,7 @@ impl PresentedCredential {
             }
             Some((_, text)) => {
                 let token = text.parse().map_err(|failure: Failure| {
-                    failure.hint("send a whole token that begins with vs1_, or an access_token")
+                    failure.hint("send a complete token starting with vs1_, or an access_token")
                 })?;
                 Some(Self::Secret(Credential::bearer(&token, cluster)?))
             }
@@ -90,14 +90,14 @@ impl Credential {
     pub fn link(secret: &str) -> Result<Self, Failure> {
         let secret = Secret::parse(secret).ok_or_else(|| {
             Failure::new(ErrorCode::Unauthenticated, "the link is cut off or mistyped")
-                .hint("copy all of it again")
+                .hint("copy the whole link again")
         })?;
         Ok(Self::Link(secret.hash()))
     }
 
     pub(crate) fn bearer(token: &Token, cluster: ClusterId) -> Result<Self, Failure> {
         if token.cluster != cluster {
-            let what = "the token is of another library";
+            let what = "the token belongs to another library";
             return Err(Failure::new(ErrorCode::Unauthenticated, what).hint(LOGIN_HINT));
         }
         Ok(Self::Bearer(token.secret.hash()))
@@ -142,7 +142,7 @@ impl Credential {
         let is_token = !matches!(self, Self::Password { .. } | Self::External { .. });
         if caller.is_err() && is_token && state.view().token(self.hash())?.is_none() {
             let state = meta.read().await.map_err(|_| {
-                Failure::new(ErrorCode::NoQuorum, "no quorum to check the token with")
+                Failure::new(ErrorCode::NoQuorum, "cannot verify the token: no quorum")
             })?;
             caller = self.caller_in(&state.view());
         }
@@ -168,8 +168,8 @@ impl Credential {
                 return external_in(view, account, role, expires_ms);
             }
             Self::Signed(_) => ("session", "log in again"),
-            Self::App(_) => ("log-in of this app", "log in again"),
-            Self::Phone(_) => ("password of this phone", "make a new one on the page Phones"),
+            Self::App(_) => ("app session", "log in again"),
+            Self::Phone(_) => ("phone password", "create a new one on the Phones page"),
             Self::Link(_) => ("link", "ask for a new one"),
             Self::Bearer(_) | Self::Cookie(_) => ("token", LOGIN_HINT),
             Self::Password { account, stamp } => return password_holder_in(view, account, stamp),

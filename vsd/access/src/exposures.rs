@@ -286,14 +286,14 @@ impl<'a> Search<'a> {
     ) -> Result<Exposure, Failure> {
         let of_owner = match self.view.owner(&other.access)? {
             Some(owner) if other.access.owner != self.video.access.owner => {
-                format!(" of {}", owner.name)
+                format!(" owned by {}", owner.name)
             }
             _ => String::new(),
         };
         Ok(Exposure {
             id: other.id.to_string(),
             what: format!(
-                "the {noun} {}{of_owner} is seen by {}",
+                "the {noun} {}{of_owner} is visible to {}",
                 path_of(other),
                 seen_by(&self.audiences, other)
             ),
@@ -356,16 +356,16 @@ impl<'a> Search<'a> {
             )?;
             return Ok(Exposure {
                 id: format!("{id}/{}", shared.id),
-                what: format!("a link of {maker} to the folder {folder} plays {played}"),
+                what: format!("{maker}'s link to the folder {folder} plays {played}"),
                 remedy: Some(Remedy::LeaveFolderLinks(shared.id, viewers.unwrap_or_default())),
             });
         }
 
         let may_end = may_manage(self.caller, link);
         let what = if may_end {
-            format!("the link “{}” of {maker} plays {played}", link.label)
+            format!("{maker}'s link “{}” plays {played}", link.label)
         } else {
-            format!("a link of {maker} plays {played}")
+            format!("a link created by {maker} plays {played}")
         };
         Ok(Exposure { id, what, remedy: may_end.then_some(Remedy::EndLink(link.hash)) })
     }
@@ -374,8 +374,8 @@ impl<'a> Search<'a> {
 impl Exposure {
     fn into_wire(self) -> v1::Exposure {
         let remedy = match self.remedy {
-            Some(Remedy::EndLink(_)) => "end that link",
-            Some(Remedy::LeavePlaylist(..)) => "take it out of that playlist",
+            Some(Remedy::EndLink(_)) => "revoke that link",
+            Some(Remedy::LeavePlaylist(..)) => "remove it from that playlist",
             Some(Remedy::Confine(..)) => "restrict that video in the same way",
             Some(Remedy::LeaveFolderLinks(..)) => "hide it from links to its folders",
             Some(Remedy::HideUncut(_)) => "make that video private",

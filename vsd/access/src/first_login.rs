@@ -67,11 +67,13 @@ pub(crate) async fn invite_owner(
     let base = WebAddress::new(config).link_base(&Call::default(), true);
     let link = base.invitation(secret);
     if std::io::stderr().is_terminal() {
-        eprintln!("To choose your password in a browser, open this within a day:\n\n  {link}\n");
+        eprintln!(
+            "To choose your password in a browser, open this link within 24 hours:\n\n  {link}\n"
+        );
     } else {
         let file = save(config, ADMIN_LINK_FILE, &link)?;
         tracing::warn!(
-            "to choose your password in a browser, open the link in {file} within a day"
+            "to choose your password in a browser, open the link in {file} within 24 hours"
         );
     }
     if let Some(caveat) = base.caveat.filter(|caveat| *caveat != Caveat::OnlyInThisNetwork) {

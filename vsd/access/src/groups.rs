@@ -48,16 +48,16 @@ fn command_for(
 ) -> Result<AccessCommand, Failure> {
     let adjusts = !request.add.is_empty() || !request.remove.is_empty();
     if request.members.is_some() && adjusts {
-        return Err(Failure::new(ErrorCode::Invalid, "the members are given in two ways")
-            .hint("either name all members, or those to add and to remove"));
+        return Err(Failure::new(ErrorCode::Invalid, "conflicting member options")
+            .hint("specify either the full member list or the members to add and remove"));
     }
     let has_members = request.members.as_ref().is_some_and(|all| !all.names.is_empty());
     if name.starts_with(PROVIDER_PREFIX) && (has_members || adjusts || action == GroupAction::Set) {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            "single sign-on sets the members of this group",
+            "this group's members are managed by single sign-on",
         )
-        .hint("change them at the provider; they count from each person's next log-in"));
+        .hint("change them at the provider; changes apply at each user's next login"));
     }
 
     let ids = |names: &[String]| -> Result<BTreeSet<AccountId>, Failure> {

@@ -26,8 +26,8 @@ impl Invitation {
     #[boxed]
     pub async fn find(meta: &Meta, secret: &str) -> Result<Self, Failure> {
         let ended = || {
-            Failure::new(ErrorCode::Conflict, "this invitation no longer works")
-                .because("it was used, has expired, or was not copied whole")
+            Failure::new(ErrorCode::Conflict, "this invitation is no longer valid")
+                .because("it was already used, has expired, or is incomplete")
                 .hint("log in if you have chosen a password, or ask for a new invitation")
         };
         let hash = Secret::parse(secret).ok_or_else(ended)?.hash();
@@ -47,8 +47,11 @@ impl Invitation {
         password: String,
     ) -> Result<AccountRecord, Failure> {
         if !call.may_set_password() {
-            return Err(Failure::new(ErrorCode::Conflict, "passwords need TLS outside the home")
-                .hint("ask for an invitation that begins with https"));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "passwords require TLS outside the local network",
+            )
+            .hint("ask for an invitation link that starts with https"));
         }
 
         let password_hash = hash_password(password).await?;

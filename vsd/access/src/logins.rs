@@ -80,7 +80,7 @@ impl Logins {
         }
 
         let provider =
-            self.provider.as_ref().ok_or_else(|| refused("this library has not signed it"))?;
+            self.provider.as_ref().ok_or_else(|| refused("it was not signed by this library"))?;
         let claims = provider.verify(&token, provider.config.bearer_audience()).await?;
         let person = claims.person(&provider.config)?;
 
@@ -159,11 +159,7 @@ fn storable(
 
     let mut groups = person.groups.clone();
     if let Some(all) = groups.as_mut().filter(|all| all.len() > REPORTED_GROUPS_MAX) {
-        tracing::warn!(
-            name = person.name,
-            groups = all.len(),
-            "a person of oidc.issuer has too many groups"
-        );
+        tracing::warn!(name = person.name, groups = all.len(), "an OIDC user has too many groups");
         // Videos and folders can name only those that the library knows, so these are kept first.
         let known: BTreeSet<_> = view.groups()?.into_iter().map(|group| group.name).collect();
         let by_use = all.intersection(&known).chain(all.difference(&known));

@@ -203,8 +203,8 @@ fn stored_hash(account: &AccountRecord) -> Option<PasswordHash> {
 }
 
 fn wrong_password() -> Failure {
-    Failure::new(ErrorCode::Unauthenticated, "the name or the password is wrong")
-        .hint("an admin sets a password with `vsctl user set NAME --password`")
+    Failure::new(ErrorCode::Unauthenticated, "incorrect name or password")
+        .hint("an admin can set a password with `vsctl user set NAME --password`")
 }
 
 /// Checks the length of a new password, and returns its salted hash for storing.
@@ -213,7 +213,7 @@ pub(crate) async fn hash_password(password: String) -> Result<String, Failure> {
         let (least, most) = PASSWORD_CHARS.into_inner();
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("a password has {least} to {most} characters"),
+            format!("the password must be {least} to {most} characters long"),
         ));
     }
     hashing(move || salted_hash(&password))
@@ -225,7 +225,7 @@ pub(crate) async fn hash_password(password: String) -> Result<String, Failure> {
 /// Validates and hashes a password that a caller sets. Fails if the connection is not secure enough for passwords.
 pub(crate) async fn hash_of_new_password(call: &Call, password: String) -> Result<String, Failure> {
     if !call.may_set_password() {
-        let failure = Failure::new(ErrorCode::Conflict, "passwords need TLS");
+        let failure = Failure::new(ErrorCode::Conflict, "passwords require TLS");
         return Err(failure.hint("vsctl cluster secure"));
     }
     hash_password(password).await

@@ -94,7 +94,7 @@ impl AccessService {
         let mut commands = vec![AccessCommand::TokenAdd(token.clone())];
         for replaced in earlier {
             commands.push(AccessCommand::TokenRevoke { hash: replaced.hash });
-            warnings.push(format!("this replaces the earlier password of {name}"));
+            warnings.push(format!("this replaces the previous password for {name}"));
         }
 
         for command in commands {
@@ -167,12 +167,12 @@ fn check_new_phone(account: &AccountRecord, name: &str) -> Result<(), Failure> {
     {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("the name of a phone has 1 to {PHONE_NAME_CHARS_MAX} printable characters"),
+            format!("the phone name must be 1 to {PHONE_NAME_CHARS_MAX} printable characters"),
         ));
     }
     if account.role < AccountRole::Uploader {
         let name = &account.name;
-        return Err(Failure::new(ErrorCode::Denied, format!("{name} may not upload"))
+        return Err(Failure::new(ErrorCode::Denied, format!("{name} is not allowed to upload"))
             .hint(format!("vsctl user set {name} --role uploader")));
     }
     Ok(())

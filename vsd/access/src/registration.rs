@@ -13,7 +13,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::AccountId,
     sync::lock,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vsd_base::{boxed, call::Call, metrics::Metrics, rpc::find_account};
 use vsd_core_state::{
@@ -61,7 +61,7 @@ pub fn check_may_register(view: &View<'_>, is_invited: bool) -> Result<(), Failu
     match registration_in(view)? {
         Registration::Closed => Err(denied("registration is closed")),
         Registration::ByInvitation if !is_invited => {
-            Err(denied("registration needs an invitation"))
+            Err(denied("registration requires an invitation"))
         }
         Registration::ByInvitation | Registration::Open => Ok(()),
     }
@@ -91,7 +91,7 @@ impl Registrations {
         check_may_register(&state.view(), false)?;
         self.count_attempt(call)?;
         if state.view().accounts()?.len() >= OPEN_ACCOUNTS_MAX {
-            return Err(denied("this library has no room for more accounts"));
+            return Err(denied("this library has reached its account limit"));
         }
 
         let added = add_registered(meta, call, name.trim(), password).await?;
@@ -126,14 +126,14 @@ impl Registrations {
             lock(&self.attempts).try_take(&call.from.map(address_group), self.began.elapsed());
         taken.map_err(|wait| {
             Failure::new(ErrorCode::Limited, "too many registrations from this address")
-                .hint(format!("try again in {}", human_duration(wait)))
+                .hint(format!("try again in {}", duration_in_words(wait)))
         })
     }
 
     pub fn metrics(&self, to: &mut Metrics) {
         let counts =
             [("open", &self.open), ("invitation", &self.invited), ("oidc", &self.signed_on)];
-        let help = "People who have registered, taken their first invitation, or signed on for the first time.";
+        let help = "New users from registration, a first invitation or a first single sign-on.";
         to.by(
             "via",
             "registrations_total",

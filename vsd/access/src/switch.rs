@@ -100,14 +100,19 @@ pub async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure> {
         Some(known) if known.stage > TlsStage::Accepting && tls.authority().is_none() => {
             let failure = Failure::new(
                 ErrorCode::DataDir,
-                format!("the cluster has TLS, and this node has no {TLS_FILE}"),
+                format!("the cluster uses TLS, but this node has no {TLS_FILE}"),
             );
-            return Err(failure.because("it gets one with `--join HOST:PORT`").hint(JOIN_HINT));
+            return Err(failure
+                .because("a node receives it when started with `--join HOST:PORT`")
+                .hint(JOIN_HINT));
         }
         _ if config.node.needs_tls() && !is_alone && tls.stage() < Some(TlsStage::Dialing) => {
             return Err(Failure::new(
                 ErrorCode::Config,
-                format!("refusing to listen on {}: the cluster has no TLS yet", config.node.listen),
+                format!(
+                    "refusing to listen on {}: the cluster does not use TLS yet",
+                    config.node.listen
+                ),
             )
             .hint("start with `--insecure`, then run `vsctl cluster secure`"));
         }
@@ -148,7 +153,7 @@ pub async fn keep_following(config: Arc<Config>, meta: Meta) {
             follow_stage(&meta).await
         };
         if let Err(failure) = step.await {
-            tracing::warn!(%failure, "cannot follow the cluster to TLS; will retry");
+            tracing::warn!(%failure, "cannot switch this node to TLS; will retry");
             tokio::time::sleep(RETRY_PAUSE).await;
         }
         meta.poller().next_poll(BEAT).await;
@@ -206,8 +211,10 @@ async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), F
     };
 
     let connector = tls.connector_trusting(known.authority);
-    let mut failure =
-        Failure::new(ErrorCode::Unreachable, "no node that has the authority's key answers");
+    let mut failure = Failure::new(
+        ErrorCode::Unreachable,
+        "no node with the certificate authority's key is reachable",
+    );
     for addr in known.reached.keys().filter_map(|holder| meta.addr_of(*holder)) {
         let asked = call_addr(
             &addr,

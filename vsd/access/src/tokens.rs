@@ -41,7 +41,7 @@ use crate::{change::change, service::AccessService};
 
 /// What the maker of a link with downloads should know.
 pub const DOWNLOAD_NOTICE: &str =
-    "a downloaded file can hold the place of its recording, such as a GPS position";
+    "a downloaded file may reveal where it was recorded, such as its GPS position";
 
 /// Parses the hash of a secret, as a client has sent it.
 pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
@@ -154,10 +154,10 @@ pub(crate) fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(
     if caller.holder().is_some_and(TokenHolder::is_from_provider) {
         return Err(Failure::new(
             ErrorCode::Denied,
-            format!("a token of the provider cannot {action}"),
+            format!("a token issued by the provider cannot {action}"),
         )
         .because("this library cannot revoke it")
-        .hint("use a session or a token of this library"));
+        .hint("use a session or a token issued by this library"));
     }
     Ok(())
 }
@@ -216,7 +216,7 @@ async fn add(
     view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
 
     let Some(asked) = request.grant else {
-        return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
+        return Err(Failure::new(ErrorCode::Invalid, "the token kind is missing"));
     };
     let ResolvedGrant { grant, account, name, mut notices } =
         granted(&view, library, caller, asked).await?;
@@ -289,7 +289,7 @@ async fn granted(
         }
         Asked::Invitation(invitation) => {
             caller.require(Need::Scope(Scope::Admin))?;
-            check_not_from_provider(caller, "make an invitation")?;
+            check_not_from_provider(caller, "create an invitation")?;
             token(Grant::Invitation, Some(find_account(view, &invitation.account)?.id))
         }
         Asked::Api(api) => {
@@ -386,15 +386,15 @@ async fn folder_to_share(
 
     let typed = FolderPath::parse(typed)?;
     if typed.is_top() {
-        return Err(Failure::new(ErrorCode::Invalid, "a link cannot be for the whole library")
-            .hint("name a folder, or give that person an account"));
+        return Err(Failure::new(ErrorCode::Invalid, "cannot create a link to the whole library")
+            .hint("specify a folder, or give that person an account"));
     }
     library.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))
 }
 
 fn own_account(caller: &Caller) -> Result<&AccountRecord, Failure> {
     caller.holder().map(|holder| &holder.account).ok_or_else(|| {
-        Failure::new(ErrorCode::Unauthenticated, "this needs a log-in").hint("vsctl login")
+        Failure::new(ErrorCode::Unauthenticated, "not logged in").hint("vsctl login")
     })
 }
 
@@ -405,7 +405,7 @@ pub(crate) fn account_of_api_token(
     name: &str,
 ) -> Result<AccountRecord, Failure> {
     if !manages_tokens(caller) {
-        return Err(Failure::new(ErrorCode::Denied, "this token cannot make another")
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot create other tokens")
             .hint("use your password: `vsctl login --user NAME`"));
     }
 
@@ -425,7 +425,7 @@ fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scop
     if let Some(scope) = scopes.iter().find(|scope| scope.lowest_role() > account.role) {
         let AccountRecord { name, role, .. } = account;
         let needed = scope.lowest_role();
-        let what = format!("the scope {scope} needs the role {needed}, and {name} is {role}");
+        let what = format!("the {scope} scope requires the role {needed}, but {name} is {role}");
         return Err(Failure::new(ErrorCode::Denied, what));
     }
     Ok(if scopes.is_empty() { account.role.scopes() } else { scopes })
@@ -477,7 +477,7 @@ fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRec
         [] => (ErrorCode::NotFound, "no"),
         _ => (ErrorCode::Ambiguous, "more than one"),
     };
-    Err(Failure::new(code, format!("{count} token or link of yours has this id"))
+    Err(Failure::new(code, format!("you have {count} token or link with this id"))
         .hint("`vsctl token ls` and `vsctl share ls` show the ids"))
 }
 

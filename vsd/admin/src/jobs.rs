@@ -109,7 +109,7 @@ impl AdminService {
         let full =
             layout.and_then(|layout| node_short_of_space(&self.meta.cluster_view(), &layout));
         Ok(full.map(|node| {
-            format!("{node} is at least {DISK_PERCENT_MAX} % full, so workers wait: `vsctl df`")
+            format!("{node} is at least {DISK_PERCENT_MAX} % full, so workers are waiting; see `vsctl df`")
         }))
     }
 
@@ -123,7 +123,7 @@ impl AdminService {
         let job = JobId(request.job);
         let action = match request.action() {
             v1::JobAction::Unspecified => {
-                return Err(Failure::new(ErrorCode::Invalid, "no action named"));
+                return Err(Failure::new(ErrorCode::Invalid, "no action specified"));
             }
             v1::JobAction::Pause => JobAction::Pause,
             v1::JobAction::Resume => JobAction::Resume,
@@ -200,14 +200,18 @@ fn with_drain_progress(view: &View<'_>, job: JobRecord) -> Result<JobRecord, Fai
 
 fn find(view: &View<'_>, job: JobId) -> Result<JobRecord, Failure> {
     let found = view.job(job)?;
-    found.ok_or_else(|| add_hint(Failure::new(ErrorCode::NotFound, format!("no job {job}")), job))
+    found.ok_or_else(|| {
+        add_hint(Failure::new(ErrorCode::NotFound, format!("job {job} not found")), job)
+    })
 }
 
 fn add_hint(failure: Failure, job: JobId) -> Failure {
     match failure.code {
         _ if failure.hint.is_some() => failure,
-        ErrorCode::NotFound => failure.hint("list them: `vsctl job ls --all`"),
-        ErrorCode::Conflict => failure.hint(format!("see how it ended: `vsctl job show {job}`")),
+        ErrorCode::NotFound => failure.hint("run `vsctl job ls --all` to list jobs"),
+        ErrorCode::Conflict => {
+            failure.hint(format!("run `vsctl job show {job}` to see its result"))
+        }
         _ => failure,
     }
 }

@@ -64,7 +64,7 @@ impl OperationsService {
                 if let Ok(Err(error)) = failed {
                     tracing::error!(%error, "the task of the disk checks failed");
                 }
-                let stalled = Check::new("disk-sync", "a disk does not answer");
+                let stalled = Check::new("disk-sync", "a disk is not responding");
                 vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
             }
         };

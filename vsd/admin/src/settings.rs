@@ -29,7 +29,7 @@ impl AdminService {
         request: v1::SetSettingRequest,
     ) -> Result<v1::Setting, Failure> {
         let name: SettingName = request.name.parse().map_err(|()| {
-            Failure::new(ErrorCode::NotFound, format!("no setting `{}`", request.name))
+            Failure::new(ErrorCode::NotFound, format!("unknown setting `{}`", request.name))
                 .hint("vsctl settings ls")
         })?;
 

@@ -13,7 +13,7 @@ use vs_core::error::{ErrorCode, Failure};
 /// What to say and to advise when [`is_out_of_inodes`] holds.
 pub const NO_INODES: &str = "the disk has free space, but no free inodes";
 pub const NO_INODES_HINT: &str =
-    "delete small files from that disk, but no file of vsd; `df -i` shows the free inodes";
+    "delete small files from that disk, but none of vsd's files; `df -i` shows free inodes";
 
 /// Replaces a file atomically and durably.
 pub fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result<()> {

@@ -74,7 +74,7 @@ pub fn recent_lines(after: Option<u64>, limit: usize) -> Vec<v1::Line> {
 pub fn metrics(to: &mut Metrics) {
     to.total(
         "log_repeats_total",
-        "Warnings that were not logged again within a minute.",
+        "Warnings suppressed because they repeated within a minute.",
         recent().repeats,
     );
 }

@@ -66,13 +66,13 @@ pub fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failur
         names.sort();
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("several accounts are shown as `{name}`"),
+            format!("several accounts have the display name `{name}`"),
         )
-        .hint(format!("write one of their names: {}", names.join(", "))));
+        .hint(format!("use one of these account names: {}", names.join(", "))));
     }
 
     found.pop().ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no account `{name}`"))
+        Failure::new(ErrorCode::NotFound, format!("account `{name}` not found"))
             .hint("`vsctl user ls` lists the accounts, and `vsctl user add` creates one")
     })
 }
@@ -81,7 +81,7 @@ pub fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failur
 pub fn find_group(view: &View<'_>, name: &str) -> Result<GroupRecord, Failure> {
     let name = name.strip_prefix(GROUP_PREFIX).unwrap_or(name);
     view.group_named(name)?.ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no group `{name}`"))
+        Failure::new(ErrorCode::NotFound, format!("group `{name}` not found"))
             .hint("`vsctl group ls` lists the groups, and `vsctl group add` creates one")
     })
 }
@@ -94,7 +94,7 @@ pub fn find_viewers(view: &View<'_>, names: &[String]) -> Result<Principals, Fai
         }
         match find_account(view, name) {
             Err(failure) if view.group_named(name)?.is_some() => {
-                Err(failure.hint(format!("for the group, write `{GROUP_PREFIX}{name}`")))
+                Err(failure.hint(format!("for the group, use `{GROUP_PREFIX}{name}`")))
             }
             account => Ok(account?.id.into()),
         }
@@ -124,7 +124,7 @@ pub fn check_limit(limit: u32) -> Result<usize, Failure> {
         let what = format!("the page size {limit} exceeds the maximum of {PAGE_ITEMS_MAX}");
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
-    usize::try_from(limit).map_err(|_| Failure::new(ErrorCode::Invalid, "an impossible limit"))
+    usize::try_from(limit).map_err(|_| Failure::new(ErrorCode::Invalid, "invalid limit"))
 }
 
 /// The last item of the page before, as its token names it; none for the first page.
@@ -132,8 +132,5 @@ pub fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> {
     if token.is_empty() {
         return Ok(None);
     }
-    token
-        .parse()
-        .map(Some)
-        .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
+    token.parse().map(Some).map_err(|_| Failure::new(ErrorCode::Invalid, "invalid page token"))
 }

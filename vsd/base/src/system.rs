@@ -30,7 +30,11 @@ pub fn sd_notify(state: &str) {
     };
     let sent = address
         .and_then(|address| UnixDatagram::unbound()?.send_to_addr(state.as_bytes(), &address));
-    if let Err(error) = sent {
+
+    // `vsd start` listens only until the node is ready.
+    if let Err(error) = sent
+        && error.kind() != ErrorKind::ConnectionRefused
+    {
         tracing::warn!(%error, "cannot notify systemd of {state}");
     }
 }
@@ -83,7 +87,7 @@ pub fn raise_fd_limit() {
     let raised = getrlimit(Resource::RLIMIT_NOFILE)
         .and_then(|(_, most)| setrlimit(Resource::RLIMIT_NOFILE, most, most));
     if let Err(error) = raised {
-        tracing::warn!(%error, "cannot raise the limit of open files");
+        tracing::warn!(%error, "cannot raise the open file limit");
     }
 }
 

@@ -54,8 +54,8 @@ pub enum Caveat {
 impl Caveat {
     pub fn what(self) -> &'static str {
         match self {
-            Self::OnlyOnThisMachine => "the link opens only on the machine that runs the library",
-            Self::OnlyInThisNetwork => "the link opens only in the same network as the library",
+            Self::OnlyOnThisMachine => "the link only works on the machine that runs the library",
+            Self::OnlyInThisNetwork => "the link only works on the same network as the library",
             Self::UnknownCertificate => "browsers will warn about the link's certificate",
         }
     }
@@ -67,7 +67,7 @@ impl Caveat {
                 "start the server with `--listen 0.0.0.0:7400 --set \
                  gateway.http_listen=0.0.0.0:7480`, or set `gateway.url` to your proxy"
             }
-            Self::OnlyInThisNetwork => "for people elsewhere, use a proxy and set `gateway.url`",
+            Self::OnlyInThisNetwork => "for remote access, use a proxy and set `gateway.url`",
             Self::UnknownCertificate => {
                 "at home, start the server with `--set gateway.http_listen=0.0.0.0:7480` for plain \
                  HTTP; elsewhere use a proxy or `gateway.certificate`"

@@ -33,9 +33,9 @@ pub(crate) struct UploadedFolders {
 pub(crate) async fn keep(State(gateway): Shared, call: Call, body: Body) -> Reply {
     let body = to_bytes(body, BODY_BYTES_MAX)
         .await
-        .map_err(|_| invalid("the body is longer than 4 MiB"))?;
+        .map_err(|_| invalid("the request body exceeds 4 MiB"))?;
     let UploadedFolders { folders } = serde_json::from_slice(&body)
-        .map_err(|error| invalid("the body is not valid").because(error))?;
+        .map_err(|error| invalid("invalid request body").because(error))?;
 
     let folders =
         folders.into_iter().map(|(path, videos)| v1::UploadedFolder { path, videos }).collect();

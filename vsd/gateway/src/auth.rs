@@ -69,13 +69,13 @@ pub(crate) fn routes() -> Vec<Route<Arc<Gateway>>> {
             .gives_json::<SessionTokens>(),
         Route::new("POST /auth/logout", Need::Account, logout)
             .summary("End the session")
-            .answers(StatusCode::NO_CONTENT, "It has ended"),
+            .answers(StatusCode::NO_CONTENT, "Session ended"),
         Route::new("POST /auth/register", Need::Nothing, register)
-            .summary("Get an account and a session, if the setting accounts.registration allows it")
+            .summary("Create an account and a session, if accounts.registration allows it")
             .takes::<RegisterRequest>(JSON)
             .answers_json::<SessionTokens>(StatusCode::CREATED),
         Route::new("GET /.well-known/jwks.json", Need::Nothing, keys)
-            .summary("The public key of access tokens")
+            .summary("Get the public key for verifying access tokens")
             .gives_json::<KeySet>(),
     ]
 }
@@ -112,7 +112,7 @@ async fn register(
                 Invitation::find(meta, url.rsplit('/').next().unwrap_or_default()).await?;
             registrations.accept(meta, &call, &invitation, password).await?
         }
-        _ => return Err(invalid("the body needs either `name` or `invitation`").into()),
+        _ => return Err(invalid("the body requires either `name` or `invitation`").into()),
     };
     Ok((StatusCode::CREATED, hand_out(&gateway.access.open_app_session(&account).await?))
         .into_response())

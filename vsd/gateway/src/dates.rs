@@ -46,7 +46,7 @@ pub(crate) async fn change(
     ];
     let mut changes = named.into_iter().flatten();
     let (change @ Some(_), None) = (changes.next(), changes.next()) else {
-        return Err(invalid("give one of `set`, `shift`, `starting` and `read_again`").into());
+        return Err(invalid("specify one of `set`, `shift`, `starting` or `read_again`").into());
     };
 
     let changed = gateway

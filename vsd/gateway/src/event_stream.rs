@@ -34,7 +34,7 @@ use vsd_events::follow::Follower;
 use crate::state::Shared;
 
 pub(crate) const LAST_EVENT_ID: Header =
-    Header::optional("Last-Event-ID", "As `since`, which it overrides.");
+    Header::optional("Last-Event-ID", "Same as `since`, and overrides it.");
 /// How long events are gathered, so that a busy log does not wake each follower for each entry.
 const GATHER_TIME: Duration = Duration::from_millis(20);
 /// How often a client is told how far the stream has got, even if none of the events were for it.
@@ -60,12 +60,13 @@ pub(crate) async fn follow(
 ) -> Reply {
     let resumed = header_text(&headers, LAST_EVENT_ID.name).filter(|id| !id.is_empty());
     let resumed = resumed.map(str::parse).transpose();
-    let resumed = resumed.map_err(|_| invalid("Last-Event-ID is not the id of an event"))?;
+    let resumed = resumed.map_err(|_| invalid("Last-Event-ID is not a valid event id"))?;
     let types = TypeFilter::parse(&[params.types])?;
 
-    let slot = gateway.follower_slots.clone().try_acquire_owned().map_err(|_| {
-        Failure::new(ErrorCode::Busy, "too many clients follow the events of this node")
-    })?;
+    let slot =
+        gateway.follower_slots.clone().try_acquire_owned().map_err(|_| {
+            Failure::new(ErrorCode::Busy, "too many event subscribers on this node")
+        })?;
     let node = &gateway.node;
     let follower = node.events.follow(&call.caller, resumed.or(params.since), types).await?;
 

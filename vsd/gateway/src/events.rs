@@ -28,9 +28,8 @@ const EVENT_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(crate) async fn follow(State(gateway): Shared, call: Call) -> Reply {
     let slot = gateway.event_slots.clone().try_acquire_owned();
-    let slot = slot.map_err(|_| {
-        Failure::new(ErrorCode::Busy, "too many clients follow the events of this node")
-    })?;
+    let slot =
+        slot.map_err(|_| Failure::new(ErrorCode::Busy, "too many event subscribers on this node"))?;
 
     let (client, events) = mpsc::channel(1);
     tokio::spawn(async move {

@@ -88,7 +88,7 @@ impl JsonSchema for UploadForm {
         let mut fields: Map<_, _> = TEXT_FIELDS.into_iter().map(text).collect();
         fields.insert("file".to_owned(), FileBytes::json_schema(generator).to_value());
 
-        let about = "The file may have any other name than those of the fields.";
+        let about = "The file part may use any name except the field names.";
         json_schema!({ "description": about, "type": "object", "properties": fields })
     }
 }
@@ -176,7 +176,7 @@ impl Form {
                 tokio::task::yield_now().await;
                 let bytes = read.map_err(invalid)?;
                 let is_endless = counted.fetch_add(bytes.len(), Relaxed) > HELD_BYTES_MAX;
-                if is_endless { Err(invalid("a part has no end")) } else { Ok(bytes) }
+                if is_endless { Err(invalid("a form part is not terminated")) } else { Ok(bytes) }
             }
         });
 
@@ -196,7 +196,7 @@ impl Form {
                 return Ok(Some(field));
             } else {
                 return Err(invalid_form(format!(
-                    "`{name}` is no file, and none of {}",
+                    "`{name}` is neither a file nor one of {}",
                     TEXT_FIELDS.join(", ")
                 )));
             }
@@ -217,7 +217,7 @@ async fn read_text(mut field: Field<'_>, name: &str) -> Result<String, Failure> 
 }
 
 fn invalid_form(why: impl ToString) -> Failure {
-    invalid("the form is not valid")
+    invalid("invalid form data")
         .because(why.to_string())
         .hint("curl -F title=Holiday -F file=@holiday.mp4 URL")
 }

@@ -101,7 +101,7 @@ impl AllowedNames {
         let method = preflight_method(request).unwrap_or(request.method().as_str());
         let administers = || is_administration(method, request.uri().path());
         if call.is_on_web_port && administers() {
-            let what = "the library cannot be administered at gateway.http_listen";
+            let what = "admin requests are not allowed on gateway.http_listen";
             return Err(Failure::new(ErrorCode::Denied, what)
                 .because("that port has no TLS")
                 .hint("use the node's own port"));
@@ -122,7 +122,7 @@ impl AllowedNames {
         }
 
         if administers() {
-            let what = format!("pages of `{origin}` may not administer this library");
+            let what = format!("admin requests from origin `{origin}` are not allowed");
             return Err(
                 Failure::new(ErrorCode::Denied, what).hint("send the request from a server")
             );
@@ -133,7 +133,7 @@ impl AllowedNames {
             return Ok(Readers::Origin(request.headers()[header::ORIGIN].clone()));
         }
 
-        let what = format!("pages of `{origin}` may not use this library");
+        let what = format!("requests from origin `{origin}` are not allowed");
         Err(Failure::new(ErrorCode::Denied, what).hint("add it to gateway.cors_origins"))
     }
 
@@ -143,9 +143,9 @@ impl AllowedNames {
             return Ok(());
         }
 
-        let what = format!("this library does not answer to the name `{name}`");
+        let what = format!("the host name `{name}` is not allowed");
         Err(Failure::new(ErrorCode::Denied, what)
-            .hint("use its IP address, or add the name to gateway.hosts"))
+            .hint("use the server's IP address, or add the name to gateway.hosts"))
     }
 
     /// Whether a site is a node of this cluster. The page of a gateway that has died goes on

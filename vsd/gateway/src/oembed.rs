@@ -69,7 +69,8 @@ pub(crate) async fn describe(
     Params(params): Params<OembedParams>,
 ) -> Reply {
     if params.format.is_some_and(|format| format != "json") {
-        let failure = Failure::new(ErrorCode::NotSupported, "oEmbed is given only as JSON");
+        let failure =
+            Failure::new(ErrorCode::NotSupported, "only the JSON oEmbed format is supported");
         return Err(Problem(StatusCode::NOT_IMPLEMENTED, failure));
     }
 
@@ -118,7 +119,7 @@ async fn visitor_of<'a>(
     let mut visitor = call.clone();
     let Some(rest) = path.strip_prefix("/s/") else {
         if !matches!(call.caller, Caller::AuthDisabled) {
-            let failure = Failure::new(ErrorCode::Unauthenticated, "this address needs a log-in");
+            let failure = Failure::new(ErrorCode::Unauthenticated, "this URL requires a login");
             return Err(failure.hint("share the video, and embed that link"));
         }
         return Ok((visitor, path));
@@ -158,6 +159,5 @@ fn embed_target_at(path: &str, grant: Option<&Grant>) -> Option<EmbedTarget> {
 }
 
 fn nothing_to_embed() -> Failure {
-    not_found("player at this address")
-        .hint("give the link of a video, a stream, a playlist or a channel")
+    not_found("player at this URL").hint("use a link to a video, a stream, a playlist or a channel")
 }

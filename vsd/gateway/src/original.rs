@@ -122,7 +122,7 @@ async fn send_range(
         RequestedRange::Unsatisfiable => {
             let problem = Problem(
                 StatusCode::RANGE_NOT_SATISFIABLE,
-                invalid("no byte of the file is in the range"),
+                invalid("the requested range is outside the file"),
             );
             ([(header::CONTENT_RANGE, format!("bytes */{length}"))], problem).into_response()
         }

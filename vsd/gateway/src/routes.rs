@@ -70,60 +70,60 @@ fn video_routes() -> Routes {
             .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("GET /search", READ, search::find)
-            .summary("Search names, descriptions, chapters and subtitles; the best match is first")
+            .summary("Search names, descriptions, chapters and subtitles, best match first")
             .query::<videos::ListParams>()
             .may_be_stale()
             .gives_json::<search::Matches>(),
         Route::new("GET /videos/{id}", READ, videos::get)
-            .summary("One video")
+            .summary("Get a video")
             .may_be_stale()
             .gives_json::<VideoDetail>(),
         Route::new("PATCH /videos/{id}", UPLOAD, videos::edit)
-            .summary("Edit it")
+            .summary("Edit a video")
             .takes::<videos::EditBody>(JSON)
             .gives_json::<Video>(),
         Route::new("DELETE /videos/{id}", UPLOAD, videos::trash)
-            .summary("Move it to the trash")
+            .summary("Move a video to the trash")
             .query::<videos::RelatedParams>()
             .gives_json::<Video>(),
         Route::new("POST /videos/{id}/restore", UPLOAD, videos::restore)
-            .summary("Take it out of the trash")
+            .summary("Restore a video from the trash")
             .query::<videos::RelatedParams>()
             .gives_json::<Video>(),
         Route::new("GET /videos/{id}/relatives", UPLOAD, videos::related)
-            .summary("The copies, parts and extras that `with_related` reaches")
+            .summary("List the copies, parts and extras that `with_related` includes")
             .gives_json::<Page<RelatedRow>>(),
         Route::new("POST /videos/{id}/tracks", UPLOAD, sidecars::add)
             .summary("Add subtitles or a poster")
             .takes::<sidecars::SidecarForm>("multipart/form-data")
             .gives_json::<VideoDetail>(),
         Route::new("PUT /videos/{id}/poster", UPLOAD, sidecars::set_poster)
-            .summary("Make a picture its poster, in place of the one that it has")
+            .summary("Replace a video's poster")
             .takes::<form::FileBytes>("image/*")
             .gives_json::<VideoDetail>(),
         Route::new("POST /videos/{id}/clips", UPLOAD, clips::make)
             .summary(
-                "Cut a part out of it, as a new video or in its place; answers when that is ready",
+                "Cut a clip as a new video, or trim the video in place; returns when it is ready",
             )
             .takes::<clips::NewClip>(JSON)
             .gives_json::<ClipRow>(),
         Route::new("POST /videos/{id}/replace", UPLOAD, clips::replace)
-            .summary("Give it the content of a video that was uploaded for that")
+            .summary("Replace a video's content with a newly uploaded video")
             .takes::<clips::NewContent>(JSON)
             .gives_json::<ReplacementRow>(),
         Route::new("GET /videos/{id}/views", READ, videos::views)
-            .summary("Its views, and the bytes that this node has served since its start")
+            .summary("Get a video's views and the bytes this node has served since startup")
             .may_be_stale()
             .gives_json::<Views>(),
         Route::new("POST /videos/{id}/views", Need::Play, videos::count_view)
             .summary("Count a view")
             .gives_json::<Views>(),
         Route::new("POST /videos/{id}/played", Need::Play, watching::count_played)
-            .summary("Add to the time watched, for a player that reports no positions")
+            .summary("Add watch time, for players that do not report positions")
             .takes::<watching::Played>(JSON)
-            .answers(StatusCode::NO_CONTENT, "It is counted"),
+            .answers(StatusCode::NO_CONTENT, "Counted"),
         Route::new("GET /videos/{id}/manifest", READ, videos::manifest)
-            .summary("Its tracks, with their playlists")
+            .summary("List a video's tracks and their playlists")
             .gives_json::<Manifest>(),
     ]
 }
@@ -131,7 +131,7 @@ fn video_routes() -> Routes {
 fn library_routes() -> Routes {
     vec![
         Route::new("GET /folders", READ, lists::folders)
-            .summary("The subfolders of a folder, with counts and covers")
+            .summary("List subfolders, with counts and covers")
             .query::<lists::FolderParams>()
             .may_be_stale()
             .gives_json::<Page<FolderRow>>(),
@@ -148,67 +148,69 @@ fn library_routes() -> Routes {
             .takes::<folders::FolderViewers>(JSON)
             .gives_json::<FolderViewersRow>(),
         Route::new("PUT /videos/{id}/viewers", UPLOAD, sharing::set_viewers)
-            .summary("Choose who sees a video; answers with who does")
+            .summary("Set who can see a video; returns the resulting viewers")
             .takes::<sharing::VideoViewers>(JSON)
             .gives_json::<Option<AudienceRow>>(),
         Route::new("GET /videos/{id}/exposures", UPLOAD, sharing::list_exposures)
-            .summary("The links and the copies through which more people can watch it")
+            .summary("List the links and copies that let others watch a video")
             .gives_json::<Page<ExposureRow>>(),
         Route::new("POST /videos/{id}/exposures", UPLOAD, sharing::close_exposures)
-            .summary("Close some; answers with those that are left")
+            .summary("Close the selected exposures; returns those that remain")
             .takes::<sharing::ClosedExposures>(JSON)
             .gives_json::<Page<ExposureRow>>(),
         Route::new("GET /shares", UPLOAD, sharing::list_links)
-            .summary("The caller's links; for an admin, everybody's")
+            .summary("List the caller's links, or all links for an admin")
             .gives_json::<Page<sharing::Link>>(),
         Route::new("POST /shares", UPLOAD, sharing::add_link)
-            .summary("Make a link to a video, a stream, a folder or a channel")
+            .summary("Create a link to a video, a stream, a folder or a channel")
             .takes::<sharing::NewLink>(JSON)
             .answers_json::<sharing::Link>(StatusCode::CREATED),
         Route::new("DELETE /shares/{id}", UPLOAD, sharing::end_link)
-            .summary("End a link")
-            .answers(StatusCode::NO_CONTENT, "It has ended"),
+            .summary("Revoke a link")
+            .answers(StatusCode::NO_CONTENT, "Revoked"),
         Route::new("GET /oembed", Need::Nothing, oembed::describe)
-            .summary("oEmbed: the HTML that shows the player of a link")
+            .summary("oEmbed: get the player HTML for a link")
             .query::<oembed::OembedParams>()
             .gives_json::<oembed::Embedding>()
-            .answers(StatusCode::NOT_IMPLEMENTED, "Another format than JSON was asked for"),
+            .answers(StatusCode::NOT_IMPLEMENTED, "A format other than JSON was requested"),
         Route::new("GET /series", READ, lists::series)
-            .summary("The series")
+            .summary("List series")
             .query::<lists::Paging>()
             .may_be_stale()
             .gives_json::<Page<SeriesRow>>(),
         Route::new("GET /series/{name}", READ, lists::episodes)
-            .summary("The episodes of a series, in order")
+            .summary("List the episodes of a series, in order")
             .query::<lists::Paging>()
             .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("GET /lists/{name}", READ, lists::videos)
-            .summary("The caller's list continue, next, recent, recorded, films or clips")
+            .summary(
+                "Get one of the caller's lists: continue, next, recent, recorded, films or clips",
+            )
             .variable_among("name", &["continue", "next", "recent", "recorded", "films", "clips"])
             .query::<lists::Paging>()
             .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("PUT /videos/{id}/position", READ, watching::set_position)
-            .summary("Remember where the caller is in a video")
+            .summary("Save the caller's playback position")
             .takes::<watching::NewPosition>(JSON)
             .gives_json::<PositionRow>(),
         Route::new("GET /languages", READ, watching::languages)
-            .summary("The languages that the caller prefers")
+            .summary("Get the caller's preferred languages")
             .gives_json::<watching::PreferredLanguages>(),
         Route::new("PATCH /languages", READ, watching::set_languages)
-            .summary("Change them")
+            .summary("Change the caller's preferred languages")
             .takes::<watching::PreferredLanguages>(JSON)
             .gives_json::<watching::PreferredLanguages>(),
         Route::new("PUT /videos/{id}/marks", UPLOAD, marks::set)
-            .summary("Replace its marks to skip")
+            .summary("Replace a video's skip marks")
             .takes::<marks::NewMarks>(JSON)
             .gives_json::<Page<MarkRow>>(),
         Route::new("GET /skips", READ, marks::skips)
-            .summary("The kinds of marks that the caller's players skip without asking")
+            .summary("Get the kinds of marks that the caller skips automatically")
             .gives_json::<marks::ChosenSkips>(),
         Route::new("PUT /skips", READ, marks::choose_skips)
-            .summary("Choose them")
+            .summary("Set the kinds of marks to skip automatically")
             .takes::<marks::ChosenSkips>(JSON)
             .gives_json::<marks::ChosenSkips>(),
     ]
@@ -217,43 +219,43 @@ fn library_routes() -> Routes {
 fn playlist_routes() -> Routes {
     vec![
         Route::new("GET /playlists", READ, playlists::list)
-            .summary("The playlists, the caller's Favourites and Watch later first")
+            .summary("List playlists, with the caller's Favourites and Watch later first")
             .query::<playlists::ListParams>()
             .may_be_stale()
             .gives_json::<Page<PlaylistRow>>(),
         Route::new("POST /playlists", READ, playlists::create)
-            .summary("Make a playlist")
+            .summary("Create a playlist")
             .takes::<playlists::NewPlaylist>(JSON)
             .answers_json::<PlaylistRow>(StatusCode::CREATED),
         Route::new("GET /playlists/{id}", READ, playlists::get)
-            .summary("One playlist, by its id or its name, such as `favourites` or `watch-later`")
+            .summary("Get a playlist by id or name, such as `favourites` or `watch-later`")
             .may_be_stale()
             .gives_json::<PlaylistRow>(),
         Route::new("PATCH /playlists/{id}", READ, playlists::edit)
-            .summary("Change its name or its viewers")
+            .summary("Change a playlist's name or viewers")
             .takes::<playlists::PlaylistEdit>(JSON)
             .gives_json::<PlaylistRow>(),
         Route::new("DELETE /playlists/{id}", READ, playlists::delete)
-            .summary("Delete it and end its links; its videos stay")
+            .summary("Delete a playlist and revoke its links; videos are kept")
             .gives_json::<PlaylistRow>(),
         Route::new("GET /playlists/{id}/videos", READ, playlists::videos)
-            .summary("Its videos, in order")
+            .summary("List a playlist's videos in order")
             .query::<lists::Paging>()
             .may_be_stale()
             .gives_json::<Page<Video>>(),
         Route::new("POST /playlists/{id}/videos", READ, playlists::add)
-            .summary("Add videos; those that it has keep their places")
+            .summary("Add videos to a playlist; existing entries keep their position")
             .takes::<playlists::PlacedVideos>(JSON)
             .gives_json::<PlaylistRow>(),
         Route::new("PATCH /playlists/{id}/videos", READ, playlists::reorder)
-            .summary("Move some of its videos")
+            .summary("Reorder videos in a playlist")
             .takes::<playlists::PlacedVideos>(JSON)
             .gives_json::<PlaylistRow>(),
         Route::new("DELETE /playlists/{id}/videos/{name}", READ, playlists::remove)
-            .summary("Take a video out of it")
+            .summary("Remove a video from a playlist")
             .gives_json::<PlaylistRow>(),
         Route::new("GET /playlists/{id}/playlist.m3u", Need::Play, playlists::m3u)
-            .summary("The same as M3U, for mpv, VLC or a TV")
+            .summary("Get a playlist as M3U, for mpv, VLC or a TV")
             .gives(playlists::M3U),
     ]
 }
@@ -261,41 +263,43 @@ fn playlist_routes() -> Routes {
 fn playback_routes() -> Routes {
     vec![
         Route::new("GET /videos/{id}/stream", Need::Download, original::stream)
-            .summary("The uploaded file, as an attachment")
-            .headers(&[Header::optional("Range", "One range of bytes.")])
+            .summary("Download the original file as an attachment")
+            .headers(&[Header::optional("Range", "A single byte range.")])
             .answers_with(StatusCode::OK, &ORIGINAL_TYPES)
             .answers_with(StatusCode::PARTIAL_CONTENT, &ORIGINAL_TYPES)
-            .answers(StatusCode::NOT_MODIFIED, "If-None-Match names this file")
-            .answers(StatusCode::PRECONDITION_FAILED, "If-Match names another file"),
+            .answers(StatusCode::NOT_MODIFIED, "If-None-Match matches this file")
+            .answers(StatusCode::PRECONDITION_FAILED, "If-Match does not match this file"),
         Route::new("GET /videos/{id}/thumbnail", Need::Play, thumbnails::poster)
-            .summary("Its poster")
+            .summary("Get a video's poster")
             .gives("image/*"),
         Route::new("GET /videos/{id}/thumbnail.jpg", Need::Play, thumbnails::thumbnail)
-            .summary("The same as a JPEG of at most 640 pixels, for lists")
+            .summary("Get the poster as a JPEG of at most 640 pixels, for lists")
             .query::<thumbnails::ThumbnailParams>()
             .gives("image/jpeg"),
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
-            .summary("The same in a few pixels, for terminals")
+            .summary("Get a low-resolution poster for terminals")
             .query::<thumbnails::TerminalSize>()
             .gives(thumbnails::PPM),
         Route::new("GET /videos/{id}/chapters.vtt", Need::Play, streams::chapters)
-            .summary("Its chapters as WebVTT, without cues if it has none")
+            .summary("Get a video's chapters as WebVTT; no cues if it has none")
             .gives("text/vtt"),
         Route::new("GET /videos/{id}/master.m3u8", Need::Play, streams::hls_for_browsers)
-            .summary("HLS of what browsers play, with all renditions")
+            .summary("HLS playlist for browsers, with all renditions")
             .query::<live::media::LiveParams>()
             .gives(HLS),
         Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
-            .summary("HLS of the tracks of the file")
+            .summary("HLS playlist of the source tracks")
             .gives(HLS),
         Route::new("GET /videos/{id}/all.m3u8", Need::Play, streams::hls_of_all)
-            .summary("HLS of the renditions beside HEVC and AC-3, for players that choose by codec")
+            .summary(
+                "HLS playlist of renditions plus HEVC and AC-3, for players that choose by codec",
+            )
             .gives(HLS),
         Route::new("GET /videos/{id}/manifest.mpd", Need::Play, streams::dash_for_browsers)
-            .summary("DASH of what browsers play, with all renditions")
+            .summary("DASH manifest for browsers, with all renditions")
             .gives(DASH),
         Route::new("GET /videos/{id}/source.mpd", Need::Play, streams::dash_of_source)
-            .summary("DASH of the tracks of the file")
+            .summary("DASH manifest of the source tracks")
             .gives(DASH),
         Route::new(
             "GET /videos/{id}/tracks/{track}/{version}/{file}",
@@ -311,89 +315,87 @@ fn upload_routes() -> Routes {
     let check_tus = || from_fn(tus::check_version);
     vec![
         Route::new("POST /upload", UPLOAD, form::upload)
-            .summary("Upload one file, with the fields in any order; Location names the upload")
+            .summary("Upload one file, with the fields in any order; Location has the upload's URL")
             .takes::<form::UploadForm>("multipart/form-data")
             .answers_json::<SessionRow>(StatusCode::ACCEPTED),
         Route::new("POST /upload/plan", UPLOAD, upload_plan::plan)
-            .summary("Which of these files are videos, with their subtitles and posters")
+            .summary("Identify the videos in a file list, with their subtitles and posters")
             .takes::<upload_plan::ChosenFiles>(JSON)
             .gives_json::<upload_plan::FilePlan>(),
         Route::new("POST /upload/albums", UPLOAD, albums::keep)
-            .summary("Make playlists of the folders whose clips went to other folders")
+            .summary("Create playlists for folders whose clips are stored in other folders")
             .takes::<albums::UploadedFolders>(JSON)
             .gives_json::<Page<PlaylistRow>>(),
         Route::new("POST /dates", UPLOAD, dates::change)
-            .summary("Change the dates of recording of several videos")
+            .summary("Change the recording dates of several videos")
             .takes::<dates::DateChange>(JSON)
             .gives_json::<Page<ChangedDateRow>>(),
         Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
-            .summary("What has become of an upload")
+            .summary("Get the status of an upload")
             .gives_json::<SessionRow>(),
         Route::new("OPTIONS /uploads", UPLOAD, tus::describe.layer(check_tus()))
             .summary("tus: version and extensions")
-            .answers(StatusCode::NO_CONTENT, "They are in the headers"),
+            .answers(StatusCode::NO_CONTENT, "Returned in the headers"),
         Route::new("POST /uploads", UPLOAD, tus::create.layer(check_tus()))
-            .summary("tus: begin an upload")
+            .summary("tus: create an upload")
             .headers(&[tus::RESUMABLE, tus::LENGTH, tus::METADATA])
-            .answers(StatusCode::CREATED, "Location names it"),
+            .answers(StatusCode::CREATED, "Location has the upload's URL"),
         Route::new("HEAD /uploads/{id}", UPLOAD, tus::offset.layer(check_tus()))
-            .summary("tus: its durable bytes")
+            .summary("tus: get the upload offset")
             .headers(&[tus::RESUMABLE])
-            .answers(StatusCode::OK, "Upload-Offset counts them"),
+            .answers(StatusCode::OK, "Upload-Offset is the number of durable bytes"),
         Route::new("PATCH /uploads/{id}", UPLOAD, tus::append.layer(check_tus()))
-            .summary("tus: append bytes; the last one finishes it")
+            .summary("tus: append bytes; the last byte completes the upload")
             .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
             .takes::<form::FileBytes>(tus::BYTES_TYPE)
-            .answers(StatusCode::NO_CONTENT, "Upload-Offset counts the durable bytes"),
+            .answers(StatusCode::NO_CONTENT, "Upload-Offset is the number of durable bytes"),
         Route::new("POST /uploads/{id}/finish", UPLOAD, sidecars::finish_upload)
-            .summary("In place of the last PATCH: its last bytes, with subtitles and a poster")
+            .summary("Send the final bytes with subtitles and a poster, instead of the last PATCH")
             .takes::<sidecars::SidecarForm>("multipart/form-data")
             .gives_json::<sidecars::FinishedUpload>(),
         Route::new("DELETE /uploads/{id}", UPLOAD, tus::terminate.layer(check_tus()))
-            .summary("tus: cancel it")
+            .summary("tus: cancel an upload")
             .headers(&[tus::RESUMABLE])
-            .answers(StatusCode::NO_CONTENT, "It is cancelled"),
+            .answers(StatusCode::NO_CONTENT, "Cancelled"),
     ]
 }
 
 fn cluster_routes() -> Routes {
     vec![
         Route::new("GET /nodes", READ, cluster::nodes)
-            .summary("The nodes")
+            .summary("List nodes")
             .gives_json::<Page<NodeRow>>(),
         Route::new("GET /cluster/status", READ, cluster::consensus)
-            .summary("Leader and members of Raft")
+            .summary("Get the Raft leader and members")
             .gives_json::<ClusterRow>(),
         Route::new("GET /redundancy", READ, cluster::redundancy)
-            .summary("The scheme of each video")
+            .summary("List each video's redundancy scheme")
             .query::<cluster::Paging>()
             .may_be_stale()
             .gives_json::<Page<RedundancyRow>>(),
         Route::new("GET /redundancy/efficiency", READ, cluster::efficiency)
-            .summary(
-                "What each scheme costs, by calculation and for the videos that the caller sees",
-            )
+            .summary("Get the cost of each scheme, in theory and for the videos the caller can see")
             .may_be_stale()
             .gives_json::<Page<EfficiencyRow>>(),
         Route::new("GET /jobs", OPERATE, cluster::jobs)
-            .summary("Open and recent jobs")
+            .summary("List active and recent jobs")
             .query::<cluster::Paging>()
             .may_be_stale()
             .gives_json::<Page<JobRow>>(),
         Route::new("GET /health", READ, cluster::health)
-            .summary("ok, degraded or no_quorum, with totals")
+            .summary("Get cluster health (ok, degraded or no_quorum) with totals")
             .gives_json::<Health>()
             .answers_json::<Health>(StatusCode::SERVICE_UNAVAILABLE),
         Route::new("GET /events", OPERATE, events::follow)
-            .summary("cluster, nodes, jobs, repair and videos, whenever they change")
+            .summary("Stream changes to cluster, nodes, jobs, repair and videos")
             .gives("text/event-stream"),
         Route::new("GET /events/stream", READ, event_stream::follow)
-            .summary("The event stream as CloudEvents, as far as the caller may see them")
+            .summary("Stream the events visible to the caller as CloudEvents")
             .query::<event_stream::StreamParams>()
             .headers(&[event_stream::LAST_EVENT_ID])
             .gives("text/event-stream"),
         Route::new("GET /openapi.json", Need::Account, async || typed(JSON, OPENAPI.as_str()))
-            .summary("This file")
+            .summary("Get this OpenAPI document")
             .gives(JSON),
     ]
 }

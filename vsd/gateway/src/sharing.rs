@@ -141,8 +141,8 @@ pub(crate) async fn add_link(
             Grant::ChannelLink(v1::ChannelLinkGrant { channel, download })
         }
         _ => {
-            let hint = "give `video`, `folder`, `playlist` or `channel`";
-            return Err(invalid("a link is for one thing").hint(hint).into());
+            let hint = "specify `video`, `folder`, `playlist` or `channel`";
+            return Err(invalid("a link must have exactly one target").hint(hint).into());
         }
     };
     let seconds = lifetime_s.unwrap_or(DEFAULT_LIFETIME_S);
@@ -199,7 +199,7 @@ pub(crate) async fn set_viewers(
     if let Some(shortfall) = plan.shortfall.filter(|_| !anyway) {
         let hint = match shortfall.move_to {
             Some(folder) => {
-                format!("move it to `/{folder}` with viewers of its own, or send `anyway`")
+                format!("move it to `/{folder}` with its own viewers, or send `anyway`")
             }
             None => "change the viewers of its folders, or send `anyway`".to_owned(),
         };

@@ -59,7 +59,7 @@ impl SidecarForm {
         };
         let refused = |error| match error {
             multer::Error::StreamSizeExceeded { .. } => too_much(),
-            error => invalid("the form is not valid").because(error),
+            error => invalid("invalid form data").because(error),
         };
         let media_type = header_text(headers, header::CONTENT_TYPE).unwrap_or_default();
         let mut parts = Multipart::with_constraints(
@@ -88,9 +88,7 @@ impl SidecarForm {
         let path = Path::new(name);
         match convert(path, bytes.into(), &subtitle_name(path), None) {
             Ok(read) => self.sidecars.push(read.message),
-            Err(why) => {
-                self.left_out.push(format!("the file {name} was not stored, because {why}"))
-            }
+            Err(why) => self.left_out.push(format!("the file {name} was not stored: {why}")),
         }
     }
 }
@@ -107,7 +105,7 @@ pub(crate) async fn add(
     let id = library.find(&call.caller, &name).await?.id.to_string();
     let form = SidecarForm::read(&headers, body).await?;
     if let Some(why) = form.left_out.first() {
-        return Err(invalid(why).hint("choose SRT, ASS or WebVTT subtitles, or a picture").into());
+        return Err(invalid(why).hint("choose SRT, ASS or WebVTT subtitles, or an image").into());
     }
 
     for sidecar in form.sidecars {
@@ -130,7 +128,7 @@ pub(crate) async fn set_poster(
     let library = gateway.library();
     let id = library.find(&call.caller, &name).await?.id.to_string();
     let picture = axum::body::to_bytes(body, SIDECAR_BYTES_MAX).await.map_err(|error| {
-        invalid(format!("cannot read a picture of at most {} MiB", SIDECAR_BYTES_MAX >> 20))
+        invalid(format!("cannot read the image (maximum {} MiB)", SIDECAR_BYTES_MAX >> 20))
             .because(error)
     })?;
 
@@ -152,7 +150,9 @@ pub(crate) async fn finish_upload(
 
     let v1::Session { durable_offset, size, .. } = upload.session;
     if durable_offset + form.rest.len() as u64 != size {
-        let what = format!("the upload is at {durable_offset} of {size}, so this is not its rest");
+        let what = format!(
+            "this does not complete the upload, which is at byte {durable_offset} of {size}"
+        );
         return Err(Failure::new(ErrorCode::WrongOffset, what).into());
     }
 

@@ -203,7 +203,7 @@ pub async fn send_track_file(gateway: &Gateway, call: &Call, path: TrackPath) ->
     let response = wanted.answer(&Box::pin(gateway.open(&call.caller, &video)).await?).await?;
     let outdated = || {
         not_found(&format!("track `{}` in this version", wanted.track_name))
-            .hint("load the playlist again")
+            .hint("reload the playlist")
     };
     Ok(response.ok_or_else(outdated)?)
 }

@@ -132,7 +132,7 @@ pub(crate) async fn terminal_poster(
 ) -> Reply {
     let width = size.width.unwrap_or(TERMINAL_WIDTHS[0]);
     if !TERMINAL_WIDTHS.contains(&width) {
-        return Err(invalid("the width is 32, 48, 64 or 96").into());
+        return Err(invalid("the width must be 32, 48, 64 or 96").into());
     }
 
     let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;

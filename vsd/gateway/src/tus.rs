@@ -34,9 +34,9 @@ use crate::{
 };
 
 pub(crate) const RESUMABLE: Header =
-    Header::among("tus-resumable", "The version of tus.", &[VERSION]);
-pub(crate) const LENGTH: Header = Header::number("upload-length", "Bytes of the file.");
-pub(crate) const OFFSET: Header = Header::number("upload-offset", "Where the body begins.");
+    Header::among("tus-resumable", "The tus protocol version.", &[VERSION]);
+pub(crate) const LENGTH: Header = Header::number("upload-length", "File size in bytes.");
+pub(crate) const OFFSET: Header = Header::number("upload-offset", "Byte offset of the body.");
 pub(crate) const METADATA: Header = Header::optional(
     "upload-metadata",
     "filename, title, description, tags, renditions, redundancy and private, in Base64.",
@@ -114,7 +114,7 @@ fn parse_metadata(metadata: &str) -> Result<HashMap<String, String>, Failure> {
         let (key, value) = pair.split_once(' ').unwrap_or((pair, ""));
         let value = BASE64_STANDARD
             .decode(value)
-            .map_err(|_| invalid(format!("`{key}` of Upload-Metadata is not Base64")))?;
+            .map_err(|_| invalid(format!("`{key}` in Upload-Metadata is not valid Base64")))?;
         fields.insert(key.to_owned(), String::from_utf8_lossy(&value).into_owned());
     }
     Ok(fields)
@@ -137,7 +137,7 @@ pub(crate) async fn append(
     mut body: Body,
 ) -> Reply {
     if header_text(&headers, header::CONTENT_TYPE) != Some(BYTES_TYPE) {
-        let failure = invalid(format!("the type must be {BYTES_TYPE}"));
+        let failure = invalid(format!("Content-Type must be {BYTES_TYPE}"));
         return Err(Problem(StatusCode::UNSUPPORTED_MEDIA_TYPE, failure));
     }
 
@@ -145,7 +145,7 @@ pub(crate) async fn append(
     let offset = settled_offset(&mut upload).await?;
     let claimed = number(&headers, OFFSET.name)?;
     if offset != claimed {
-        let what = format!("the upload is at {offset}, not at {claimed}");
+        let what = format!("the upload is at offset {offset}, not {claimed}");
         return Err(Failure::new(ErrorCode::WrongOffset, what).into());
     }
 
@@ -178,7 +178,7 @@ async fn settled_offset(upload: &mut UploadHandle<'_>) -> Result<u64, Problem> {
         // With the whole length, the client of such an upload would report success.
         SessionState::Rejected if has_lost_bytes(&upload.session) => Err(Problem(
             StatusCode::GONE,
-            not_found("such upload").because("its bytes were lost before they were stored"),
+            not_found("such upload").because("its data was lost before it was stored"),
         )),
         SessionState::Receiving if offset < size || size == 0 => Ok(offset),
         SessionState::Receiving => Ok(upload.finish(size, Vec::new()).await.map(|()| size)?),
@@ -206,7 +206,8 @@ async fn verified(body: Body, checksum: &str) -> Result<Bytes, Problem> {
         tokio::time::timeout(CHECKED_BODY_TIMEOUT, axum::body::to_bytes(body, CHECKED_BYTES_MAX))
             .await
             .map_err(interrupted)?;
-    let too_long = invalid(format!("a body with a checksum has at most {CHECKED_BYTES_MAX} bytes"));
+    let too_long =
+        invalid(format!("a body with a checksum is limited to {CHECKED_BYTES_MAX} bytes"));
     let bytes = read.map_err(|error| match error.into_inner() {
         error if error.is::<LengthLimitError>() => Problem(StatusCode::PAYLOAD_TOO_LARGE, too_long),
         error => interrupted(error),

@@ -54,7 +54,7 @@ pub(crate) async fn plan(body: Body) -> Reply {
         .await
         .map_err(|_| invalid("the list of files is too long").hint("choose fewer at a time"))?;
     let ChosenFiles { files } = serde_json::from_slice(&body)
-        .map_err(|error| invalid("the body is not valid").because(error))?;
+        .map_err(|error| invalid("invalid request body").because(error))?;
     if files.len() > FILES_MAX || files.iter().any(|file| file.path.split('/').count() > DEPTH_MAX)
     {
         return Err(invalid(format!(

@@ -34,13 +34,13 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
         "" | "skip" => v1::OnDuplicate::Skip,
         "show" => v1::OnDuplicate::Show,
         "new" => v1::OnDuplicate::New,
-        _ => return Err(invalid("`on_duplicate` is skip, show or new")),
+        _ => return Err(invalid("`on_duplicate` must be skip, show or new")),
     };
 
     let leave_trashed = match field("on_trashed").as_str() {
         "" | "restore" => false,
         "skip" => true,
-        _ => return Err(invalid("`on_trashed` is restore or skip")),
+        _ => return Err(invalid("`on_trashed` must be restore or skip")),
     };
 
     let mut request = v1::BeginRequest {

@@ -57,7 +57,7 @@ pub(crate) async fn set_position(
     JsonBody(NewPosition { position_ms, watched }): JsonBody<NewPosition>,
 ) -> Reply {
     if position_ms.is_none() && watched.is_none() {
-        return Err(invalid("the body has neither `position_ms` nor `watched`").into());
+        return Err(invalid("the body requires `position_ms` or `watched`").into());
     }
 
     let position_ms = position_ms.unwrap_or(0);

@@ -56,9 +56,9 @@ fn credential_in(
     if meta.tls().authority().is_none() {
         return Err(Failure::new(
             ErrorCode::Denied,
-            "Jellyfin's apps need a library with accounts",
+            "Jellyfin apps require a library with accounts",
         )
-        .hint("give it accounts: `vsctl cluster secure`"));
+        .hint("run `vsctl cluster secure` to enable accounts"));
     }
 
     let params = Params::of_query(request.uri().query());
@@ -75,7 +75,7 @@ fn credential_in(
         }
         // Swiftfin tries pictures for which it has no key, and those would fill the audit log as refusals.
         (Access::TokenOrKey(Purpose::Pictures), None, _) => {
-            Err(not_found("picture without its tag"))
+            Err(not_found("image without a valid tag"))
         }
         _ => Err(needs_login()),
     }

@@ -40,7 +40,7 @@ pub async fn keep_answering(config: Arc<Config>, meta: Meta) {
     let socket = match UdpSocket::bind((ip, PORT)).await {
         Ok(socket) => socket,
         Err(error) => {
-            tracing::warn!(%error, "cannot listen on UDP port {PORT}, so type the library's address into each app");
+            tracing::warn!(%error, "cannot listen on UDP port {PORT}; enter the server address in each app manually");
             return;
         }
     };

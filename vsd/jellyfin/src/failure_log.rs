@@ -84,10 +84,10 @@ impl FailureLog {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let help = "Requests of Jellyfin's apps for routes that are not served.";
+        let help = "Jellyfin app requests for unsupported routes.";
         to.total("jellyfin_unknown_requests_total", help, self.unknown.load(Relaxed));
 
-        let help = "Requests of Jellyfin's apps for served routes that got an error.";
+        let help = "Failed Jellyfin app requests for supported routes.";
         to.total("jellyfin_refused_requests_total", help, self.refused.load(Relaxed));
     }
 }

@@ -93,8 +93,8 @@ impl AppRequest {
 }
 
 pub(crate) fn needs_login() -> Failure {
-    Failure::new(ErrorCode::Unauthenticated, "this needs the log-in of an app")
-        .hint("log in with your password, or by Quick Connect")
+    Failure::new(ErrorCode::Unauthenticated, "this request requires an app login")
+        .hint("log in with your password or Quick Connect")
 }
 
 /// Returns the error for an item that does not exist, or that the caller may not see.

@@ -253,7 +253,7 @@ async fn handle(
             .failures
             .note_unknown(&format!("{:.10} {}", head.method.as_str(), path.redacted()), &sender);
         return Err(not_found("such route")
-            .because("V-Stack has only a part of Jellyfin's API")
+            .because("V-Stack implements only part of the Jellyfin API")
             .into());
     };
 

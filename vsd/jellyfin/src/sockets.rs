@@ -139,18 +139,15 @@ impl Sockets {
         let open = self.open();
         let socket =
             open.iter().rfind(|it| it.app.account == account && it.app.session_id() == session);
-        let socket = socket.ok_or_else(|| not_found("such app of yours is connected"))?;
-        socket.commands.try_send(command).map_err(|_| {
-            Failure::new(ErrorCode::Limited, "that app does not keep up with its commands")
-        })
+        let socket = socket.ok_or_else(|| not_found("such app is connected to your account"))?;
+        socket
+            .commands
+            .try_send(command)
+            .map_err(|_| Failure::new(ErrorCode::Limited, "that app has too many pending commands"))
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        to.total(
-            "jellyfin_sockets",
-            "Open WebSockets of Jellyfin's apps.",
-            self.open().len() as u64,
-        );
+        to.total("jellyfin_sockets", "Open WebSockets to Jellyfin apps.", self.open().len() as u64);
     }
 
     fn open(&self) -> MutexGuard<'_, Vec<Socket>> {

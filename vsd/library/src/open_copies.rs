@@ -69,7 +69,7 @@ pub fn recent_open_copies(
         let Some((own, copy)) = view.video(own.id)?.zip(view.video(copy.id)?) else { continue };
         let uploader = view.owner(&copy.access)?.map_or("somebody".to_owned(), |owner| owner.name);
         let what = format!(
-            "{uploader} has uploaded the same file as your private video “{}”, and that copy is seen by {}",
+            "{uploader} has uploaded the same file as your private video “{}”, and that copy is visible to {}",
             own.naming().title,
             seen_by(&audiences, &copy)
         );

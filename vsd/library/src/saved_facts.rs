@@ -15,7 +15,7 @@ pub(crate) fn facts_of(
     }
 
     let more = serde_json::from_str(more_json).map_err(|error| {
-        Failure::new(ErrorCode::Invalid, "the saved facts are not valid").because(error)
+        Failure::new(ErrorCode::Invalid, "invalid saved metadata").because(error)
     })?;
     Ok(typed.or(more))
 }

@@ -32,7 +32,7 @@ fn placed_seen_by(audiences: &Audiences, video: Placed<'_>) -> String {
 }
 
 pub(crate) fn with_links(accounts: &str, has_links: bool) -> String {
-    if has_links { format!("{accounts}, and whoever has a link") } else { accounts.to_owned() }
+    if has_links { format!("{accounts}, and anyone with a link") } else { accounts.to_owned() }
 }
 
 /// `every account`, `every account but tom`, or `admin, ana and ben`.

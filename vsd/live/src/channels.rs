@@ -192,7 +192,7 @@ impl LiveService {
             if channel.access.owner.is_some() && described.owner.is_empty() {
                 described
                     .warnings
-                    .push("its key sends nothing until it has a new owner".to_owned());
+                    .push("its stream key will not work until it has a new owner".to_owned());
             }
         }
         Ok(described)
@@ -218,7 +218,7 @@ fn command_for(
         }
         ChannelAction::Remove => ChannelCommand::Remove,
         ChannelAction::Unspecified => {
-            return Err(Failure::new(ErrorCode::Invalid, "no action is named"));
+            return Err(Failure::new(ErrorCode::Invalid, "no action specified"));
         }
     })
 }
@@ -227,7 +227,7 @@ fn new_owner(view: &View<'_>, caller: &Caller, name: &str) -> Result<AccountId, 
     caller.require(Need::Scope(Scope::Operate))?;
     let account = find_account(view, name)?;
     if account.role < AccountRole::Uploader {
-        let what = format!("{} may not upload, so the key would send nothing", account.name);
+        let what = format!("{} is not allowed to upload, so the key would not work", account.name);
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
     Ok(account.id)

@@ -120,7 +120,7 @@ impl LiveService {
         let Response::Chat { last_number } = response.into_result()? else {
             return Err(Failure::new(
                 ErrorCode::Internal,
-                "the log has given the message no number",
+                "the log did not assign a message number",
             ));
         };
         Ok(to_wire(last_number, message))
@@ -135,12 +135,12 @@ impl LiveService {
         let sender =
             account.map_or_else(|| Writer::Guest(address, author.to_owned()), Writer::Account);
         if lock(&self.message_rate).try_take(&sender, now).is_err() {
-            return Err(too_fast("you are writing too fast", MESSAGE_BURST));
+            return Err(too_fast("you are posting too fast", MESSAGE_BURST));
         }
         if account.is_none() && lock(&self.message_rate_of_address).try_take(&address, now).is_err()
         {
             lock(&self.message_rate).give_back(&sender);
-            let what = "the guests at your address are writing too fast";
+            let what = "guests at your IP address are posting too fast";
             return Err(too_fast(what, MESSAGE_BURST_OF_ADDRESS));
         }
         Ok(())
@@ -152,7 +152,7 @@ impl LiveService {
         call: &Call,
         request: v1::ModerateChatRequest,
     ) -> Result<v1::Chat, Failure> {
-        let unknown = || Failure::new(ErrorCode::Invalid, "no known change is named");
+        let unknown = || Failure::new(ErrorCode::Invalid, "missing or unknown chat change");
         let mute = |name: &str, is_muted| ChatCommand::Mute { author: as_one_line(name), is_muted };
 
         let command = match request.action.ok_or_else(unknown)? {
@@ -280,6 +280,6 @@ pub fn mode_from_wire(mode: i32) -> Result<ChatMode, Failure> {
         Ok(v1::ChatMode::Everyone) => Ok(ChatMode::Everyone),
         Ok(v1::ChatMode::Accounts) => Ok(ChatMode::Accounts),
         Ok(v1::ChatMode::Off) => Ok(ChatMode::Off),
-        Err(_) => Err(Failure::new(ErrorCode::Invalid, "the mode of the chat is not known")),
+        Err(_) => Err(Failure::new(ErrorCode::Invalid, "unknown chat mode")),
     }
 }

@@ -162,7 +162,7 @@ impl Converter {
     /// The next converted frame. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Result<Frame, Failure> {
         loop {
-            let ended = || Failure::new(ErrorCode::Busy, "ffmpeg is stuck, or has ended early");
+            let ended = || Failure::new(ErrorCode::Busy, "ffmpeg stalled or exited early");
             match self.output.recv().await.ok_or_else(ended)?? {
                 Input::Video(format) => self.made = Some(format),
                 Input::Audio(_) => {}

@@ -138,18 +138,18 @@ impl LiveService {
     }
 
     fn rtmp_warning(&self, server: Option<&String>) -> Option<&'static str> {
-        let Some(server) = server else { return Some("no node has its port for RTMP open") };
+        let Some(server) = server else { return Some("no node is listening for RTMP") };
         let url: Uri = server.parse().ok()?;
 
         if url.scheme_str() == Some("rtmps") && self.hub.meta.tls().public.is_none() {
             Some(
-                "OBS does not trust this library's certificate: set gateway.certificate, or at home live.plain_rtmp",
+                "OBS does not trust this library's certificate: set gateway.certificate, or live.plain_rtmp on a home network",
             )
         } else if url.scheme_str() == Some("rtmp")
             && !is_loopback(url.host()?)
             && !self.hub.config.live.plain_rtmp
         {
-            Some("other machines may not send RTMP without TLS: set live.plain_rtmp")
+            Some("RTMP from other machines requires TLS: set live.plain_rtmp")
         } else {
             None
         }

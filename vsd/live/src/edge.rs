@@ -148,7 +148,7 @@ impl Edge {
         if self.state.borrow().window.is_playable() {
             return Ok(());
         }
-        Err(Failure::new(ErrorCode::Busy, "the stream has no picture in this quality now")
+        Err(Failure::new(ErrorCode::Busy, "the stream is not currently available in this quality")
             .hint("try again in a moment"))
     }
 
@@ -212,5 +212,5 @@ impl Edge {
 }
 
 fn no_such_file() -> Failure {
-    Failure::new(ErrorCode::NotFound, "the stream has no such file").hint("load its playlist again")
+    Failure::new(ErrorCode::NotFound, "the stream has no such file").hint("reload the playlist")
 }

@@ -152,7 +152,7 @@ impl Hub {
             ChannelCommand::Begin { key: channel.key, video: VideoId(Uuid::new_v4()), title };
         match self.meta.propose(Command::channel(channel.id, begin)).await?.into_result()? {
             Response::Listed { video, .. } => Ok(video),
-            _ => Err(Failure::new(ErrorCode::Internal, "the log has named no stream")),
+            _ => Err(Failure::new(ErrorCode::Internal, "the log did not return a stream")),
         }
     }
 
@@ -229,7 +229,7 @@ impl Hub {
             }
         }
 
-        ingest.stop(Failure::new(ErrorCode::Fenced, "the library has closed this connection"));
+        ingest.stop(Failure::new(ErrorCode::Fenced, "the server closed this connection"));
         timeout(FLUSH_TIMEOUT, ingest.finished.cancelled()).await.is_ok()
     }
 }

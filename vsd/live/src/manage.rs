@@ -89,8 +89,8 @@ impl LiveService {
         if !self.has_role()
             && addrs_with_role(&self.hub.meta.cluster_state(), Role::Live).is_empty()
         {
-            let failure = Failure::new(ErrorCode::NotSupported, "no node takes live streams");
-            return Err(failure.hint("add \"live\" to node.roles of a gateway, and start it again"));
+            let failure = Failure::new(ErrorCode::NotSupported, "no node accepts live streams");
+            return Err(failure.hint("add \"live\" to node.roles on a gateway and restart it"));
         }
         Ok(())
     }
@@ -118,7 +118,7 @@ impl LiveService {
     /// warning if it does not get them.
     async fn journal_warning(&self, state: &StateRead) -> Option<String> {
         let failure = self.hub.meta.confirm_journaled(state).await.err()?;
-        Some(format!("the end of the recording is not safe yet: {}", failure.what))
+        Some(format!("the end of the recording is not safely stored yet: {}", failure.what))
     }
 
     #[boxed]
@@ -252,7 +252,7 @@ fn command_for(request: &v1::ControlStreamRequest) -> Result<StreamCommand, Fail
             StreamCommand::SetTimes { starts_ms: request.starts_at_ms, grace_ms: request.grace_ms }
         }
         StreamAction::Unspecified => {
-            return Err(Failure::new(ErrorCode::Invalid, "no action is named"));
+            return Err(Failure::new(ErrorCode::Invalid, "no action specified"));
         }
     })
 }
@@ -264,7 +264,7 @@ pub(crate) fn unless_zero(ms: u64) -> Option<u64> {
 
 fn check_start(starts_ms: Option<u64>) -> Result<(), Failure> {
     if starts_ms.is_some_and(|at_ms| at_ms.saturating_add(PAST_START_MS_MAX) < wall_ms()) {
-        return Err(Failure::new(ErrorCode::Invalid, "the start is in the past")
+        return Err(Failure::new(ErrorCode::Invalid, "the start time is in the past")
             .hint("check the date and the year"));
     }
     Ok(())
@@ -297,7 +297,7 @@ fn new_stream(
     }
 
     if !folder.is_top() || request.private {
-        let what = "a stream of a channel has the folder and the viewers of that channel";
+        let what = "a channel's streams always use the channel's folder and viewers";
         return Err(
             Failure::new(ErrorCode::Invalid, what).hint("move or hide its video afterwards")
         );
@@ -344,9 +344,8 @@ fn find_stream(
     let video = match <[_; 1]>::try_from(titled) {
         Ok([only]) => only,
         Err(_) => find_video(view, caller, name).map_err(|failure| match failure.code {
-            ErrorCode::NotFound => {
-                Failure::new(failure.code, format!("no stream `{name}`")).hint("vsctl live ls")
-            }
+            ErrorCode::NotFound => Failure::new(failure.code, format!("stream `{name}` not found"))
+                .hint("vsctl live ls"),
             _ => failure,
         })?,
     };

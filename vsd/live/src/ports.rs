@@ -42,7 +42,7 @@ impl Ports {
         let opened = [self.open_rtmp(hub), self.open_webrtc(hub)];
         let failures: Vec<_> = opened.into_iter().filter_map(Result::err).collect();
         for failure in failures.iter().filter(|failure| !self.failures.contains(failure)) {
-            tracing::warn!(%failure, "a port of live streams is closed; will retry");
+            tracing::warn!(%failure, "cannot open a live streaming port; will retry");
         }
 
         self.failures = failures;

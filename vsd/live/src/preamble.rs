@@ -101,10 +101,10 @@ impl Received {
         let has_video = self.video.is_some() || self.dropped_pictures > 0;
         if !has_video && self.dropped_audio_frames > AUDIO_BEFORE_VIDEO_MAX {
             let failure = unsupported("the stream has no video");
-            return Err(failure.hint("send a still picture with the audio"));
+            return Err(failure.hint("send a still image with the audio"));
         }
         if self.dropped_pictures + self.dropped_audio_frames > FRAMES_BEFORE_KEYFRAME_MAX {
-            let failure = unsupported("no keyframe has come");
+            let failure = unsupported("no keyframe received");
             return Err(failure.hint("set the keyframe interval to 2 s"));
         }
         Ok(())

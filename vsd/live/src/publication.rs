@@ -85,7 +85,7 @@ impl Publication {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err(self.stopped().await),
             Err(_) => Err(Failure::new(ErrorCode::NoQuorum, "the stream cannot be recorded")
-                .because("too few nodes have answered for half a minute")
+                .because("too few nodes responded for about 30 seconds")
                 .hint("`vsctl status` shows which are down")),
         }
     }
@@ -143,7 +143,7 @@ async fn find_by_key(hub: &Hub, key: Hash) -> Result<StreamRecord, Failure> {
 /// Checks that the recording may go on. A key allows no more than its account may do now.
 fn check_may_grow(view: &View<'_>, video: VideoId) -> Result<(), Failure> {
     let Some(video) = view.video(video)?.filter(|video| video.trashed.is_none()) else {
-        return Err(Failure::new(ErrorCode::Denied, "the video of the stream is in the trash"));
+        return Err(Failure::new(ErrorCode::Denied, "the stream's video is in the trash"));
     };
     check_may_upload(view, &video.access)
 }
@@ -153,7 +153,7 @@ fn check_may_upload(view: &View<'_>, access: &VideoAccess) -> Result<(), Failure
     if access.owner.is_some() && !may_upload {
         return Err(Failure::new(
             ErrorCode::Denied,
-            "the owner of the stream may no longer upload",
+            "the stream's owner is no longer allowed to upload",
         ));
     }
     Ok(())
@@ -251,7 +251,7 @@ impl Receiver {
 
     fn check_may_go_on(&self) -> Result<(), Failure> {
         if self.ingest.silence() > SILENCE_MAX {
-            let what = format!("nothing has come for {} s", SILENCE_MAX.as_secs());
+            let what = format!("no data received for {} s", SILENCE_MAX.as_secs());
             return Err(Failure::new(ErrorCode::Timeout, what));
         }
 

@@ -66,7 +66,7 @@ async fn copy(
     let mut messages = call(2 * silence_max, client.relay(request)).await?;
 
     let unreadable =
-        |error| Failure::new(ErrorCode::Internal, "a relayed frame is damaged").because(error);
+        |error| Failure::new(ErrorCode::Internal, "a relayed frame is corrupt").because(error);
     let mut is_open = false;
     while let Ok(Some(message)) = timeout(silence_max, messages.next()).await {
         let v1::Relayed { encoded } = message.map_err(|status| failure_from_status(&status))?;

@@ -131,10 +131,8 @@ impl Connection {
             match self.next_event().await? {
                 Event::End => return Ok(Event::End),
                 _ if !self.is_allowed => {
-                    let failure = Failure::new(
-                        ErrorCode::Denied,
-                        "other machines may not send RTMP without TLS",
-                    );
+                    let failure =
+                        Failure::new(ErrorCode::Denied, "RTMP from other machines requires TLS");
                     return Err(failure.hint("use rtmps://, or set live.plain_rtmp on the server"));
                 }
                 request @ Event::Publish(_) => return Ok(request),

@@ -205,7 +205,7 @@ impl LiveService {
             return Ok(edge.clone());
         }
         if self.hub.stream(video.id)?.state() == StreamState::Scheduled {
-            return Err(Failure::new(ErrorCode::NotFound, "the stream has not begun")
+            return Err(Failure::new(ErrorCode::NotFound, "the stream has not started")
                 .hint("try again once it is live"));
         }
 
@@ -268,12 +268,12 @@ impl LiveService {
         let VideoRecord { id: video, asset, .. } = self.find_soon(caller, name).await?;
         if !self.hub.stream(video)?.is_open() {
             return Err(Failure::new(ErrorCode::Conflict, "the stream has ended")
-                .hint("its recording plays over HLS"));
+                .hint("watch the recording over HLS"));
         }
         let Some(slots) =
             self.viewers.count(()).zip(self.viewers_of_address.count(from.map(address_group)))
         else {
-            let what = "this node or your address has too many viewers over WebRTC";
+            let what = "too many WebRTC viewers on this node or from your IP address";
             return Err(Failure::new(ErrorCode::Busy, what).hint("watch over HLS"));
         };
 
@@ -292,11 +292,12 @@ impl LiveService {
         self.update_ports();
         let port = lock(&self.ports).webrtc().ok_or_else(|| {
             let why = if self.has_role() {
-                "its UDP port is taken"
+                "its UDP port is in use"
             } else {
                 "it does not have the role live"
             };
-            Failure::new(ErrorCode::NotSupported, "this node does not speak WebRTC").because(why)
+            Failure::new(ErrorCode::NotSupported, "WebRTC is not available on this node")
+                .because(why)
         })?;
         Peer::accept(port, &webrtc_addresses(&self.hub).await, side, offer)
     }
@@ -341,9 +342,9 @@ impl LiveService {
         let count = |state| streams.iter().filter(|stream| stream.state() == state).count() as u64;
         let by_state =
             [("scheduled", count(StreamState::Scheduled)), ("live", count(StreamState::Live))];
-        to.by("state", "live_streams", "Streams of the cluster that have not ended.", by_state);
+        to.by("state", "live_streams", "Scheduled and live streams in the cluster.", by_state);
         let channels = meta.local().view().channels().unwrap_or_default();
-        to.total("live_channels", "Channels of the cluster.", channels.len() as u64);
+        to.total("live_channels", "Channels in the cluster.", channels.len() as u64);
 
         let connections = lock(&self.ports).webrtc().map_or(0, |port| port.connections());
         to.total("live_publishers", "Streams that this node receives.", lock(ingests).len() as u64);
@@ -352,7 +353,11 @@ impl LiveService {
             "Viewers of streams at this node.",
             presence.viewers().values().sum(),
         );
-        to.total("live_webrtc_connections", "Of publishers and viewers.", connections as u64);
+        to.total(
+            "live_webrtc_connections",
+            "WebRTC connections of publishers and viewers.",
+            connections as u64,
+        );
 
         let sent = [
             ("hls", counters.hls_bytes.load(Relaxed)),

@@ -66,7 +66,7 @@ impl SealingKeys {
 
         keys.extend(new);
         if keys.len() > KEYS_MAX {
-            let what = format!("{SEALING_FILE} takes at most {KEYS_MAX} keys");
+            let what = format!("{SEALING_FILE} cannot hold more than {KEYS_MAX} keys");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
         let text: String = keys.iter().map(|key| format!("{}\n", Hash(*key))).collect();

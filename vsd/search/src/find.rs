@@ -47,9 +47,9 @@ const ENGINE_PAUSE: Duration = Duration::from_secs(3);
 /// Why a search goes without the index.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 enum NoIndex {
-    #[error("this node keeps no search index")]
+    #[error("this node has no search index")]
     NotOnThisNode,
-    #[error("the upgrade of the library is not finished")]
+    #[error("the cluster upgrade is not finished")]
     AwaitsUpgrade,
     #[error("the search index is not built yet")]
     Building,
@@ -389,7 +389,7 @@ impl Search<'_> {
             Ok(_) => {}
             Err(failure) if *failure == no_index() => self.engine = Err(NoIndex::Building),
             Err(failure) => {
-                tracing::warn!(%failure, "a search goes without the index");
+                tracing::warn!(%failure, "searching without the index");
                 if failure.code == ErrorCode::OtherServer {
                     *lock(&self.service.engine_failed_at) = Some(Instant::now());
                 }

@@ -258,7 +258,7 @@ impl Indexer {
 
     async fn write(&self, generation: Generation, batch: Batch) -> Result<(), Failure> {
         if !self.is_my_turn() {
-            return Err(Failure::new(ErrorCode::NotLeader, "another node feeds the index now"));
+            return Err(Failure::new(ErrorCode::NotLeader, "another node now updates the index"));
         }
         self.engine.write(generation, batch).await
     }
@@ -311,7 +311,7 @@ impl Indexer {
                 let read =
                     timeout(SUBTITLE_TIMEOUT, self.reader.uncached_chunk(&video, listed)).await;
                 // A lost chunk must not hide the other tracks.
-                match read.map_err(|_| Failure::new(ErrorCode::Timeout, "no node answers"))? {
+                match read.map_err(|_| Failure::new(ErrorCode::Timeout, "no node responded"))? {
                     Ok(chunk) => webvtt.extend_from_slice(&chunk),
                     Err(failure) => outcome = Err(failure),
                 }

@@ -154,10 +154,10 @@ impl SearchService {
         }
 
         let is_ready = index.state() == IndexState::Ready;
-        to.total("search_index_ready", "1 while the index is searched and fed.", is_ready.into());
-        to.total("search_index_bytes", "Its size.", index.bytes);
-        to.total("search_index_videos", "Videos in it.", index.videos);
-        to.total("search_index_lag_events", "Events that it has not taken in yet.", index.lag);
+        to.total("search_index_ready", "1 while the index is in use and updated.", is_ready.into());
+        to.total("search_index_bytes", "Size of the index.", index.bytes);
+        to.total("search_index_videos", "Videos in the index.", index.videos);
+        to.total("search_index_lag_events", "Events not yet indexed.", index.lag);
     }
 }
 

@@ -35,7 +35,7 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
     let client =
         Client::connect(&connector, &[config.node.local_addr().to_string()], TIMEOUT).await;
     let client = client.map_err(|failure| {
-        failure.hint("start the node first, and name its address with `--listen`")
+        failure.hint("start the node first, and specify its address with `--listen`")
     })?;
     let request =
         v1::SecureRequest { secret_sha256: token.secret.hash().0.to_vec(), prepare: true };

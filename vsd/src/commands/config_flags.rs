@@ -17,10 +17,12 @@ use vs_core::{
 use vsd_base::config::{Config, ConfigSources, NodeConfig, environment};
 
 /// Commands that take all of [`ConfigFlags`].
-const NODE_COMMANDS: [&str; 5] =
-    ["vsd admin-token", "vsd serve", "vsd init", "vsd rejoin", "vsd lost-key"];
+const NODE_COMMANDS: [&str; 6] =
+    ["vsd admin-token", "vsd serve", "vsd start", "vsd init", "vsd rejoin", "vsd lost-key"];
 /// Commands that take `--config`, `--data-dir` and `--set`.
-const STOPPED_NODE_COMMANDS: [&str; 6] = [
+const STOPPED_NODE_COMMANDS: [&str; 8] = [
+    "vsd stop",
+    "vsd status",
     "vsd fsck",
     "vsd recover",
     "vsd snapshot save",
@@ -49,13 +51,13 @@ pub(crate) struct ConfigFlags {
     /// Failure domain
     #[arg(long, value_name = "Z")]
     zone: Option<String>,
-    /// File with a token of `vsctl node token`
+    /// File with a join token; - for standard input
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// Listen off loopback without TLS and accounts
+    /// Allow non-loopback addresses without TLS or accounts
     #[arg(long)]
     insecure: bool,
-    /// Set any other key of the configuration
+    /// Set any other configuration key
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = key_value)]
     set: Vec<(String, String)>,
 }
@@ -63,6 +65,11 @@ pub(crate) struct ConfigFlags {
 impl ConfigFlags {
     /// Loads the configuration, with these flags over the file and the environment.
     pub(crate) fn load(&self) -> Result<Config, Failure> {
+        load_config(&self.sources())
+    }
+
+    /// Returns these flags, together with the file and the environment.
+    pub(crate) fn sources(&self) -> ConfigSources {
         let mut overrides = self.set.clone();
         let mut flag = |key: &str, value: Option<String>| {
             overrides.extend(value.map(|value| (key.to_owned(), value)))
@@ -78,22 +85,24 @@ impl ConfigFlags {
         flag("node.zone", self.zone.clone());
         flag("node.insecure", self.insecure.then(|| "true".to_owned()));
 
-        load_config(&ConfigSources {
-            file: self.config.clone(),
-            environment: environment(),
-            overrides,
-        })
+        ConfigSources { file: self.config.clone(), environment: environment(), overrides }
     }
 }
 
 /// Loads the configuration. From then on the commands in hints name the same node.
 pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     let config = Config::load(sources)?;
+    install_hint_target(sources, &config);
+    Ok(config)
+}
 
+/// Makes the commands in hints repeat the flags of `sources`.
+pub(super) fn install_hint_target(sources: &ConfigSources, config: &Config) {
     let absolute = |path: &Path| {
         shell_quote_path(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()))
     };
-    let given = sources.overrides.iter().map(|(key, value)| match key.as_str() {
+    let repeatable = sources.overrides.iter().filter(|(key, value)| !is_token_on_stdin(key, value));
+    let given = repeatable.map(|(key, value)| match key.as_str() {
         "node.data_dir" => ("--data-dir", absolute(&config.node.data_dir)),
         "node.listen" => ("--listen", shell_quote(value)),
         _ => ("--set", shell_quote(&format!("{key}={value}"))),
@@ -103,7 +112,7 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     for (flag, value) in sources.file.iter().map(|file| ("--config", absolute(file))).chain(given) {
         target.flags.extend(NODE_COMMANDS.map(|command| (command, flag, value.clone())));
 
-        // These have no use for the address, but pass it on to the `vsd serve` in their own hints.
+        // These have no use for the address, but pass it on to the commands in their own hints.
         let (flag, value) = if flag == "--listen" {
             ("--set", format!("node.listen={value}"))
         } else {
@@ -116,7 +125,11 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
         target.flags.push(("vsctl", "--endpoint", shell_quote(&config.node.advertised_addr())));
     }
     target.install();
-    Ok(config)
+}
+
+/// Whether a key and its value say that the join token comes from standard input.
+pub(super) fn is_token_on_stdin(key: &str, value: &str) -> bool {
+    key == "node.token_file" && value == "-"
 }
 
 /// Parses a flag's value as `HOST:PORT`.
@@ -125,11 +138,11 @@ pub(crate) fn host_port(text: &str) -> Result<String, String> {
 }
 
 fn socket_addr(text: &str) -> Result<SocketAddr, String> {
-    let why = "a node listens on an IP address, as in 127.0.0.1:7400 or [::]:7400";
+    let why = "expected an IP address, such as 127.0.0.1:7400 or [::]:7400";
     text.parse().map_err(|_| if is_host_port(text) { why.to_owned() } else { not_host_port(text) })
 }
 
 pub(super) fn key_value(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write it as KEY=VALUE")?;
+    let (key, value) = text.split_once('=').ok_or("expected KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
 }

@@ -36,13 +36,13 @@ impl FileOwner {
     /// The user with this name; none unless root works for another user.
     pub(super) fn named(config: &Config, name: &str) -> Result<Option<Self>, Failure> {
         let user = User::from_name(name).ok().flatten().ok_or_else(|| {
-            Failure::new(ErrorCode::Config, format!("there is no user {name}"))
+            Failure::new(ErrorCode::Config, format!("user {name} not found"))
                 .hint(format!("sudo useradd --system {name}"))
         })?;
         if !geteuid().is_root() && geteuid() != user.uid {
             return Err(Failure::new(
                 ErrorCode::Denied,
-                format!("only root can give files to {name}"),
+                format!("only root can change file ownership to {name}"),
             )
             .hint(format!("sudo vsd init --user {name}")));
         }

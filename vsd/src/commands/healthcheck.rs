@@ -23,7 +23,7 @@ const ANSWER_BYTES_MAX: u64 = 64 << 10;
 
 #[derive(Debug, Args)]
 pub(crate) struct HealthcheckArgs {
-    /// Keep asking for this long, as in 30s, while the node is not ready
+    /// Wait up to this long for the node to be ready, such as 30s
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     wait: Option<Duration>,
     #[command(flatten)]
@@ -44,7 +44,8 @@ pub(crate) fn main(args: &HealthcheckArgs) -> Result<Exit, Failure> {
     print("ready\n").map(|()| Exit::Ok)
 }
 
-fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
+/// Asks the node at this address whether it is ready.
+pub(super) fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
     let why = match get_readyz(addr) {
         Ok(response) if response.starts_with("HTTP/1.1 200") => return Ok(()),
         Ok(response) => response.lines().next().unwrap_or("it is starting").to_owned(),

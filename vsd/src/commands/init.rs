@@ -1,15 +1,18 @@
-//! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd serve` needs no flags for
+//! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd start` needs no flags for
 //! them.
 
 use std::{collections::BTreeMap, time::Duration};
 
 use clap::Args;
 use vs_client::cli::complete_hint;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{ClusterId, NodeId},
+};
 use vsd_admin::status::disk_copies::mirror_advice;
 use vsd_base::{config::Config, system::print};
 use vsd_cluster::join::{
-    data_dir::{self, DataDir, InitMode},
+    data_dir::{self, DataDir, InitMode, NodeIdentity},
     first_start::{StartMode, open_data_dir, owner_of_chunks},
     marker::MarkerFile,
     request::{Seeds, join_cluster, members_for_rejoin, rejoin_cluster},
@@ -27,13 +30,13 @@ const ADMISSION_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Args)]
 pub(crate) struct InitArgs {
-    /// Join the cluster of these nodes instead of beginning a library
+    /// Join a cluster through these nodes instead of creating one
     #[arg(long, value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
     join: Vec<String>,
-    /// Begin a library although another one was in the data directory
+    /// Create a library even if the data directory held another one
     #[arg(long, conflicts_with = "join")]
     new: bool,
-    /// Give the directories to this user, whom the service runs as
+    /// Make this user (the service user) own the directories
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
     #[command(flatten)]
@@ -42,7 +45,7 @@ pub(crate) struct InitArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct RejoinArgs {
-    /// Nodes of its cluster [default: those that it knew]
+    /// Nodes of its cluster [default: last known members]
     #[arg(value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
     members: Vec<String>,
     #[command(flatten)]
@@ -59,19 +62,18 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
         None => FileOwner::of_data_dir(&config),
     };
     let root = &config.node.data_dir;
-    let marker = MarkerFile::of(&config);
 
     if !data_dir::is_unused(root)? {
         let known = data_dir::load_identity(root)?;
         let what = format!(
-            "{} holds {} of cluster {} already",
+            "{} already holds {} of cluster {}",
             root.display(),
             known.node,
             known.cluster.short()
         );
         if args.new || !args.join.is_empty() {
             return Err(Failure::new(ErrorCode::Conflict, what)
-                .hint("start it with `vsd serve`, or name an empty directory"));
+                .hint("start it with `vsd start`, or specify an empty directory"));
         }
         return report(&what, owner.is_some());
     }
@@ -81,19 +83,31 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     } else {
         StartMode::Join(args.join.clone())
     };
-    let mut data = open_data_dir(&config, &mode, marker.as_ref()).await?;
-    admitted_in_time(&args.join, join_cluster(&mut data, &config, &args.join)).await?;
+    let (cluster, node) = create_node(&config, &mode).await?;
 
-    let node = data.identity.node;
-    let cluster = data.identity.cluster;
-    if let Some(marker) = &marker {
-        marker.write(cluster, node, args.join.clone());
-    }
     let mut done = format!("✓ {} is {node} of cluster {}", root.display(), cluster.short());
     if let Some(advice) = suggest_mirror(&config).filter(|_| args.join.is_empty()) {
-        done += &format!("\n  a dead disk would cost its videos: {advice}");
+        done += &format!("\n  a disk failure would lose the videos on that disk: {advice}");
     }
     report(&done, owner.is_some())
+}
+
+/// Prepares an unused data directory, and asks the cluster to admit the node if it joins one.
+pub(super) async fn create_node(
+    config: &Config,
+    mode: &StartMode,
+) -> Result<(ClusterId, NodeId), Failure> {
+    let marker = MarkerFile::of(config);
+    let members = mode.members();
+
+    let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
+    admitted_in_time(members, join_cluster(&mut data, config, members)).await?;
+
+    let NodeIdentity { cluster, node, .. } = data.identity;
+    if let Some(marker) = &marker {
+        marker.write(cluster, node, members.to_vec());
+    }
+    Ok((cluster, node))
 }
 
 /// Returns the advice for several disks whose owner has not chosen the number of copies.
@@ -136,7 +150,7 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let done = if node == previous {
         format!("✓ {node} has joined the recovered cluster, with its chunks")
     } else {
-        format!("✓ {previous} is {node} now, with its chunks")
+        format!("✓ {previous} is now {node}, with its chunks")
     };
     report(&done, owner.is_some())
 }
@@ -149,9 +163,9 @@ async fn admitted_in_time(
         let members = members.join(",");
         Err(Failure::new(
             ErrorCode::Unreachable,
-            format!("no cluster at {members} has admitted this node"),
+            format!("timed out joining the cluster at {members}"),
         )
-        .because("it does not answer, or has no quorum; the same command can be repeated")
+        .because("it is unreachable or has no quorum; it is safe to retry this command")
         .hint(format!("vsctl status --endpoint {members}")))
     })
 }
@@ -160,7 +174,7 @@ fn report(done: &str, is_service: bool) -> Result<(), Failure> {
     let start = if is_service {
         "systemctl enable --now vsd".to_owned()
     } else {
-        complete_hint("vsd serve")
+        complete_hint("vsd start")
     };
     print(&format!("{done}\n  start it: {start}\n"))
 }

@@ -50,12 +50,12 @@ pub(crate) enum InspectCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct SuperblockArgs {
-    /// A file, or the number of one in the node's directories
+    /// File path, or superblock number in the node's directories
     #[arg(value_name = "PATH|NUMBER")]
     superblock: String,
     #[command(flatten)]
     place: NodeArgs,
-    /// Write one JSON document
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
@@ -70,7 +70,7 @@ pub(crate) struct ChunkArgs {
     asset: Option<AssetId>,
     #[command(flatten)]
     place: NodeArgs,
-    /// Write one JSON document
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
@@ -87,7 +87,7 @@ impl FromStr for HashPrefix {
         if is_hash && text.len() >= PREFIX_DIGITS_MIN {
             Ok(Self(text.to_ascii_lowercase()))
         } else {
-            Err(format!("give {PREFIX_DIGITS_MIN} to 64 hexadecimal digits"))
+            Err(format!("expected {PREFIX_DIGITS_MIN} to 64 hexadecimal digits"))
         }
     }
 }
@@ -153,13 +153,15 @@ fn find_superblock(dirs: &[ChunkDir], number: u32) -> Result<PathBuf, Failure> {
     let mut found: Vec<_> = paths.filter(|path| path.symlink_metadata().is_ok()).collect();
     match (found.pop(), &found[..]) {
         (Some(path), []) => Ok(path),
-        (None, _) => Err(Failure::new(ErrorCode::NotFound, format!("no superblock {number}"))
-            .because(
-                dirs.iter()
-                    .map(|dir| format!("{} has none", dir.path.display()))
-                    .collect::<Vec<_>>()
-                    .join("\n"),
-            )),
+        (None, _) => {
+            Err(Failure::new(ErrorCode::NotFound, format!("superblock {number} not found"))
+                .because(
+                    dirs.iter()
+                        .map(|dir| format!("not in {}", dir.path.display()))
+                        .collect::<Vec<_>>()
+                        .join("\n"),
+                ))
+        }
         (Some(path), _) => {
             let failure = Failure::new(
                 ErrorCode::Ambiguous,
@@ -324,9 +326,9 @@ fn superblock_text(
         }
         FooterState::Damaged => "damaged".to_owned(),
         FooterState::Missing => {
-            "none: it is being written, or was when its writer ended".to_owned()
+            "none: still being written, or the writer was interrupted".to_owned()
         }
-        FooterState::Unreadable => "the disk failed to read it".to_owned(),
+        FooterState::Unreadable => "unreadable: disk read error".to_owned(),
     };
     let key = file.key_id.map(|key| format!(", encrypted with key {key}")).unwrap_or_default();
     let bytes = file.file_bytes;
@@ -374,7 +376,7 @@ fn superblock_text(
         text.push_str(&format!("no record in {} bytes at {}\n", bad.end - bad.start, bad.start));
     }
     if !contents.complete {
-        text.push_str("the disk failed to read some of it: there may be more records\n");
+        text.push_str("part of the file is unreadable: there may be more records\n");
     }
     text
 }
@@ -421,14 +423,14 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
     match &hashes[..] {
         [] => Err(Failure::new(
             ErrorCode::NotFound,
-            format!("no chunk {} in {} directories", args.hash.0, dirs.len()),
+            format!("chunk {} not found in {} directories", args.hash.0, dirs.len()),
         )
         .because("it is neither stored nor recently deleted")),
         [_] => print(&if args.json { chunk_json(&found)? } else { chunk_text(&found) }),
         several => {
             let failure = Failure::new(
                 ErrorCode::Ambiguous,
-                format!("{} names {} chunks", args.hash.0, several.len()),
+                format!("{} matches {} chunks", args.hash.0, several.len()),
             );
             let failure = several
                 .iter()

@@ -34,7 +34,7 @@ use super::{
 
 #[derive(Debug, Args)]
 pub(crate) struct LostKeyArgs {
-    /// Only say what would be set aside
+    /// Only show what would be set aside
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
@@ -55,9 +55,9 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
     let file = key_file(&config.storage).ok_or_else(|| {
         Failure::new(
             ErrorCode::Config,
-            "no key file is named, so it is not known which keys are lost",
+            "cannot tell which keys are lost: no key file is configured",
         )
-        .hint("add `--set storage.key_file=FILE`, with the file that the node uses or is to use")
+        .hint("add `--set storage.key_file=FILE`, with the file that the node uses or will use")
     })?;
     let keys = if file.exists() {
         read_keys(&file).map_err(|failure| unreadable(failure, &file))?.1
@@ -68,7 +68,7 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
     // The key comes first: if its path is mistyped or its disk is not mounted, nothing is moved.
     let mut report = match (file.exists(), args.dry_run) {
         (true, _) => String::new(),
-        (false, true) => format!("plan: make a new key in {}\n", file.display()),
+        (false, true) => format!("plan: create a new key in {}\n", file.display()),
         (false, false) => add_key(&file)?,
     };
 
@@ -95,7 +95,7 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
 
     if args.dry_run {
         return print(if report.is_empty() {
-            "no directory needs a key that is missing\n"
+            "no directory needs a missing key\n"
         } else {
             &report
         });
@@ -109,7 +109,7 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
                 .because(error)
         })?;
     if report.is_empty() {
-        return print("no directory needs a key that is missing\n");
+        return print("no directory needs a missing key\n");
     }
     print(&(report + &next_steps(&set_aside_folders)))
 }
@@ -122,13 +122,13 @@ fn next_steps(set_aside_folders: &[String]) -> String {
         return steps;
     }
 
-    steps += "  2. wait until `vsctl repair status` shows nothing degraded or missing; restore \
-              from a backup what no other node has\n";
+    steps += "  2. wait until `vsctl repair status` shows nothing degraded or missing; if no other node has a \
+              video, restore it from a backup\n";
     steps += &format!(
-        "  3. only when `vsctl doctor` then has no failed check: rm -r {}\n",
+        "  3. only after `vsctl doctor` reports no failed checks: rm -r {}\n",
         set_aside_folders.join(" ")
     );
-    steps += "  if the key turns up before that: put its line at the top of the key file, move \
+    steps += "  if you find the key before then: put its line at the top of the key file, move \
               the folder elsewhere, and add it to storage.dirs\n";
     steps
 }
@@ -137,7 +137,7 @@ fn next_steps(set_aside_folders: &[String]) -> String {
 fn unreadable(failure: Failure, file: &Path) -> Failure {
     let file = shell_quote_path(file);
     failure.hint(format!(
-        "if none of its keys can be saved: `mv {file} {file}.damaged`, then run this command again"
+        "if none of its keys can be recovered: `mv {file} {file}.damaged`, then run this command again"
     ))
 }
 

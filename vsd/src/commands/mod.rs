@@ -1,6 +1,7 @@
 //! The commands of `vsd`, one file or folder each.
 
 pub(crate) mod admin_token;
+pub(crate) mod background;
 pub(crate) mod config_flags;
 mod file_owner;
 pub(crate) mod fsck;

@@ -13,7 +13,7 @@ use vsd_store::storage::key_file::read_keys;
 /// Runs `vsd new-key`.
 pub(crate) fn main(file: &Path) -> Result<(), Failure> {
     let next = if file.exists() {
-        "restart vsd, and keep the earlier keys until `vsctl doctor` says that no file needs them"
+        "restart vsd, and keep the old keys until `vsctl doctor` reports that no file needs them"
     } else {
         "set storage.key_file to it, and restart vsd"
     };

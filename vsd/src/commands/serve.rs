@@ -505,8 +505,11 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
     warn.tick().await;
     loop {
         if let Some(why) = meta.fatal_error() {
-            return Err(Failure::new(ErrorCode::Internal, "the metadata of this node has stopped")
-                .because(why));
+            return Err(Failure::new(
+                ErrorCode::Internal,
+                "this node's metadata service has stopped",
+            )
+            .because(why));
         }
         if meta.is_initialized() {
             return Ok(());
@@ -574,12 +577,15 @@ async fn bind_ports(config: &Config) -> Result<Vec<(Port, TcpListener)>, Failure
 
 /// Listens on an address. `flag` is what precedes such an address on the command line.
 async fn bind(addr: SocketAddr, flag: &str) -> Result<TcpListener, Failure> {
+    TcpListener::bind(addr).await.map_err(|error| cannot_listen(addr, flag, &error))
+}
+
+/// The error for an address that cannot be bound. `flag` is what precedes it on the command line.
+pub(super) fn cannot_listen(addr: SocketAddr, flag: &str, error: &std::io::Error) -> Failure {
     let other = SocketAddr::new(addr.ip(), addr.port().wrapping_add(10));
-    TcpListener::bind(addr).await.map_err(|error| {
-        Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
-            .because(error)
-            .hint(format!("name another port with `{flag}{other}`"))
-    })
+    Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
+        .because(error)
+        .hint(format!("use a different port with `{flag}{other}`"))
 }
 
 fn meta_options(
@@ -660,9 +666,12 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     let stopped = async {
         loop {
             if let Some(why) = meta.fatal_error() {
-                return Failure::new(ErrorCode::Internal, "the metadata of this node has stopped")
-                    .because(why)
-                    .hint("acknowledged changes are safe: fix the cause and start vsd again");
+                return Failure::new(
+                    ErrorCode::Internal,
+                    "this node's metadata service has stopped",
+                )
+                .because(why)
+                .hint("acknowledged changes are safe: fix the cause and start vsd again");
             }
             if let Err(failure) =
                 ephemeral::check_not_removed(meta).and(meta.check_not_rolled_back())
@@ -675,8 +684,8 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
     tokio::select! {
         failure = stopped => failure,
         () = restart_needed.notified() => {
-            Failure::new(ErrorCode::DataDir, "the cluster has recorded a disk fault of this node")
-                .because("this node started without a quorum and did not know of it")
+            Failure::new(ErrorCode::DataDir, "the cluster has recorded a disk fault on this node")
+                .because("this node started without a quorum and was unaware of the fault")
                 .hint("start vsd again")
         }
     }

@@ -58,14 +58,14 @@ pub(crate) enum SnapshotCommand {
     Save(SaveArgs),
     /// Create a single-node cluster from a snapshot, in an empty data directory.
     #[command(
-        after_help = "The node keeps the chunk directories in its configuration. Other old nodes come\n\
-                            back, with their chunks, with `vsd serve --join \
+        after_help = "The node keeps the chunk directories in its configuration. Other old nodes can\n\
+                            rejoin and keep their chunks with `vsd serve --join \
                             ADDR`.\n\nExamples:\n  vsd snapshot load /backup/v.snapshot \
                             --data-dir /srv/new\n  vsd snapshot load s3://films/tier \
                             --key-file cold.key --data-dir /srv/new"
     )]
     Load(LoadArgs),
-    /// Read a whole file, check it, and say what is in it.
+    /// Verify a snapshot file and show what it contains.
     #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  vsd snapshot \
                             info /backup/v.snapshot --json | jq .videos")]
     Info(InfoArgs),
@@ -77,34 +77,34 @@ pub(crate) struct SaveArgs {
     file: PathBuf,
     #[command(flatten)]
     place: NodeArgs,
-    /// Write one JSON document
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct LoadArgs {
-    /// What `vsd snapshot save` wrote, or the s3://BUCKET/PREFIX of a tier
+    /// File from `vsd snapshot save`, or a tier's s3://BUCKET/PREFIX
     file: PathBuf,
     #[command(flatten)]
     tier: TierArgs,
     #[command(flatten)]
     place: NodeArgs,
-    /// Load it although the chunk directories have a newer journal
+    /// Load it even if the chunk directories have a newer journal
     #[arg(long)]
     accept_loss: bool,
-    /// Say what would be done, and change nothing
+    /// Show what would be done, and change nothing
     #[arg(long)]
     dry_run: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct InfoArgs {
-    /// What `vsd snapshot save` wrote, or the s3://BUCKET/PREFIX of a tier
+    /// File from `vsd snapshot save`, or a tier's s3://BUCKET/PREFIX
     file: PathBuf,
     #[command(flatten)]
     tier: TierArgs,
-    /// Write one JSON document
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
@@ -160,17 +160,17 @@ fn publish_file(partial: &Path, file: &Path) -> Result<(), Failure> {
 }
 
 fn already_exists(file: &Path) -> Failure {
-    Failure::new(ErrorCode::Conflict, format!("{} exists already", file.display()))
-        .because("a snapshot never replaces a file")
-        .hint("name another file, or remove that one first")
+    Failure::new(ErrorCode::Conflict, format!("{} already exists", file.display()))
+        .because("a snapshot never overwrites a file")
+        .hint("choose a different file name, or remove the file first")
 }
 
 fn file_error(file: &Path, error: &io::Error) -> Failure {
     let (code, what) = match error.kind() {
-        ErrorKind::NotFound => (ErrorCode::NotFound, "is not there"),
+        ErrorKind::NotFound => (ErrorCode::NotFound, "does not exist"),
         ErrorKind::StorageFull => (ErrorCode::NoSpace, "cannot be written"),
         ErrorKind::InvalidData | ErrorKind::UnexpectedEof | ErrorKind::Other => {
-            (ErrorCode::Integrity, "is not a whole snapshot")
+            (ErrorCode::Integrity, "is not a complete snapshot")
         }
         _ => (ErrorCode::LocalFile, "cannot be used"),
     };
@@ -222,7 +222,7 @@ fn print_info(
 }
 
 fn text_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) -> String {
-    let mut text = format!("{}: {}, all checksums are right\n", file.display(), human_bytes(bytes));
+    let mut text = format!("{}: {}, all checksums match\n", file.display(), human_bytes(bytes));
     let Some(saved) = saved else {
         text.push_str(&format!("written by a running node, up to entry {index}\n"));
         return text;
@@ -234,7 +234,7 @@ fn text_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) ->
     };
     text.push_str(&format!(
         "cluster      {}, incarnation {}\nsaved        {} from {}\nup to entry  \
-         {index}{unconfirmed}\nin it        {} videos, {} assets, {} nodes\n",
+         {index}{unconfirmed}\ncontents     {} videos, {} assets, {} nodes\n",
         saved.cluster,
         saved.incarnation,
         rfc3339(saved.saved_ms),
@@ -288,7 +288,7 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     if !config.node.roles.contains(&Role::Metadata) {
         return Err(Failure::new(
             ErrorCode::Config,
-            "the first node of a cluster needs the role `metadata`",
+            "the first node of a cluster requires the `metadata` role",
         ));
     }
 
@@ -308,7 +308,7 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
         let of = saved.map(|saved| format!(" of cluster {}", saved.cluster)).unwrap_or_default();
         let node = disks.map_or("a new node".to_owned(), |disks| disks.owner.node.to_string());
         return print(&format!(
-            "plan: {node} in {} becomes a cluster of one, with the metadata{of} up to entry {index}\n",
+            "plan: {node} in {} becomes a single-node cluster, with the metadata{of} up to entry {index}\n",
             root.display()
         ));
     }
@@ -362,10 +362,8 @@ fn not_in_snapshot(disks: &OwnDisks) -> Failure {
     let JournalOwner { cluster, node } = disks.owner;
     let what = format!("the chunk directories belong to {node} of cluster {}", cluster.short());
     Failure::new(ErrorCode::Conflict, what)
-        .because(
-            "the snapshot does not know that node, so it could not use them; nothing was changed",
-        )
-        .hint("load a snapshot of that node, or name other directories in storage.dirs")
+        .because("that node is not in the snapshot, so they cannot be used; nothing was changed")
+        .hint("load a snapshot of that node, or set other directories in storage.dirs")
 }
 
 /// Refuses a snapshot that may be older than the journal, which the node would then replace.
@@ -385,8 +383,8 @@ fn check_no_newer_journal(
         ErrorCode::NotConfirmed,
         "the journal on the disks is newer than the snapshot",
     )
-    .because(format!("it reaches {}; nothing was changed", rfc3339(last.wall_ms)))
-    .hint("take it with `vsd recover --from-disks`, or give it up with `--accept-loss`"))
+    .because(format!("it has changes up to {}; nothing was changed", rfc3339(last.wall_ms)))
+    .hint("recover from it with `vsd recover --from-disks`, or discard it with `--accept-loss`"))
 }
 
 #[allow(clippy::print_stderr, reason = "what to do next")]
@@ -397,14 +395,14 @@ fn print_next_steps(config: &Config, head: Option<&Head>, has_other_nodes: bool)
     if has_other_nodes {
         eprintln!(
             "hint: start the old nodes, which keep their chunks, as before but with `--join {}`; with \
-         TLS they also need `--token-file`, with a token of `vsctl node token`",
+         TLS they also need `--token-file`, with a token from `vsctl node token`",
             addr.as_deref().unwrap_or("HOST:PORT")
         );
     }
 
     if let Some(Head { tier, .. }) = head {
         eprintln!(
-            "hint: the videos in tier {} play at once; `vsctl status` then names the next steps",
+            "hint: the videos in tier {} can be played immediately; `vsctl status` shows the next steps",
             sanitize(tier)
         );
     }

@@ -63,7 +63,7 @@ fn identify(owner: &data_dir::NodeIdentity, path: &Path) -> Result<Option<(DirId
             Err(format!("it belongs to {} of cluster {}", identity.node, identity.cluster))
         }
         Some(identity) => Ok(identity.dir.map(|dir| (dir, identity.key))),
-        None if !path.is_dir() => Err("it is not there".to_owned()),
+        None if !path.is_dir() => Err("it does not exist".to_owned()),
         // from an earlier release, and not upgraded yet
         None => {
             owner.dir.zip(owner.dir_key).map(Some).ok_or_else(|| "it has no dir.toml".to_owned())
@@ -78,7 +78,7 @@ pub(crate) fn lock_path(dir: &Path) -> Result<Flock<File>, Failure> {
             if matches!(why, ClaimError::InUse) { ErrorCode::Conflict } else { ErrorCode::DataDir };
         Failure::new(code, format!("cannot use {}", dir.display()))
             .because(why)
-            .hint(format!("`fuser -v {}` shows who uses it", dir.display()))
+            .hint(format!("`fuser -v {}` shows which process is using it", dir.display()))
     })
 }
 
@@ -103,7 +103,7 @@ pub(crate) fn superblock_error(path: &Path, why: &InspectError) -> Failure {
         Failure::new(code, format!("{} cannot be inspected", path.display())).because(why);
     match why {
         InspectError::Newer(_) => {
-            failure.hint("run the newer release; `vsd --version` shows this one")
+            failure.hint("run the newer release; `vsd --version` shows the current one")
         }
         InspectError::Damaged => {
             failure.hint("stop the node and run `vsd fsck`: it lists what is lost")
@@ -156,7 +156,7 @@ pub(crate) struct NodeArgs {
     /// Data directory of the node
     #[arg(long, value_name = "DIR")]
     pub(crate) data_dir: Option<PathBuf>,
-    /// Set any other key of the configuration
+    /// Set any other configuration key
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = key_value)]
     pub(crate) set: Vec<(String, String)>,
 }

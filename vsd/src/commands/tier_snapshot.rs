@@ -19,10 +19,10 @@ use vsd_cluster::tier::snapshot_objects::{Head, StoredSnapshot};
 pub(super) struct TierArgs {
     #[command(flatten)]
     store: StoreOptions,
-    /// The key of the tier, or of its snapshots
+    /// Key file for the tier or its snapshots
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
-    /// Take the snapshot before the newest; twice for the one before
+    /// Use the previous snapshot; repeat to go further back
     #[arg(long, action = clap::ArgAction::Count)]
     older: u8,
 }
@@ -37,8 +37,8 @@ impl TierArgs {
 
         let place: Place = text.parse()?;
         let key_file = self.key_file.as_deref().ok_or_else(|| {
-            Failure::new(ErrorCode::Config, "the snapshots of a tier are encrypted")
-                .hint("name the file of their key with `--key-file FILE`")
+            Failure::new(ErrorCode::Config, "tier snapshots are encrypted")
+                .hint("specify the key with `--key-file FILE`")
         })?;
         let key = StorageKey::new(&read_key(key_file)?);
         let bucket = self.store.open(place.clone(), false)?;
@@ -54,9 +54,9 @@ impl TierArgs {
         if self.key_file.is_none() && self.older == 0 && self.store == StoreOptions::default() {
             return Ok(());
         }
-        let what = format!("{source} is a file, and these options are for a tier");
+        let what = format!("{source} is a file, but these options only apply to a tier");
         Err(Failure::new(ErrorCode::Invalid, what)
-            .hint("write s3://BUCKET/PREFIX, or leave them out"))
+            .hint("use s3://BUCKET/PREFIX, or omit these options"))
     }
 
     #[allow(clippy::print_stderr, reason = "which snapshot is used")]
@@ -70,18 +70,21 @@ impl TierArgs {
         snapshots.retain(StoredSnapshot::is_complete);
         let Some(snapshot) = snapshots.get(usize::from(self.older)) else {
             let (what, hint) = match snapshots.len() {
-                0 => (format!("there is no snapshot in {place}"), "name the prefix of the tier"),
-                count => (format!("{place} has no more than {count}"), "give `--older` less often"),
+                0 => (format!("no snapshots found in {place}"), "specify the tier's prefix"),
+                count => (
+                    format!("no older snapshot: {place} has only {count}"),
+                    "pass `--older` fewer times",
+                ),
             };
             return Err(Failure::new(ErrorCode::NotFound, what).hint(hint));
         };
 
         let taken = rfc3339(snapshot.name.taken_ms);
-        eprintln!("reading the snapshot of {taken}, one of {} in {place}", snapshots.len());
+        eprintln!("reading the snapshot from {taken}, one of {} in {place}", snapshots.len());
         snapshot.download(bucket, key).await.map_err(|failure| match failure.code {
             ErrorCode::Integrity => Failure::new(failure.code, "the snapshot is damaged")
                 .because(failure)
-                .hint("add `--older` to take the one before"),
+                .hint("add `--older` to use the previous one"),
             _ => failure,
         })
     }

@@ -17,13 +17,11 @@ pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
     match value.to_str() {
         Some("standard") => Ok(Timing::STANDARD),
         Some("short") => {
-            tracing::info!(
-                "{VARIABLE} has shortened the waits of this node, which is meant for tests only"
-            );
+            tracing::info!("{VARIABLE} shortens this node's timeouts; use it only for tests");
             Ok(Timing::SHORT)
         }
         _ => Err(Failure::new(ErrorCode::Config, format!("{VARIABLE} is {value:?}"))
-            .because("it can be `standard` or `short`, and only tests need it")
+            .because("expected `standard` or `short`; it is only needed for tests")
             .hint(format!("unset {VARIABLE}"))),
     }
 }

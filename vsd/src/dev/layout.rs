@@ -52,6 +52,6 @@ pub(crate) fn check_free(addr: &str) -> Result<(), Failure> {
     std::net::TcpListener::bind(addr).map(drop).map_err(|error| {
         Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
             .because(error)
-            .hint("name another port with `vsd dev --port 7410`")
+            .hint("use a different port with `vsd dev --port 7410`")
     })
 }

@@ -36,9 +36,9 @@ const READY_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Debug, Args)]
 pub(crate) struct DevArgs {
     /// Nodes to run, on consecutive ports
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=i64::from(NODES_MAX)))]
+    #[arg(short, long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=i64::from(NODES_MAX)))]
     nodes: u16,
-    /// Where the data is; a temporary folder by default
+    /// Data directory; a temporary folder by default
     #[arg(long)]
     dir: Option<PathBuf>,
     /// Keep the data on exit
@@ -114,8 +114,7 @@ fn announce_ready(port: u16, nodes: &[DevNode], dir: &Path, is_data_kept: bool) 
     eprintln!("data in {}{kept}", dir.display());
     eprintln!("in a browser: http://{addr}/");
     eprintln!(
-        "next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C ends \
-         it"
+        "next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C to stop"
     );
 
     if nodes.len() > 1 {
@@ -193,7 +192,7 @@ fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal
     }
     Err(Failure::new(
         ErrorCode::Timeout,
-        format!("the nodes did not form a cluster of {voters} voters in time"),
+        format!("timed out waiting for a cluster of {voters} voters to form"),
     ))
 }
 
@@ -220,7 +219,7 @@ fn wait_ready(node: &mut DevNode, signals: &Signals) -> Result<Option<Signal>, F
             return Ok(Some(signal));
         }
         if let Some(status) = node.reap() {
-            return Err(Failure::new(ErrorCode::Internal, "a node ended before it was ready")
+            return Err(Failure::new(ErrorCode::Internal, "a node exited before it was ready")
                 .because(format!("{}  {status}", node.addr)));
         }
         if is_ready(&node.addr) {

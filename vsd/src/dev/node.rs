@@ -63,7 +63,7 @@ impl DevNode {
     /// Starts the node's `vsd serve` process.
     pub(crate) fn start(&mut self) -> Result<(), Failure> {
         let failed = |error: std::io::Error| {
-            Failure::new(ErrorCode::Internal, "vsd cannot be started").because(error)
+            Failure::new(ErrorCode::Internal, "cannot start vsd").because(error)
         };
 
         // this very program, even if its file has been replaced
@@ -143,7 +143,9 @@ impl DevNode {
         }
 
         match fault {
-            Blow::Unspecified => return Err(Failure::new(ErrorCode::Invalid, "no fault named")),
+            Blow::Unspecified => {
+                return Err(Failure::new(ErrorCode::Invalid, "no fault specified"));
+            }
             Blow::Kill => self.kill(),
             Blow::Freeze => self.signal(Signal::SIGSTOP),
         }

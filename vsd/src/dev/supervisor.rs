@@ -44,7 +44,7 @@ pub(crate) type SupervisorRequests = mpsc::Receiver<SupervisorRequest>;
 #[allow(clippy::print_stderr, reason = "the thread has no caller to return an error to")]
 pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
     let failed = |error: std::io::Error| {
-        Failure::new(ErrorCode::Internal, "cannot listen for labs").because(error)
+        Failure::new(ErrorCode::Internal, "cannot listen for lab requests").because(error)
     };
     let (sender, requests) = mpsc::channel();
     let runtime =
@@ -61,7 +61,7 @@ pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
             .serve_with_incoming(TcpIncoming::from(listener))
             .await;
         if let Err(error) = served {
-            eprintln!("warning: labs are no longer answered: {error}");
+            eprintln!("warning: no longer accepting lab requests: {error}");
         }
     };
     std::thread::Builder::new()
@@ -94,7 +94,7 @@ pub(crate) fn supervise(
         let mut failed = None;
         for node in &mut nodes {
             if let Some(status) = node.reap() {
-                eprintln!("{} has ended: {status}", node.addr);
+                eprintln!("{} exited: {status}", node.addr);
                 last = Some(status);
             }
             failed = failed.or(node.clear_expired_fault().err());
@@ -163,7 +163,7 @@ fn add_node(nodes: &mut Vec<DevNode>, layout: &NodeLayout) -> Result<v1::NodePro
     check_free(&addr_of(layout.first_port, index)?)?;
     let mut node = layout.prepare(index)?;
     node.start()?;
-    eprintln!("{} is added", node.addr);
+    eprintln!("{} was added", node.addr);
 
     let process = node.describe();
     nodes.push(node);
@@ -176,15 +176,15 @@ fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> R
     if duration > FAULT_DURATION_MAX {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("faults last {} s at most", FAULT_DURATION_MAX.as_secs()),
+            format!("a fault can last at most {} seconds", FAULT_DURATION_MAX.as_secs()),
         ));
     }
 
     let node = find_node(&request.addr, nodes)?;
     node.inject_fault(request.blow(), duration)?;
     let what = match request.blow() {
-        v1::Blow::Kill if !duration.is_zero() => "is killed on request, and restarts later",
-        v1::Blow::Freeze if !duration.is_zero() => "is frozen on request, and continues later",
+        v1::Blow::Kill if !duration.is_zero() => "was killed on request and will restart later",
+        v1::Blow::Freeze if !duration.is_zero() => "was frozen on request and will resume later",
         _ => "is no longer killed or frozen",
     };
     eprintln!("{} {what}", node.addr);

@@ -69,10 +69,10 @@ impl Connection {
 pub(super) fn check_not_proxied(request: &Request, own_hosts: &[String]) -> Result<(), Failure> {
     let Some(why) = sign_of_proxy(request, own_hosts) else { return Ok(()) };
 
-    let what = "a library without accounts does not answer through a proxy";
+    let what = "a library without accounts cannot be accessed through a proxy";
     Err(Failure::new(ErrorCode::Denied, what)
         .because(why)
-        .hint("give it accounts: `vsctl cluster secure`"))
+        .hint("enable accounts: `vsctl cluster secure`"))
 }
 
 fn sign_of_proxy(request: &Request, own_hosts: &[String]) -> Option<String> {
@@ -83,7 +83,7 @@ fn sign_of_proxy(request: &Request, own_hosts: &[String]) -> Option<String> {
 
     // nginx leaves no other trace, unless it is told to.
     if request.version() == Version::HTTP_10 && headers.contains_key(header::CONNECTION) {
-        return Some("the request looks like one of nginx".to_owned());
+        return Some("the request appears to come from nginx".to_owned());
     }
 
     let host = host_of(request).map(name_of).unwrap_or_default();
@@ -93,5 +93,5 @@ fn sign_of_proxy(request: &Request, own_hosts: &[String]) -> Option<String> {
     if is_loopback || is_own || host.is_empty() {
         return None;
     }
-    Some(format!("the name `{host}` is not this machine's, nor in gateway.hosts"))
+    Some(format!("host `{host}` is not this machine and is not in gateway.hosts"))
 }

@@ -49,7 +49,7 @@ impl<K: Ord + Copy> Limits<K> {
     }
 
     pub(super) fn count_upload(&self, key: K) -> Result<ConcurrencyPermit<K>, Failure> {
-        self.uploads.count(key).ok_or_else(|| self.exceeded("uploads at once", "uploads"))
+        self.uploads.count(key).ok_or_else(|| self.exceeded("concurrent uploads", "uploads"))
     }
 
     /// How long these bytes have to wait.

@@ -78,7 +78,7 @@ pub(crate) async fn serve(
 
     // When a gateway dies, all its viewers come at once. Those that find the queue full wait a second.
     if let Err(error) = listen(&listener, Backlog::MAXALLOWABLE) {
-        tracing::warn!(%error, "cannot lengthen the queue of new connections");
+        tracing::warn!(%error, "cannot increase the listen backlog");
     }
 
     let mut shutdown = pin!(shutdown);

@@ -363,8 +363,8 @@ impl Meter for Pass {
 }
 
 fn needs_tls() -> Failure {
-    Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in")
-        .hint(format!("{LOGIN_HINT}; or name a context that has one: `--context NAME`"))
+    Failure::new(ErrorCode::Unauthenticated, "this library requires TLS and a login")
+        .hint(format!("{LOGIN_HINT}; or use a context that is logged in: `--context NAME`"))
 }
 
 fn no_route() -> Failure {

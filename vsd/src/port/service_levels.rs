@@ -120,11 +120,11 @@ impl ServiceLevels {
 
             let labels =
                 vec![("kind", kind.label().to_owned()), ("outcome", outcome.label().to_owned())];
-            let help = "From a call or an HTTP request to the beginning of its answer.";
+            let help = "Time from a call or HTTP request to the start of its response.";
             to.push("request_duration_seconds", help, labels, Value::Histogram(durations));
         }
 
-        let help = "Calls and HTTP requests; failed are those that this node could not serve.";
+        let help = "Calls and HTTP requests; failed counts those that this node could not serve.";
         to.by("outcome", "requests_total", help, totals);
     }
 }

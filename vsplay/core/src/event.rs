@@ -319,7 +319,7 @@ impl fmt::Display for LogMessage {
                 FetchFailure::Corrupt => {
                     write!(f, "{node} sent a damaged chunk at {}", format_hms(*at))
                 }
-                FetchFailure::Unavailable => write!(f, "{node} stopped answering"),
+                FetchFailure::Unavailable => write!(f, "{node} stopped responding"),
                 FetchFailure::TimedOut => write!(f, "{node} timed out"),
             },
             Self::Failover { from, to } => write!(f, "a fetch moved from {from} to {to}"),
@@ -327,13 +327,13 @@ impl fmt::Display for LogMessage {
                 write!(f, "rebuilt {} to {} from parity", format_hms(*from), format_hms(*to))
             }
             Self::Excluded { node } => {
-                write!(f, "{node} keeps failing, so it is asked last for now")
+                write!(f, "{node} keeps failing, so it is tried last for now")
             }
             Self::Hedge { slow, other: Some(other) } => {
-                write!(f, "{slow} is slow, so {other} is asked too (hedge)")
+                write!(f, "{slow} is slow, also trying {other}")
             }
             Self::Hedge { slow, other: None } => {
-                write!(f, "{slow} is slow, so its chunk is rebuilt from parity (hedge)")
+                write!(f, "{slow} is slow, rebuilding its chunk from parity")
             }
             Self::Switch { track, from } => write!(f, "quality {track} from {}", format_hms(*from)),
             Self::GapSkipped { from, to } => {

@@ -208,7 +208,10 @@ async fn share(library: &Library, grant: Grant, undo: &mut Vec<Undo>) -> Result<
         _ => None,
     };
     if let Some(page) = page.filter(|_| identity.authority.is_empty()) {
-        return Ok(format!("whoever reaches this library can open {}/{page}", identity.web_url));
+        return Ok(format!(
+            "anyone who can reach this library can open {}/{page}",
+            identity.web_url
+        ));
     }
 
     let makes_playlist = matches!(grant, Grant::VideosLink(_));

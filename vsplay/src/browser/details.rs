@@ -193,12 +193,12 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
         facts.push(format!("Series: {}", video.series));
     }
     if is_begun(video.position_ms, video.duration_ms) {
-        facts.push(format!("Goes on at {}", format_length(video.position_ms)));
+        facts.push(format!("Resume at {}", format_length(video.position_ms)));
     } else if video.watched {
         facts.push("Watched".to_owned());
     }
     if video.favourites > 0 {
-        facts.push(format!("A favourite of {}", counted(video.favourites, "account")));
+        facts.push(format!("Favourited by {}", counted(video.favourites, "account")));
     }
     if video.private {
         facts.push(audience(&video.viewers));

@@ -61,7 +61,7 @@ pub(super) fn draw(
         Paragraph::new(HELP.iter().map(line).collect::<Vec<_>>()).render(body, &mut cells);
     } else if let Mode::Choosing(choice) = &state.mode {
         let heading = format!(
-            " By their names, what you have chosen has {}:",
+            " Found {} with matching names:",
             counted(choice.related.len(), "related video")
         );
         let videos = choice
@@ -106,23 +106,21 @@ pub(super) fn draw(
 
 fn why_empty(place: &Place) -> &'static str {
     match place {
-        Place::Home => {
-            "There is no video for you yet. An uploader adds some: vsctl upload -r FOLDER"
-        }
-        Place::Shelf(Shelf::Search, _) => "No video has all these words.",
+        Place::Home => "No videos yet. An uploader can add some: vsctl upload -r FOLDER",
+        Place::Shelf(Shelf::Search, _) => "No matches.",
         Place::Shelf(..) => "There is nothing here.",
         Place::Playlist { .. } => "This playlist is empty.",
-        Place::Related { .. } => "It has no other editions and no extras.",
+        Place::Related { .. } => "No other editions or extras.",
     }
 }
 
 fn message_of(state: &State) -> Option<String> {
     let notice = state.listing.loaded.as_ref().map(|rows| &rows.notice).filter(|it| !it.is_empty());
     match &state.mode {
-        Mode::Confirming { question, .. } => Some(format!("{question}. Go on? [y/N]")),
+        Mode::Confirming { question, .. } => Some(format!("{question}. Continue? [y/N]")),
         Mode::Searching | Mode::Browsing => state.message.as_ref().or(notice).cloned(),
         Mode::Choosing(choice) => {
-            Some(format!("{} these too? [a]ll, [o]nly what I have chosen, [n]othing", choice.what))
+            Some(format!("{} these too? [a]ll, [o]nly selected, [n]othing", choice.what))
         }
         Mode::Editing { .. } | Mode::Help => None,
     }
@@ -237,7 +235,7 @@ fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static
     }
     keys.push("ctrl-q quit");
     keys.extend((listing.place.orders().len() > 1).then_some("ctrl-o sort"));
-    keys.extend(listing.viewport().is_wall.then_some("ctrl-g lines"));
+    keys.extend(listing.viewport().is_wall.then_some("ctrl-g list"));
 
     let mut changes = Vec::new();
     if listing.marked_video().is_some_and(|video| !video.further_moments.is_empty()) {
@@ -284,10 +282,10 @@ fn editor_lines(
         ),
         Field::Playlist => (
             format!(" Add {videos} to the playlist: "),
-            " a new name makes a new one  enter add  esc cancel",
+            " a new name creates one  enter add  esc cancel",
         ),
         Field::Folder => {
-            (format!(" Move {videos} to: "), " / is the top  enter move  ctrl-u clear  esc cancel")
+            (format!(" Move {videos} to: "), " / for root   enter move  ctrl-u clear  esc cancel")
         }
     };
 

@@ -229,7 +229,7 @@ impl Browser {
     async fn make(&mut self, change: Change) {
         let mut undo = Vec::new();
         let outcome = change.apply(&self.library, &mut undo).await;
-        let hint = if undo.is_empty() { "" } else { "  (ctrl-z undoes it)" };
+        let hint = if undo.is_empty() { "" } else { "  (ctrl-z to undo)" };
 
         match (outcome, change) {
             (Ok(done), _) => {
@@ -335,7 +335,7 @@ impl Browser {
                     if marked.is_some() && marked != self.state.listing.marked().map(Row::id) {
                         self.state
                             .message
-                            .get_or_insert("what was marked has left this list".to_owned());
+                            .get_or_insert("that item is no longer listed".to_owned());
                     }
                 }
             }

@@ -75,7 +75,7 @@ impl Membership {
         let mut undo: Vec<_> =
             (1..).zip(before).filter(|(_, video)| videos.contains(video)).map(put_back).collect();
         undo.reverse();
-        Ok((format!("took {what} out of {name}"), undo))
+        Ok((format!("removed {what} from {name}"), undo))
     }
 }
 

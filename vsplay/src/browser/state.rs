@@ -22,25 +22,25 @@ use super::{
 
 /// All keys, as the help shows them.
 pub(super) const HELP: &[(&str, &str)] = &[
-    ("a-z 0-9 /", "search; some letters of a title are enough"),
-    ("ctrl-w ctrl-u", "delete a word, or all that is typed"),
-    ("ctrl-n", "choose the next moment that was found in a video"),
+    ("a-z 0-9 /", "search; part of a title is enough"),
+    ("ctrl-w ctrl-u", "delete a word, or the whole line"),
+    ("ctrl-n", "go to the next matching moment in a video"),
     ("arrows", "move; also page up, page down, home, end"),
     ("enter", "play a video, or open a list"),
-    ("esc", "drop the selection, or else go back"),
+    ("esc", "clear the selection, or go back"),
     ("ctrl-e", "list the editions and extras of a film or a series"),
-    ("ctrl-o", "sort the list in another order"),
-    ("ctrl-g", "show posters, or lines"),
+    ("ctrl-o", "change the sort order"),
+    ("ctrl-g", "toggle posters or list"),
     ("tab", "select a video, to change several at once"),
     ("ctrl-k", "mark as watched, or as not watched"),
-    ("ctrl-y ctrl-a", "make it a favourite or not; add it to Watch later"),
-    ("ctrl-p", "add it to a playlist; in one, take it out"),
+    ("ctrl-y ctrl-a", "toggle favourite; add to Watch later"),
+    ("ctrl-p", "add to a playlist, or remove from it"),
     ("ctrl-r ctrl-t", "rename; add or remove a tag"),
     ("ctrl-f", "move to another folder"),
-    ("ctrl-s", "share videos, a folder or a playlist by a link"),
+    ("ctrl-s", "share videos, a folder or a playlist by link"),
     ("ctrl-x", "move to the trash"),
-    ("ctrl-z", "undo the last change, and then the one before"),
-    ("ctrl-l", "load the list and its pictures again"),
+    ("ctrl-z", "undo the last change; repeat to undo more"),
+    ("ctrl-l", "reload the list and its pictures"),
     ("ctrl-q ctrl-d", "quit"),
 ];
 /// As many as can be moved together.
@@ -350,7 +350,7 @@ impl State {
             'e' => self.open_related(),
             'o' => self.sort(),
             'g' if self.allows_wall => self.avoids_wall = !self.avoids_wall,
-            'g' => self.tell("a wall of posters needs colours, and a screen of 120×34"),
+            'g' => self.tell("the poster view requires colour and a 120×34 terminal"),
             _ => {}
         }
         None
@@ -373,7 +373,7 @@ impl State {
         let mut later = place.orders().iter().cycle().skip_while(|other| *other != order).skip(1);
         match later.next().filter(|next| *next != order) {
             Some(next) => self.listing.become_other(place.clone(), *next),
-            None => self.tell("this screen has only one order; open a list to sort it"),
+            None => self.tell("this screen cannot be sorted; open a list to sort it"),
         }
     }
 
@@ -411,7 +411,7 @@ impl State {
                 return Some(Change::Share(Grant::Link(grant)));
             }
             (Action::Rename, [only]) => self.mode = editing(Field::Title, &only.title),
-            (Action::Rename, _) => self.tell("this works on one video, and several are selected"),
+            (Action::Rename, _) => self.tell("cannot rename several videos at once"),
             (Action::Share, _) => {
                 let grant = v1::VideosLinkGrant { videos, ..Default::default() };
                 return Some(Change::Share(Grant::VideosLink(grant)));

@@ -117,7 +117,7 @@ impl FolderChange {
 
 /// An undo never takes back what somebody has done later.
 fn changed_since(videos: &[v1::Video]) -> Failure {
-    let what = format!("not undone for {}, which somebody has changed since", name_of(videos));
+    let what = format!("cannot undo: {} changed in the meantime", name_of(videos));
     Failure::new(ErrorCode::Conflict, what)
 }
 
@@ -187,7 +187,7 @@ impl History {
     /// that fails is dropped, so that it does not block those before it.
     pub(super) async fn undo(&mut self, library: &Library) -> Result<String, Failure> {
         let Some((what, mut steps)) = self.0.pop_back() else {
-            return Ok("there is nothing to undo".to_owned());
+            return Ok("nothing to undo".to_owned());
         };
         let is_link = matches!(steps[..], [.., Undo::Revoke(_)]);
 
@@ -198,6 +198,6 @@ impl History {
                 return Err(failure);
             }
         }
-        Ok(if is_link { "ended the link".to_owned() } else { format!("undone: {what}") })
+        Ok(if is_link { "revoked the link".to_owned() } else { format!("undone: {what}") })
     }
 }

@@ -83,8 +83,9 @@ impl ExternalPlayer {
         };
 
         let server = DashServer::start(engine).await?;
-        let no_folder =
-            |error| Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error);
+        let no_folder = |error| {
+            Failure::new(ErrorCode::LocalFile, "cannot create a temporary folder").because(error)
+        };
         let folder = tempfile::tempdir().map_err(no_folder)?;
         let socket = folder.path().join("mpv");
 
@@ -151,7 +152,7 @@ impl ExternalPlayer {
             (Some(command), Some((commands, _))) => Ok(commands.send(command).is_ok()),
             (Some(_), None) => Err(Failure::new(
                 ErrorCode::NotSupported,
-                "ffplay takes keys only in its own window",
+                "ffplay accepts keys only in its own window",
             )),
         }
     }

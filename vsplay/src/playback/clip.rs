@@ -35,7 +35,7 @@ impl ClipBounds {
         let to = self.to_ms.map(format_position);
         let to_flag = to.as_ref().map(|to| format!(" --to {to}")).unwrap_or_default();
         format!(
-            "marked {from} to {}; k keeps that as a new video\nto trim this one: vsctl clip {} --from {from}{to_flag} --replace",
+            "marked {from} to {}; k saves it as a new video\nto trim this one: vsctl clip {} --from {from}{to_flag} --replace",
             to.as_deref().unwrap_or("the end"),
             video.short()
         )
@@ -63,7 +63,7 @@ pub(super) fn make(
         let text =
             match cluster.call_with_retry(options, rpc!(clips.make_clip).prepare(request)).await {
                 Ok(answer) => outcome(&answer.value.downcast()),
-                Err(failure) => format!("no clip: {failure}"),
+                Err(failure) => format!("cannot create the clip: {failure}"),
             };
         if events.send(EngineEvent::Notice(text.clone())).await.is_err() {
             at_exit.report_at_exit(&text);
@@ -75,7 +75,7 @@ pub(super) fn make(
 fn outcome(clip: &v1::Clip) -> String {
     let id = clip.video.as_ref().map_or("", |video| &video.id);
     let made = format!(
-        "clip {id:.8} has {} to {}",
+        "clip {id:.8} covers {} to {}",
         format_position(clip.start_ms),
         format_position(clip.end_ms)
     );

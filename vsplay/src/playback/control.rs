@@ -58,7 +58,7 @@ impl Control {
             Self::Speed { .. } => {
                 return Err(Failure::new(
                     ErrorCode::Invalid,
-                    format!("the speed is from {} to {}", SPEEDS.start(), SPEEDS.end()),
+                    format!("the speed must be from {} to {}", SPEEDS.start(), SPEEDS.end()),
                 ));
             }
             Self::Quality { track } => select(engine, TrackKind::Video, track)?,
@@ -67,7 +67,7 @@ impl Control {
             Self::Exclude { node } | Self::Include { node } => {
                 let id = engine.node_infos().keys().find(|id| id.to_string() == *node);
                 let id = id.ok_or_else(|| {
-                    Failure::new(ErrorCode::NotFound, format!("no node `{node}`"))
+                    Failure::new(ErrorCode::NotFound, format!("node `{node}` not found"))
                 })?;
                 Event::Exclude(*id, matches!(self, Self::Exclude { .. }))
             }

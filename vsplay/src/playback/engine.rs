@@ -31,7 +31,7 @@ use vs_core::{
     manifest::Track,
     sync::lock,
     text::sanitize,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_wire::v1::NodeInfo;
 use vsplay_core::{
@@ -359,7 +359,7 @@ impl Engine {
         let stored = lock(&self.buffered).insert(key, bytes);
         if let Err(error) = stored {
             self.notify(&format!(
-                "the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"
+                "the buffer is limited to --mem: cannot write to TMPDIR or /var/tmp: {error}"
             ));
             self.dispatch(Event::LimitBytes(self.memory_bytes_max));
         }
@@ -570,7 +570,10 @@ impl Engine {
     fn start_timed_out(&self) -> Failure {
         let mut failure = Failure::new(
             ErrorCode::Timeout,
-            format!("no data to play received within {}", human_duration(self.timeout)),
+            format!(
+                "timed out: no playable data received within {}",
+                duration_in_words(self.timeout)
+            ),
         );
         failure.why.extend(self.errors_of(|_| true));
         failure.why.extend(self.part_failure.iter().map(ToString::to_string));

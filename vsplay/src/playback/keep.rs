@@ -48,5 +48,5 @@ async fn change(
     let changed =
         cluster.query(CALL_TIMEOUT, request, rpc!(playlists.change_playlist)).await?.value;
     let name = changed.playlist.unwrap_or_default().name;
-    Ok(if was_in { format!("taken out of {name}") } else { format!("added to {name}") })
+    Ok(if was_in { format!("removed from {name}") } else { format!("added to {name}") })
 }

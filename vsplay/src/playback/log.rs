@@ -189,7 +189,7 @@ mod tests {
     fn a_death_and_its_failovers_are_one_sentence() {
         let moved = LogMessage::Failover { from: NodeId(1), to: NodeId(3) };
         let messages = [silence(1), silence(1), moved.clone(), moved].map(|message| (6, message));
-        assert_eq!(lines(&messages), ["n1 stopped answering; 2 fetches moved to n3"]);
+        assert_eq!(lines(&messages), ["n1 stopped responding; 2 fetches moved to n3"]);
     }
 
     #[test]

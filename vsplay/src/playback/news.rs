@@ -43,7 +43,7 @@ impl ClusterNews {
             self.leaderless_states = self.leaderless_states.saturating_add(1);
             let is_quorum_lost = self.leaderless_states == LEADERLESS_STATES;
             return is_quorum_lost
-                .then(|| format!("no leader: {}; playback needs none", state.quorum_summary()));
+                .then(|| format!("no leader: {}; playback continues", state.quorum_summary()));
         };
 
         let had_no_quorum = std::mem::take(&mut self.leaderless_states) >= LEADERLESS_STATES;
@@ -51,7 +51,7 @@ impl ClusterNews {
             Some(before) if before != (leader, state.term) => {
                 Some(format!("{leader} is the new leader (term {})", state.term))
             }
-            _ => had_no_quorum.then(|| format!("the quorum is back, and {leader} leads")),
+            _ => had_no_quorum.then(|| format!("quorum restored; {leader} is the leader")),
         }
     }
 }
@@ -97,7 +97,7 @@ mod tests {
         let told = news(&[(1, "down down candidate"); 9]);
         assert_eq!(
             told,
-            ["n1 is down", "n2 is down", "no leader: 1 of 3 up, need 2; playback needs none"]
+            ["n1 is down", "n2 is down", "no leader: 1 of 3 up, need 2; playback continues"]
         );
     }
 }

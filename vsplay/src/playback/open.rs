@@ -7,6 +7,7 @@ use std::{
 
 use vs_client::{
     cli,
+    cli::names::{Matches, SCANNED_VIDEOS_MAX, find_matches},
     connect::{
         FailoverClient,
         rpc::{Message, Rpc},
@@ -114,9 +115,9 @@ impl Library {
                 (_, None) => {
                     return Err(Failure::new(
                         ErrorCode::NotSupported,
-                        "this node has no playlists",
+                        "this node does not support playlists",
                     )
-                    .hint("upgrade its vsd"));
+                    .hint("upgrade vsd on that node"));
                 }
                 (None, Some(playlist)) => return Ok((playlist, videos)),
                 (Some(next), _) => request.offset = next,
@@ -131,6 +132,16 @@ impl Library {
             ..Default::default()
         };
         self.read(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await
+    }
+
+    /// Finds the videos that words, a pattern or a folder may mean. A failure counts as no match.
+    pub(crate) async fn loose_matches(&self, typed: &str) -> Option<Matches> {
+        let list = async |request: v1::ListVideosRequest| {
+            let with_consistency =
+                |consistency| v1::ListVideosRequest { consistency, ..request.clone() };
+            self.read(ANSWER_TIMEOUT, with_consistency, rpc!(meta.list_videos)).await
+        };
+        find_matches(typed, &[], SCANNED_VIDEOS_MAX, list).await.ok()?
     }
 
     /// Fetches a video's record, without the other details that [`Self::describe`] returns.
@@ -178,10 +189,10 @@ impl Library {
             if let Some(program) = self.options.player.program().filter(|_| stream.is_open()) {
                 let failure = Failure::new(
                     ErrorCode::NotSupported,
-                    format!("{program} plays a live stream by itself"),
+                    format!("cannot play a live stream through {program}"),
                 );
                 return Err(failure.hint(format!(
-                    "give it the HLS address of `vsctl live show {}`",
+                    "run it directly with the HLS address from `vsctl live show {}`",
                     manifest.id.short()
                 )));
             }
@@ -190,7 +201,7 @@ impl Library {
                 return Ok(manifest);
             }
             if stream == v1::StreamState::Scheduled || began.elapsed() > timeout {
-                return Err(Failure::new(ErrorCode::Conflict, "the stream has not begun")
+                return Err(Failure::new(ErrorCode::Conflict, "the stream has not started")
                     .hint("`vsctl live ls` shows when it is live"));
             }
             tokio::time::sleep(FIRST_SLICE_POLL).await;
@@ -214,7 +225,7 @@ impl Library {
         let is_live = manifest.video.stream().is_open();
         cluster.add_endpoints(manifest.nodes.values().map(|node| node.addr.clone()));
         if let Some(age) = manifest.age.filter(|_| self.stale && options.headless) {
-            eprintln!("note: stale read, {} old", unit::human_duration(age));
+            eprintln!("note: stale read, {} old", unit::duration_in_words(age));
         }
 
         // Scripts get the same tracks whatever their account has watched.

@@ -39,7 +39,8 @@ impl Outbox {
 
         let mut notes = std::mem::take(&mut *lock(&self.unseen_failures));
         if has_timed_out && notes.is_empty() {
-            notes.push("the node does not answer, so the view or your message may be lost".into());
+            notes
+                .push("the node is not responding, so the view or your message may be lost".into());
         }
 
         for note in notes {

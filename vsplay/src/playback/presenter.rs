@@ -140,7 +140,7 @@ impl Presenter {
         self.is_silent = heard.is_err() && self.speaker.as_ref().is_some_and(Speaker::has_given_up);
         heard
             .map(|heard| self.awaited_frame.or(heard))
-            .map_err(|reasons| format!("no output works; the log (key l) says why\n{reasons}"))
+            .map_err(|reasons| format!("no working output; press l for the log\n{reasons}"))
     }
 
     /// Stops all decoders and the audio output, and waits until their processes are reaped.

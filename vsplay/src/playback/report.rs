@@ -153,9 +153,9 @@ pub(crate) fn summary(report: &Report) -> String {
     let played = format_hms(Duration::from_millis(report.played_ms));
     let startup = report.startup_ms.map_or_else(|| "never".to_owned(), |ms| format!("{ms} ms"));
     let stalls = match report.rebuffer_count {
-        0 => "no stall".to_owned(),
+        0 => "no stalls".to_owned(),
         1 => format!("1 stall of {} ms", report.rebuffer_ms),
-        n => format!("{n} stalls of {} ms", report.rebuffer_ms),
+        n => format!("{n} stalls, {} ms in total", report.rebuffer_ms),
     };
     let tracks: Vec<_> = report.tracks.iter().map(|track| track.name.as_str()).collect();
 

@@ -6,15 +6,17 @@ use std::{
     time::{Duration, Instant},
 };
 
+use rand::seq::SliceRandom;
 use tokio::{sync::oneshot, task::JoinHandle};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    id::VideoId,
     limit::PAGE_ITEMS_MAX,
     natural::NaturalKey,
     text::fold,
 };
-use vs_library::watching::Languages;
+use vs_library::{folder::FolderPath, watching::Languages};
 use vs_wire::v1;
 use vsplay_core::event::Event;
 
@@ -27,6 +29,8 @@ use crate::playback::{
 pub(super) struct PlayList {
     library: Library,
     videos: VecDeque<String>,
+    /// With `--loop`, the videos of this round that could be opened. They make up the next round.
+    played: Vec<String>,
     /// Whether each episode is followed by the next. A list of several videos is played as it is.
     follows_series: bool,
     /// How many videos the playlist has that is being played.
@@ -43,6 +47,7 @@ impl PlayList {
         Self {
             library,
             videos: VecDeque::new(),
+            played: Vec::new(),
             follows_series: false,
             playlist_length: None,
             prefetch: None,
@@ -56,14 +61,26 @@ impl PlayList {
             return self.fill_with_playlist(&playlist, None).await;
         }
 
-        self.follows_series = self.library.options.is_interactive && named.len() == 1;
+        let options = &self.library.options;
+        self.follows_series = options.is_interactive && named.len() == 1 && !options.loops;
         self.playlist_length = None;
-        self.prefetch = None;
-        self.videos = match &self.library.options.folder {
-            Some(folder) => videos_in(folder.trim_end_matches('/'), &self.library).await?.into(),
-            None => named.into(),
+
+        let videos = match &options.folder {
+            Some(folder) => videos_in(&FolderPath::of_tag(&fold(folder)), &self.library).await?,
+            None if named.is_empty() => videos_in(&FolderPath::default(), &self.library).await?,
+            None => named,
         };
+        self.begin_round(videos);
         Ok(())
+    }
+
+    fn begin_round(&mut self, mut videos: Vec<String>) {
+        if self.library.options.shuffles {
+            videos.shuffle(&mut rand::rng());
+        }
+        self.videos = videos.into();
+        self.played.clear();
+        self.prefetch = None;
     }
 
     /// Replaces the list by the videos of a playlist, from `first` on.
@@ -80,15 +97,15 @@ impl PlayList {
 
         self.follows_series = false;
         self.playlist_length = Some(videos.len());
-        self.prefetch = None;
 
         let start = videos.iter().position(|video| Some(video.as_str()) == first);
-        self.videos = videos.split_off(start.unwrap_or(0)).into();
+        self.begin_round(videos.split_off(start.unwrap_or(0)));
+        self.played = videos;
         Ok(())
     }
 
     pub(super) fn has_next(&self) -> bool {
-        !self.videos.is_empty()
+        !self.videos.is_empty() || self.library.options.loops
     }
 
     /// Has the first video start at this moment, in place of where it was left.
@@ -161,7 +178,7 @@ impl PlayList {
     /// returns none, or the failure of the last video that was skipped.
     pub(super) async fn next(&mut self, began: Instant) -> Result<Option<Engine>, Failure> {
         let mut notices = Vec::new();
-        while let Some(video) = self.videos.pop_front() {
+        while let Some(video) = self.pop() {
             let opened = self.open(&video, began).await;
             // `--start` and the moment of a search apply only to the first video.
             self.library.moment = None;
@@ -169,6 +186,7 @@ impl PlayList {
 
             match opened {
                 Ok(mut engine) => {
+                    self.played.push(engine.manifest.id.to_string());
                     notices.iter().for_each(|notice: &String| engine.notify(notice));
                     return Ok(Some(engine));
                 }
@@ -177,7 +195,7 @@ impl PlayList {
                 }
                 Err(failure) => {
                     notices.push(format!("skipped {video}: {}", failure.what));
-                    self.skipped = Some(failure);
+                    self.skipped = Some(self.with_matches(&video, failure).await);
                 }
             }
         }
@@ -188,6 +206,28 @@ impl PlayList {
             Some(failure) => Err(notices.into_iter().fold(failure, Failure::because)),
             None => Ok(None),
         }
+    }
+
+    /// Takes the next video. A loop ends after a round in which no video could be opened.
+    fn pop(&mut self) -> Option<String> {
+        if self.videos.is_empty() && self.library.options.loops {
+            let played = std::mem::take(&mut self.played);
+            self.begin_round(played);
+            Arc::make_mut(&mut self.library.options).resumes = false;
+        }
+        self.videos.pop_front()
+    }
+
+    /// Names the videos that may have been meant by a name that was not found.
+    async fn with_matches(&self, name: &str, failure: Failure) -> Failure {
+        if failure.code == ErrorCode::NotFound
+            && name.parse::<VideoId>().is_err()
+            && failure.why.is_empty()
+            && let Some(matches) = self.library.loose_matches(name).await
+        {
+            return matches.explain(name, failure);
+        }
+        failure
     }
 
     async fn open(&mut self, video: &str, began: Instant) -> Result<Engine, Failure> {
@@ -202,15 +242,14 @@ impl PlayList {
     }
 }
 
-/// The playable videos whose tag `folder` is this one or below it.
-async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failure> {
+/// The playable videos in a folder or below it. The folder's case must be folded.
+async fn videos_in(folder: &FolderPath, library: &Library) -> Result<Vec<String>, Failure> {
     let mut request = v1::ListVideosRequest {
         limit: PAGE_ITEMS_MAX,
         statuses: vec![v1::VideoStatus::Ready.into()],
         ..Default::default()
     };
 
-    let prefix = fold(folder) + "/";
     let mut found = Vec::new();
     loop {
         let timeout = library.options.settings.progress_timeout;
@@ -218,10 +257,12 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
         let page = library.read(timeout, next_page, rpc!(meta.list_videos)).await?;
 
         for video in page.items {
-            let Some(tag) = video.tags.iter().find(|tag| tag.key == "folder") else { continue };
-            let path = fold(&format!("{}/{}", tag.value, video.file_name));
-            if path.starts_with(&prefix) {
-                found.push((path, video.id));
+            let own_folder = FolderPath::of_tag(&fold(video.folder().as_str()));
+            if folder.is_top() || folder.contains(&own_folder) {
+                found.push((
+                    format!("{}/{}", own_folder.as_str(), fold(&video.file_name)),
+                    video.id,
+                ));
             }
         }
 
@@ -232,11 +273,14 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
     }
 
     if found.is_empty() {
-        return Err(Failure::new(
-            ErrorCode::NotFound,
-            format!("no video in the folder `{folder}`"),
-        )
-        .hint("vsctl folder ls"));
+        return Err(match &library.options.folder {
+            Some(typed) => {
+                Failure::new(ErrorCode::NotFound, format!("no videos in the folder `{typed}`"))
+                    .hint("vsctl folder ls")
+            }
+            None => Failure::new(ErrorCode::NotFound, "there are no videos yet")
+                .hint("upload one: `vsctl upload FILE`"),
+        });
     }
     found.sort_by_cached_key(|(path, _)| NaturalKey::of(path));
     Ok(found.into_iter().map(|(_, id)| id).collect())

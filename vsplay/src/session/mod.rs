@@ -66,7 +66,7 @@ pub(crate) async fn run(
 ) -> Result<Exit, Failure> {
     if !options.headless && !has_terminal() {
         let video = shell_quote(options.videos.first().map_or(cli::LAST_VIDEO, String::as_str));
-        return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
+        return Err(Failure::new(ErrorCode::Invalid, "the dashboard requires a terminal")
             .hint(format!("play without one: `vsplay --headless {video}`")));
     }
 
@@ -372,8 +372,8 @@ impl Session {
         };
         if kind.is_some_and(|kind| self.options.tracks.fixed.contains(&kind)) {
             let what = match self.options.tracks.fixed {
-                [TrackKind::Video] => "the quality cannot change with mpv",
-                _ => "tracks cannot change with --output, --no-clock or ffplay",
+                [TrackKind::Video] => "cannot change the quality with mpv",
+                _ => "cannot change tracks with --output, --no-clock or ffplay",
             };
             return Err(Failure::new(ErrorCode::NotSupported, what));
         }

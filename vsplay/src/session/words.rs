@@ -1,6 +1,9 @@
 //! Decides what the words on the command line mean: names of videos, or a search.
 
-use vs_client::cli::LAST_VIDEO;
+use vs_client::cli::{
+    LAST_VIDEO,
+    names::{MatchKind, Matches},
+};
 use vs_core::{error::ErrorCode, id::VideoId, natural::without_case_and_accents};
 use vs_wire::v1::{self, Shelf};
 
@@ -28,24 +31,46 @@ pub(super) async fn interpret(library: &Library) -> Start {
         return as_names;
     }
     if words.is_empty() {
-        return Start::Browse(None);
+        return if options.shuffles { as_names } else { Start::Browse(None) };
     }
-
-    // If the search fails or finds nothing, opening the names says what is wrong.
-    let typed = words.join(" ");
-    let search = v1::BrowseRequest::of(Shelf::Search, &typed, MATCHES_MAX);
-    let Ok(matches) = library.browse(search.clone()).await else { return as_names };
-    // Typos and what is said are offered, but never played unasked.
-    let has_matches =
-        matches.total > 0 || library.search(search).await.is_ok_and(|found| found.total > 0);
-    if !has_matches || all_name_videos(library, words).await {
+    if all_name_videos(library, words).await {
         return as_names;
     }
 
-    match only_match(&matches, &typed) {
-        Some(video) => Start::Play(vec![video.clone()]),
-        None => Start::Browse(Some(typed)),
+    let typed = words.join(" ");
+    let loose = library.loose_matches(&typed).await;
+    let is_list = loose
+        .as_ref()
+        .is_some_and(|matches| matches.kind == MatchKind::Pattern || typed.ends_with('/'));
+
+    // A series comes before its folder, so that it resumes with its next episode. If the search fails
+    // or finds nothing, opening the names says what is wrong.
+    let search = v1::BrowseRequest::of(Shelf::Search, &typed, MATCHES_MAX);
+    let Ok(matches) = library.browse(search.clone()).await else { return as_names };
+    if !is_list
+        && !options.shuffles
+        && let Some(video) = only_match(&matches, &typed)
+    {
+        return Start::Play(vec![video.clone()]);
     }
+    if let Some(videos) = loose.and_then(|loose| videos_to_play(loose, options.shuffles)) {
+        return Start::Play(videos);
+    }
+
+    // Typos and what is said are offered, but never played unasked.
+    let has_matches =
+        matches.total > 0 || library.search(search).await.is_ok_and(|found| found.total > 0);
+    if has_matches { Start::Browse(Some(typed)) } else { as_names }
+}
+
+/// Returns the ids of the matches, unless the user has to choose among them, or they are too many.
+fn videos_to_play(matches: Matches, shuffles: bool) -> Option<Vec<String>> {
+    let needs_choice =
+        matches.kind == MatchKind::Words && matches.only_video().is_none() && !shuffles;
+    if needs_choice || !matches.is_complete {
+        return None;
+    }
+    Some(matches.videos.into_iter().map(|video| video.id).collect())
 }
 
 async fn all_name_videos(library: &Library, words: &[String]) -> bool {

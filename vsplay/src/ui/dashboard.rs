@@ -329,7 +329,7 @@ impl Dashboard {
 
     fn set_volume(&mut self, engine: &mut Engine, volume: Volume) {
         let Some(presenter) = &mut engine.presenter else {
-            return engine.notify("only the built-in player has its volume here");
+            return engine.notify("volume keys require the built-in player");
         };
         presenter.volume = volume;
         self.volume = volume;
@@ -580,7 +580,7 @@ fn cell_pixels() -> Option<(u16, u16)> {
 fn next_track(engine: &mut Engine, kind: TrackKind) -> Option<Control> {
     let Choices { names, labels, chosen } = choices(engine, kind);
     if names.len() < 2 {
-        engine.notify(&format!("no other {} track to choose", kind.as_str()));
+        engine.notify(&format!("no other {} track", kind.as_str()));
         return None;
     }
 
@@ -601,7 +601,7 @@ fn seek_chapter(engine: &mut Engine, step: ChapterStep) -> Option<Control> {
         engine.notify(if chapters.is_empty() {
             "the video has no chapters"
         } else {
-            "no further chapter"
+            "no more chapters"
         });
         return None;
     };

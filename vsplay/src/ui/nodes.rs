@@ -39,7 +39,7 @@ const NODES_TITLES: [&str; 2] = [
 pub(crate) fn draw_nodes(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let is_alone = scene.view.zoom == Some(Pane::Nodes);
     let summary = if is_alone {
-        "↑↓ mark, x exclude".to_owned()
+        "↑↓ move, x exclude".to_owned()
     } else {
         format!("ping {} s", scene.ping_interval.as_secs_f64())
     };

@@ -78,7 +78,7 @@ impl WebServer {
         let failed = |error| {
             Failure::new(ErrorCode::LocalFile, format!("cannot listen on {addr}"))
                 .because(error)
-                .hint("take any free port: `--serve 127.0.0.1:0`")
+                .hint("use any free port: `--serve 127.0.0.1:0`")
         };
         let listener = TcpListener::bind(addr).await.map_err(failed)?;
         let addr = listener.local_addr().map_err(failed)?;
@@ -135,7 +135,7 @@ async fn ask(player: mpsc::Sender<Request>, control: Option<Control>, view: View
     match answer.await {
         Ok(Ok(value)) => json_response(StatusCode::OK, &value),
         Ok(Err(failure)) => error(StatusCode::BAD_REQUEST, &failure.what),
-        Err(_) => error(StatusCode::SERVICE_UNAVAILABLE, "the playback has ended"),
+        Err(_) => error(StatusCode::SERVICE_UNAVAILABLE, "playback has ended"),
     }
 }
 

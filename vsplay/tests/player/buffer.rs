@@ -29,7 +29,7 @@ fn buffer_above_mem_goes_to_disk_if_that_is_writable() {
         });
         player.control(serde_json::json!({ "action": "speed", "speed": 4 }));
         player.act("resume");
-        assert_eq!(player.end().matches("stays within --mem").count(), usize::from(!is_writable));
+        assert_eq!(player.end().matches("is limited to --mem").count(), usize::from(!is_writable));
         assert!(fake.machine.read("report").contains(&hash));
     }
 }

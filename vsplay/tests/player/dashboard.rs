@@ -80,7 +80,7 @@ fn keys_pause_seek_and_write_the_report() {
     terminal.wait_for("report written");
     assert!(path.exists());
     terminal.press("?");
-    terminal.wait_for("10 seconds back");
+    terminal.wait_for("seek 10 s");
     terminal.press("?l");
     terminal.wait_for("seek to 00:00:30");
     terminal.press("q");

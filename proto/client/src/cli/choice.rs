@@ -37,14 +37,14 @@ impl ColorWhen {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OutputFormat {
-    /// For people
+    /// Human-readable
     #[default]
     Table,
-    /// For people, with every column
+    /// Human-readable, with all columns
     Wide,
-    /// One document; the stable contract
+    /// One document, in a stable format
     Json,
-    /// One JSON object a line
+    /// One JSON object per line
     Jsonl,
     Yaml,
     /// With a header line, exact values
@@ -61,9 +61,9 @@ pub enum ProgressWhen {
     #[default]
     Auto,
     Bar,
-    /// A line every five seconds
+    /// One line every five seconds
     Plain,
-    /// An object a second
+    /// One JSON object per second
     Json,
     None,
 }

@@ -72,11 +72,11 @@ pub struct ContextSettings {
 impl ContextSettings {
     /// Every key and its meaning.
     pub const KEYS: &[(&str, &str)] = &[
-        ("endpoints", "nodes to talk to, a list of HOST:PORT"),
-        ("cluster", "id of the cluster at these endpoints; noted at the first use of a context"),
-        ("authority", "fingerprint of its certificate authority; noted by `vsctl login`"),
+        ("endpoints", "nodes to connect to, a list of HOST:PORT"),
+        ("cluster", "id of the cluster at these endpoints; saved on first use of the context"),
+        ("authority", "fingerprint of its certificate authority; saved by `vsctl login`"),
         ("token", "written by `vsctl login`"),
-        ("timeout", "time limit for a whole command, as in 30s"),
+        ("timeout", "timeout for a whole command, such as 30s"),
         ("stale", "allow stale reads from the answering node"),
         ("color", "auto, always or never"),
         ("output", "table, wide, json, jsonl, yaml, csv or name"),
@@ -179,7 +179,7 @@ impl Config {
         self.file.contexts.get(name).ok_or_else(|| {
             let mut failure = Failure::new(
                 ErrorCode::NotFound,
-                format!("no context `{name}` in {}", self.path.display()),
+                format!("context `{name}` not found in {}", self.path.display()),
             );
             failure.why.extend(self.file.contexts.keys().cloned());
             failure.hint(format!("add it with `vsctl context add {name} HOST:PORT`"))
@@ -246,8 +246,9 @@ pub fn state_dir() -> Result<PathBuf, Failure> {
 }
 
 fn dirs() -> Result<directories::ProjectDirs, Failure> {
-    directories::ProjectDirs::from("", "", FOLDER)
-        .ok_or_else(|| invalid("no home directory for the configuration").hint("set HOME"))
+    directories::ProjectDirs::from("", "", FOLDER).ok_or_else(|| {
+        invalid("cannot find a home directory for the configuration").hint("set HOME")
+    })
 }
 
 /// Checks the name of a context, which is used in TOML keys, flags and tables.
@@ -260,7 +261,7 @@ pub fn check_context_name(name: &str) -> Result<(), String> {
         name.len() <= CONTEXT_CHARS_MAX && name.chars().all(allowed) && !name.starts_with('-');
     if name.is_empty() || !is_valid {
         return Err(format!(
-            "`{name}` cannot name a context: use up to {CONTEXT_CHARS_MAX} letters, digits, `.`, \
+            "invalid context name `{name}`: use up to {CONTEXT_CHARS_MAX} letters, digits, `.`, \
              `_`, `-`"
         ));
     }
@@ -268,7 +269,7 @@ pub fn check_context_name(name: &str) -> Result<(), String> {
 }
 
 fn invalid(what: impl Into<String>) -> Failure {
-    Failure::new(ErrorCode::Config, what).hint("see which file is read: `vsctl config path`")
+    Failure::new(ErrorCode::Config, what).hint("run `vsctl config path` to see which file is used")
 }
 
 fn endpoints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<String>>, D::Error> {

@@ -6,7 +6,10 @@ use std::{
     process::ExitCode,
 };
 
-use clap::{ArgMatches, Command, error::ErrorKind};
+use clap::{
+    ArgMatches, Command,
+    error::{ContextKind, ErrorKind},
+};
 use unicode_width::UnicodeWidthStr;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -100,15 +103,33 @@ pub fn report_error<'a>(
     exit_code(failure.code.exit_status())
 }
 
+/// Words and options of other programs, separated by spaces, and the hint for whoever types one.
+pub type Guess = (&'static str, &'static str);
+
 /// Parses the command line. Prints help, the version and usage errors itself.
 ///
 /// # Errors
 /// The status to exit with at once.
-pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
+pub fn parse(command: Command, guesses: &[Guess]) -> Result<ArgMatches, ExitCode> {
     let program = command.get_name().to_owned();
-    with_color(command)
-        .try_get_matches()
-        .map_err(|error| report_usage_error(&error, &program, |failure| failure))
+    with_color(command).try_get_matches().map_err(|error| {
+        report_usage_error(&error, &program, |failure| match hint_for_guess(&error, guesses) {
+            Some(hint) => Failure::new(failure.code, failure.what).hint(hint),
+            None => failure,
+        })
+    })
+}
+
+fn hint_for_guess(error: &clap::Error, guesses: &[Guess]) -> Option<&'static str> {
+    let unknown = match error.kind() {
+        ErrorKind::InvalidSubcommand => error.get(ContextKind::InvalidSubcommand)?,
+        ErrorKind::UnknownArgument => error.get(ContextKind::InvalidArg)?,
+        _ => return None,
+    };
+
+    let unknown = unknown.to_string();
+    let guess = guesses.iter().find(|(words, _)| words.split(' ').any(|word| word == unknown));
+    guess.map(|(_, hint)| *hint)
 }
 
 /// Makes the help of a command obey the `--color` of this process.

@@ -26,10 +26,10 @@ pub enum Program {
 /// configuration file.
 #[derive(Args, Clone, Debug, Default)]
 pub struct CommonArgs {
-    /// Use this context of the configuration file
+    /// Use this context from the configuration file
     #[arg(short = 'C', long, global = true, value_name = "NAME", help_heading = GLOBAL_HEADING)]
     pub context: Option<String>,
-    /// Nodes to ask, HOST:PORT[,…]; the first to answer is used
+    /// Nodes to try, HOST:PORT[,…]; the first to reply is used
     #[arg(
         short,
         long,
@@ -45,7 +45,7 @@ pub struct CommonArgs {
     /// Allow stale reads from the answering node
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
     pub stale: bool,
-    /// Give up after this long, as in 30s
+    /// Time out after this long, such as 30s
     #[arg(
         long,
         global = true,
@@ -83,7 +83,7 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
     let list: Vec<_> =
         text.split(',').map(str::trim).filter(|addr| !addr.is_empty()).map(str::to_owned).collect();
     if list.is_empty() {
-        return Err("name at least one HOST:PORT".to_owned());
+        return Err("specify at least one HOST:PORT".to_owned());
     }
     match list.iter().find(|addr| !is_host_port(addr)) {
         Some(bad) => Err(not_host_port(bad)),
@@ -100,8 +100,8 @@ pub fn not_host_port(addr: &str) -> String {
         .into_iter()
         .chain([format!("[{addr}]:{DEFAULT_PORT}"), format!("{addr}:{DEFAULT_PORT}")]);
     match meant.find(|meant| is_host_port(meant)) {
-        Some(meant) => format!("`{addr}` is not HOST:PORT; write `{meant}`"),
-        None => format!("`{addr}` is not HOST:PORT, as in 10.0.0.11:{DEFAULT_PORT}"),
+        Some(meant) => format!("`{addr}` is not HOST:PORT; use `{meant}`"),
+        None => format!("`{addr}` is not HOST:PORT, such as 10.0.0.11:{DEFAULT_PORT}"),
     }
 }
 

@@ -61,8 +61,7 @@ fn add_subcommands(parent: &Command, name: &str, pages: &mut Vec<GeneratedFile>)
                 None => description += &format!(".PP\n{}\n", escape(paragraph)),
             }
         }
-        sections +=
-            &format!(".SH \"SEE ALSO\"\n\\fB{program}\\fR(1) has what all commands share.\n");
+        sections += &format!(".SH \"SEE ALSO\"\nSee \\fB{program}\\fR(1) for global options.\n");
 
         let name = format!("{name}-{}", command.get_name());
         let own_options =

@@ -12,6 +12,7 @@ pub mod flags;
 pub(crate) mod hints;
 pub mod man;
 pub mod marker;
+pub mod names;
 pub mod rename;
 pub(crate) mod resolve;
 pub mod secret_file;
@@ -21,7 +22,7 @@ pub mod wrap;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};
 pub use exit::{
-    color_from_args, exit_code, failure_from_chain, parse, print_failure, render_failure,
+    Guess, color_from_args, exit_code, failure_from_chain, parse, print_failure, render_failure,
     report_error, report_usage_error, shutdown_signal, with_color,
 };
 pub use hints::{HintTarget, complete_hint};

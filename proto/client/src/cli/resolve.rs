@@ -80,7 +80,7 @@ pub fn resolve_video<'a>(
         }
 
         let empty = || {
-            Failure::new(ErrorCode::NotFound, "there is no video yet")
+            Failure::new(ErrorCode::NotFound, "there are no videos yet")
                 .hint("upload one: `vsctl upload FILE`")
         };
         newest.map(|video| video.id).ok_or_else(empty)

@@ -14,7 +14,7 @@ pub fn read_secret(path: &Path) -> Result<String, Failure> {
     let text = read_short_text(path)?;
     let secret = text.trim();
     if secret.is_empty() || secret.contains(char::is_control) {
-        return Err(unusable(path, "it must have the secret on one line, and nothing else"));
+        return Err(unusable(path, "it must contain only the secret, on a single line"));
     }
     Ok(secret.to_owned())
 }
@@ -33,11 +33,7 @@ pub fn read_short_text(path: &Path) -> Result<String, Failure> {
     }
 
     let (text, _, is_malformed) = encoding_rs::UTF_8.decode(&bytes);
-    if is_malformed {
-        Err(unusable(path, "it is not text in UTF-8"))
-    } else {
-        Ok(text.into_owned())
-    }
+    if is_malformed { Err(unusable(path, "it is not valid UTF-8")) } else { Ok(text.into_owned()) }
 }
 
 fn unusable(path: &Path, why: impl std::fmt::Display) -> Failure {

@@ -7,8 +7,8 @@ use std::os::fd::AsFd;
 use unicode_width::UnicodeWidthStr;
 
 /// The programs whose commands messages name without backticks.
-const PROGRAMS: [&str; 9] =
-    ["vsctl", "vsd", "vsplay", "sudo", "ffmpeg", "mpv", "curl", "touch", "systemctl"];
+const PROGRAMS: [&str; 10] =
+    ["vsctl", "vsd", "vsplay", "sudo", "echo", "ffmpeg", "mpv", "curl", "touch", "systemctl"];
 /// Words that begin a message. Its further lines are indented past them.
 const MARKERS: [&str; 6] = ["!", "✓", "→", "error:", "hint:", "plan:"];
 /// The widest label of a line such as `videos    3 ready`.

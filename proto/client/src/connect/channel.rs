@@ -42,7 +42,7 @@ const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 
 /// The hint when no node answers. `complete_hint` replaces it if it knows of a real library.
 pub(crate) const UNREACHABLE_HINT: &str =
-    "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
+    "start one with `vsd dev`, or specify another with `--endpoint HOST:PORT`";
 
 /// A connection to one node of a cluster, cheap to clone.
 #[derive(Clone, Debug)]
@@ -160,9 +160,10 @@ impl Client {
             );
             failure.why = errors;
             if connected.is_err() {
-                failure
-                    .why
-                    .push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
+                failure.why.push(format!(
+                    "timed out after {}",
+                    vs_core::unit::duration_in_words(deadline)
+                ));
             }
             Err(failure.hint(UNREACHABLE_HINT))
         })
@@ -171,7 +172,7 @@ impl Client {
     async fn connect_one(connector: &Connector, addr: &str) -> Result<Self, Failure> {
         let unreachable = |why| Failure::new(ErrorCode::Unreachable, why);
         let endpoint = Endpoint::from_shared(format!("http://{addr}"))
-            .map_err(|_| unreachable("not a HOST:PORT".to_owned()))?
+            .map_err(|_| unreachable("invalid address: expected HOST:PORT".to_owned()))?
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .http2_keep_alive_interval(Duration::from_secs(10))
@@ -242,14 +243,14 @@ pub async fn call<T>(
     match timeout(deadline, response).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(failure_from_status(&status)),
-        Err(_) => Err(no_answer(deadline).because("whether the request took effect is unknown")),
+        Err(_) => Err(no_answer(deadline).because("it is unknown whether the request took effect")),
     }
 }
 
 /// The failure of a call that was given up after this time.
 pub(super) fn no_answer(waited: Duration) -> Failure {
-    let waited = vs_core::unit::human_duration(waited);
-    Failure::new(ErrorCode::Timeout, format!("no answer within {waited}"))
+    let waited = vs_core::unit::duration_in_words(waited);
+    Failure::new(ErrorCode::Timeout, format!("timed out after {waited}"))
         .hint("allow more time with `--timeout 2min`")
 }
 

@@ -289,7 +289,7 @@ impl ChunkClient {
                 StatusCode::CREATED => Ok(PutStatus::Created),
                 StatusCode::OK => Ok(PutStatus::AlreadyDurable),
                 StatusCode::INSUFFICIENT_STORAGE => Err(ChunkError::Full { addr: addr.to_owned() }),
-                status => Err(unavailable(addr, format!("answered {status}"))),
+                status => Err(unavailable(addr, format!("returned {status}"))),
             }
         })
     }
@@ -311,7 +311,7 @@ impl ChunkClient {
                 .await?;
             match response.status() {
                 StatusCode::OK | StatusCode::NO_CONTENT => Ok(started.elapsed()),
-                status => Err(unavailable(addr, format!("answered {status}"))),
+                status => Err(unavailable(addr, format!("returned {status}"))),
             }
         })
     }
@@ -372,7 +372,7 @@ impl ChunkClient {
             Ok(Err(error)) => Err(unavailable(addr, root_cause(&error))),
             Err(_) => Err(unavailable(
                 addr,
-                format!("no answer within {}", vs_core::unit::human_duration(deadline)),
+                format!("timed out after {}", vs_core::unit::duration_in_words(deadline)),
             )),
         }
     }
@@ -385,7 +385,7 @@ enum BodyError {
     Stalled,
     #[error("a chunk took longer than {} s", BODY_TIMEOUT.as_secs())]
     TooSlow,
-    #[error("longer than any chunk")]
+    #[error("response exceeds the maximum chunk size")]
     TooLong,
     #[error("{0}")]
     Broken(String),
@@ -442,7 +442,7 @@ fn chunk_path(asset: AssetId, hash: ChunkHash) -> String {
 
 /// The status, with the reason if the node has given one, such as a tier that is away.
 async fn refusal_in(response: Response<Incoming>) -> String {
-    let answered = format!("answered {}", response.status());
+    let answered = format!("returned {}", response.status());
     let body = read_body(response.into_body(), REASON_TIMEOUT, REASON_TIMEOUT, |_| {}).await;
     let text = String::from_utf8_lossy(body.as_deref().unwrap_or_default());
     let reason: String = text.trim().chars().take(REASON_CHARS_MAX).collect();

@@ -338,7 +338,7 @@ impl CallFailures {
 
 fn with_unknown_outcome(failure: Failure, is_unknown: bool) -> Failure {
     if is_unknown && !failure.may_have_applied {
-        failure.because("whether the request took effect is unknown")
+        failure.because("it is unknown whether the request took effect")
     } else {
         failure
     }
@@ -370,7 +370,7 @@ mod tests {
 
         assert_eq!(
             reasons_after([&warning, &refusal]),
-            ["whether the request took effect is unknown"]
+            ["it is unknown whether the request took effect"]
         );
         assert_eq!(reasons_after([&refusal, &warning]), warning.why);
         assert!(reasons_after([&refusal, &refusal]).is_empty());
@@ -379,6 +379,6 @@ mod tests {
     #[test]
     fn the_deadline_does_not_hide_what_a_node_waited_for() {
         assert!(reported_after(ErrorCode::Timeout).contains("the earlier answer"));
-        assert!(reported_after(ErrorCode::NotLeader).contains("no answer within 68ms"));
+        assert!(reported_after(ErrorCode::NotLeader).contains("timed out after 68ms"));
     }
 }

@@ -66,7 +66,7 @@ async fn stream(
         };
         match timeout(IDLE_TIMEOUT, states.message()).await {
             Ok(Ok(Some(state))) => on_state(Ok(state))?,
-            Ok(Ok(None)) => return ControlFlow::Continue(lost("the node ended it")),
+            Ok(Ok(None)) => return ControlFlow::Continue(lost("the node closed it")),
             Ok(Err(status)) => return ControlFlow::Continue(failure_from_status(&status)),
             Err(_) => return ControlFlow::Continue(lost("the node stopped sending")),
         }

@@ -32,7 +32,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     token::Token,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 
 /// The server name that clients of V-Stack ask for, so that a node shows them the cluster's
@@ -139,37 +139,36 @@ pub fn distrust_in(error: &(dyn std::error::Error + 'static)) -> Option<Failure>
 fn explain(error: &rustls::Error) -> Option<Failure> {
     let untrusted = |what: &str| Failure::new(ErrorCode::Untrusted, what);
     let dated = |what, a: &UnixTime, b: &UnixTime| {
-        let off = human_duration(Duration::from_secs(a.as_secs().abs_diff(b.as_secs())));
+        let off = duration_in_words(Duration::from_secs(a.as_secs().abs_diff(b.as_secs())));
         untrusted(what)
             .because(format!(
-                "by {off}; nodes renew theirs daily, so this machine's clock or the server's is \
-                 wrong"
+                "off by {off}; certificates are renewed daily, so this machine's clock or the server's is wrong"
             ))
-            .hint("compare `date -u` on both; `timedatectl set-ntp true` sets a clock")
+            .hint("compare `date -u` on both machines; `timedatectl set-ntp true` syncs the clock")
     };
 
     Some(match error {
         rustls::Error::InvalidCertificate(CertificateError::ExpiredContext { time, not_after }) => {
-            dated("the certificate of the server has expired", time, not_after)
+            dated("the server's certificate has expired", time, not_after)
         }
         rustls::Error::InvalidCertificate(CertificateError::NotValidYetContext {
             time,
             not_before,
-        }) => dated("the certificate of the server is not valid yet", time, not_before),
+        }) => dated("the server's certificate is not valid yet", time, not_before),
         rustls::Error::InvalidCertificate(_) => {
-            untrusted("the server is not of the expected cluster")
+            untrusted("the server does not belong to the expected cluster")
                 .because(
-                    "its certificate authority is not that of the token or context; no secret was \
+                    "its certificate authority does not match the token or context; no secret was \
                      sent",
                 )
                 .hint(
-                    "use a token of this cluster; if its authority was replaced on purpose: \
+                    "use a token for this cluster; if its CA was replaced on purpose, run \
                      `vsctl context accept`",
                 )
         }
-        rustls::Error::InvalidMessage(_) => untrusted("the server does not speak TLS")
+        rustls::Error::InvalidMessage(_) => untrusted("the server does not use TLS")
             .because("a library without accounts needs no token; no secret was sent")
-            .hint("check the address; `vsctl cluster secure` gives a library accounts"),
+            .hint("check the address; `vsctl cluster secure` enables accounts"),
         _ => return None,
     })
 }

@@ -135,7 +135,7 @@ impl HttpClient {
                 None => Box::pin(self.connect()).await?,
             };
             let answer = connection.send_request(request).await;
-            let answer = answer.map_err(|error| self.failure("no HTTP answer from", error))?;
+            let answer = answer.map_err(|error| self.failure("no HTTP response from", error))?;
 
             let mut kept = lock(&self.kept);
             if kept.len() < KEPT_CONNECTIONS_MAX {
@@ -163,18 +163,18 @@ impl HttpClient {
             None => Box::new(tcp),
             Some(config) => {
                 let name = ServerName::try_from(self.host.clone())
-                    .map_err(|error| self.failure("no TLS with", error))?;
+                    .map_err(|error| self.failure("TLS handshake failed with", error))?;
                 let secured = TlsConnector::from(config.clone()).connect(name, tcp).await;
                 Box::new(secured.map_err(|error| Failure {
                     hint: hint_for(&error).map(str::to_owned),
-                    ..self.failure("no TLS with", &error)
+                    ..self.failure("TLS handshake failed with", &error)
                 })?)
             }
         };
 
         let (connection, driver) = http1::handshake(TokioIo::new(stream))
             .await
-            .map_err(|error| self.failure("no HTTP answer from", error))?;
+            .map_err(|error| self.failure("no HTTP response from", error))?;
         // It ends when the connection is dropped, and its errors reach the request.
         tokio::spawn(driver);
         Ok(connection)
@@ -230,7 +230,7 @@ pub fn check_not_link_local(ip: IpAddr) -> Result<(), Failure> {
     };
     if is_link_local {
         return Err(Failure::new(ErrorCode::Invalid, format!("{ip} is a link-local address"))
-            .because("clouds hand out the credentials of a machine at such addresses")
+            .because("cloud providers serve machine credentials at these addresses")
             .hint("use a loopback, private or public address"));
     }
     Ok(())

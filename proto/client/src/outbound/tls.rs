@@ -44,7 +44,7 @@ pub(super) fn hint_for(error: &io::Error) -> Option<&'static str> {
     let error: &rustls::Error = error.get_ref()?.downcast_ref()?;
     let is_unknown = *error == CertificateError::UnknownIssuer.into();
     (is_unknown || is_authority_as_server(error)).then_some(
-        "give the server's certificate, or that of its authority, with `--ca-file` or `ca_file`",
+        "specify the server's certificate or its CA certificate with `--ca-file` or `ca_file`",
     )
 }
 
@@ -76,8 +76,8 @@ impl NamedAuthorities {
 
         let webpki = WebPkiServerVerifier::builder_with_provider(roots.into(), PROVIDER.clone());
         let webpki = webpki.build().map_err(|_| {
-            Failure::new(ErrorCode::Invalid, "the file of authorities has no certificate")
-                .hint("give a PEM file, which has the line -----BEGIN CERTIFICATE-----")
+            Failure::new(ErrorCode::Invalid, "the CA file contains no certificates")
+                .hint("use a PEM file that contains the line -----BEGIN CERTIFICATE-----")
         })?;
         Ok(Self { certificates, webpki })
     }
@@ -131,10 +131,9 @@ impl ServerCertVerifier for NamedAuthorities {
 /// When the text has a private key, or no certificate.
 pub fn check_authorities(pem: &str) -> Result<(), Failure> {
     if pem.contains("PRIVATE KEY") {
-        let what = "the file of authorities has a private key, which backups would copy";
-        return Err(
-            Failure::new(ErrorCode::Invalid, what).hint("give a file that has only certificates")
-        );
+        let what = "the CA file contains a private key, which would end up in backups";
+        return Err(Failure::new(ErrorCode::Invalid, what)
+            .hint("use a file that contains only certificates"));
     }
     if pem.is_empty() { Ok(()) } else { client_config(pem).map(drop) }
 }

@@ -174,12 +174,12 @@ impl VideoReader {
             self.first.video.stream().is_open() && manifest.version == self.first.version;
         let manifest = if is_same_stream { &self.first } else { manifest };
 
-        let track = manifest
-            .any_track(name)
-            .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{name}`")))?;
+        let track = manifest.any_track(name).ok_or_else(|| {
+            Failure::new(ErrorCode::NotFound, format!("track `{name}` not found"))
+        })?;
 
         if self.first.any_track(name).is_some_and(|first| !can_continue(first, track)) {
-            let what = format!("track {name} was made anew while it was read");
+            let what = format!("track {name} was regenerated while it was being read");
             return Err(Failure::new(ErrorCode::Conflict, what).hint("run the command again"));
         }
         manifest.part(track, no).await

@@ -182,8 +182,7 @@ impl VideoManifest {
         deadline: Duration,
     ) -> Result<Self, Failure> {
         let invalid = |error: vs_wire::InvalidMessage| invalid_manifest(&error.to_string());
-        let video =
-            manifest.video.ok_or_else(|| invalid_manifest("a manifest without its video"))?;
+        let video = manifest.video.ok_or_else(|| invalid_manifest("the manifest has no video"))?;
 
         let parse_tracks = |tracks: Vec<v1::ManifestTrack>| {
             tracks.into_iter().map(Track::try_from).collect::<Result<_, _>>().map_err(invalid)
@@ -201,7 +200,7 @@ impl VideoManifest {
             .map_err(invalid)?;
 
         Ok(Self {
-            id: video.id.parse().map_err(|_| invalid_manifest("a video without an id"))?,
+            id: video.id.parse().map_err(|_| invalid_manifest("the video has no id"))?,
             video,
             asset: AssetId(manifest.asset),
             version: Version(manifest.version),
@@ -255,7 +254,7 @@ impl VideoManifest {
         Box::pin(async move {
             let named = usize::try_from(no).ok().and_then(|no| track.parts.get(no));
             let PartRef { hash, .. } =
-                *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
+                *named.ok_or_else(|| invalid_manifest("a part is past the end of the track"))?;
 
             let request = v1::GetPartRequest {
                 asset: self.asset.0,
@@ -321,6 +320,35 @@ impl VideoManifest {
                 }
             }
             Ok(all)
+        })
+    }
+
+    /// The chunks that the video's layout places on one node.
+    ///
+    /// # Errors
+    /// As for [`part`](Self::part).
+    #[inline(never)]
+    pub fn chunks_on(&self, node: NodeId) -> BoxFuture<'_, Result<Vec<ChunkRef>, Failure>> {
+        Box::pin(async move {
+            let Some(layout) = self.layouts.iter().min_by_key(|layout| layout.epoch) else {
+                return Ok(Vec::new());
+            };
+
+            let mut placed = Vec::new();
+            for track in self.stored_tracks() {
+                for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
+                    let part = self.part(track, no).await?;
+                    for group in part.groups(self.asset, self.scheme) {
+                        let locations = group.replica_locations(layout);
+                        placed.extend(
+                            locations
+                                .filter(|(holder, _)| *holder == node)
+                                .map(|(_, chunk)| *chunk),
+                        );
+                    }
+                }
+            }
+            Ok(placed)
         })
     }
 

@@ -32,15 +32,15 @@ impl BackupMarker {
             }
             (Some(id), None) => refuse(
                 format!("the backup is encrypted with key {id}"),
-                "name its file with `--key-file FILE`",
+                "specify the key with `--key-file FILE`",
             ),
             (Some(id), Some(given)) if id != given => refuse(
                 format!("the backup is encrypted with key {id}, not with {given}"),
-                "name the file that it was made with",
+                "use the key file that the backup was created with",
             ),
             (None, Some(_)) => refuse(
                 "the backup is not encrypted".to_owned(),
-                "leave the key out, or name another prefix",
+                "omit the key, or use a different prefix",
             ),
             _ => Ok(()),
         }

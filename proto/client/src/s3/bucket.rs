@@ -77,9 +77,7 @@ impl Bucket {
             builder = builder.with_config(option, "AES256");
         }
 
-        let s3 = builder
-            .build()
-            .map_err(|error| invalid("the store's settings are not valid").because(error))?;
+        let s3 = builder.build().map_err(|error| invalid("invalid S3 settings").because(error))?;
         Ok(Self { spec: spec.clone(), endpoint, s3, transport })
     }
 
@@ -148,9 +146,8 @@ impl Bucket {
     }
 
     pub(super) fn path(&self, key: &str) -> Result<Path, StoreError> {
-        Path::parse(format!("{}{key}", self.spec.place.prefix)).map_err(|error| {
-            StoreError::Lasting(invalid("an object cannot have this name").because(error))
-        })
+        Path::parse(format!("{}{key}", self.spec.place.prefix))
+            .map_err(|error| StoreError::Lasting(invalid("invalid object name").because(error)))
     }
 }
 
@@ -250,7 +247,7 @@ pub fn list_all<'a>(
 fn url_of_bucket(BucketSpec { place, url, region, .. }: &BucketSpec) -> Result<Uri, Failure> {
     let is_plain = region.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     if !is_plain || !(1..=REGION_BYTES_MAX).contains(&region.len()) {
-        return Err(invalid("the region is not valid").hint("write it like eu-central-1"));
+        return Err(invalid("invalid region").hint("use a region name such as eu-central-1"));
     }
 
     let bucket = &place.bucket;
@@ -270,8 +267,8 @@ fn url_of_bucket(BucketSpec { place, url, region, .. }: &BucketSpec) -> Result<U
             && url.len() <= URL_BYTES_MAX
     };
     text.parse().ok().filter(is_server).ok_or_else(|| {
-        invalid("the address of the store is not valid")
-            .hint("write `--url http[s]://HOST[:PORT]`, without keys or bucket")
+        invalid("invalid S3 server URL")
+            .hint("use `--url http[s]://HOST[:PORT]`, without credentials or a bucket")
     })
 }
 
@@ -279,8 +276,7 @@ fn url_of_bucket(BucketSpec { place, url, region, .. }: &BucketSpec) -> Result<U
 fn not_listed(error: object_store::Error) -> StoreError {
     match unwrapped(error) {
         StoreError::Missing => StoreError::Lasting(
-            invalid("the store has no bucket at this address")
-                .hint("leave the bucket out of `--url`"),
+            invalid("bucket not found at this URL").hint("remove the bucket name from `--url`"),
         ),
         error => error,
     }

@@ -33,7 +33,7 @@ impl Credentials {
     /// When a variable is missing.
     pub fn from_environment(whose: &str) -> Result<Self, Failure> {
         Self::from_values(|name| env::var(name).ok()).map_err(|missing| {
-            Failure::new(ErrorCode::Config, "there are no keys for the store")
+            Failure::new(ErrorCode::Config, "S3 credentials not found")
                 .because(format!("{missing} is not set for {whose}"))
                 .hint("add `--credentials-file FILE`")
         })
@@ -47,7 +47,7 @@ impl Credentials {
         Self::parse(&read_short_text(path)?, env::var("AWS_PROFILE").ok().as_deref()).map_err(|why| {
             Failure::new(ErrorCode::Config, format!("cannot use the credentials in {}", path.display()))
                 .because(why)
-                .hint("it needs the lines `[default]`, `aws_access_key_id = …` and `aws_secret_access_key = …`")
+                .hint("the file must contain the lines `[default]`, `aws_access_key_id = …` and `aws_secret_access_key = …`")
         })
     }
 
@@ -60,8 +60,8 @@ impl Credentials {
         if [&self.key_id, &self.secret].into_iter().chain(&self.token).all(is_valid) {
             return Ok(());
         }
-        Err(Failure::new(ErrorCode::Config, "the keys of the store are not valid")
-            .because(format!("each has 1 to {VALUE_BYTES_MAX} printable ASCII characters"))
+        Err(Failure::new(ErrorCode::Config, "invalid S3 credentials")
+            .because(format!("each key must be 1 to {VALUE_BYTES_MAX} printable ASCII characters"))
             .hint("copy them again"))
     }
 

@@ -18,7 +18,7 @@ pub fn read_key(path: &Path) -> Result<[u8; 32], Failure> {
 
     words.concat().parse().map(|Hash(secret)| secret).map_err(|_| {
         Failure::new(ErrorCode::Config, format!("cannot use the key file {}", path.display()))
-            .because("it must have one key of 64 hexadecimal digits")
-            .hint("for a new key, name a file that does not exist")
+            .because("it must contain one key of 64 hexadecimal digits")
+            .hint("to create a new key, specify a file that does not exist yet")
     })
 }

@@ -60,5 +60,5 @@ impl Bucket {
 
 fn taken(what: String) -> Failure {
     Failure::new(ErrorCode::Conflict, what)
-        .hint("give each tier and each backup a prefix of its own")
+        .hint("use a separate prefix for each tier and each backup")
 }

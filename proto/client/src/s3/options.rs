@@ -24,10 +24,10 @@ pub struct StoreOptions {
     /// The bucket's region [default: us-east-1]
     #[arg(long, value_name = "NAME")]
     region: Option<String>,
-    /// Keys in AWS's form [default: AWS_* variables]
+    /// AWS credentials file [default: AWS_* variables]
     #[arg(long, value_name = "FILE")]
     credentials_file: Option<PathBuf>,
-    /// Trust the authorities in this PEM file for TLS
+    /// Trust the CA certificates in this PEM file
     #[arg(long, value_name = "FILE")]
     ca_file: Option<PathBuf>,
 }

@@ -9,7 +9,7 @@ use vs_core::{
     bucket::StoreError,
     error::{ErrorCode, Failure},
     text::sanitize,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 
 /// Stores refuse a signature whose time is further from their own.
@@ -23,7 +23,7 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
     let code = field("Code").unwrap_or_default();
     let status = answer.status;
 
-    let said = format!("it answered {status} {code} {}", field("Message").unwrap_or_default());
+    let said = format!("it returned {status} {code} {}", field("Message").unwrap_or_default());
     let said: String = sanitize(said.trim()).chars().take(QUOTED_CHARS_MAX).collect();
     let transient = |what: &str| {
         StoreError::Transient(Failure::new(ErrorCode::OtherServer, what).because(&said))
@@ -37,57 +37,57 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
         "NoSuchKey" | "NoSuchUpload" => StoreError::Missing,
         "InvalidRange" => StoreError::Changed,
         "InvalidObjectState" => StoreError::Withheld(
-            Failure::new(ErrorCode::Integrity, "the store has moved the object to an archive")
+            Failure::new(ErrorCode::Integrity, "the object was moved to archive storage")
                 .because(&said)
-                .hint("restore it in the store, and remove the lifecycle rule that archives it"),
+                .hint("restore it in S3, and remove the lifecycle rule that archives it"),
         ),
         "ExpiredToken" | "TokenRefreshRequired" => lasting(
             "the temporary credentials have expired",
             "use credentials without a session token, since V-Stack cannot renew one",
         ),
         _ if status == StatusCode::FORBIDDEN && is_about_cap(&said) => lasting(
-            "the account at the store has reached a cap",
+            "the S3 account has reached a usage cap",
             "raise the cap on transactions, downloads or storage, or wait for the next day",
         ),
         "NoSuchBucket" | "InvalidBucketName" => {
-            lasting("the store has no such bucket", "create the bucket first, or correct its name")
+            lasting("bucket not found", "create the bucket first, or correct its name")
         }
         "SlowDown"
         | "RequestTimeout"
         | "IncompleteBody"
         | "BadDigest"
         | "InvalidDigest"
-        | "XAmzContentSHA256Mismatch" => transient("the store has not taken a request"),
+        | "XAmzContentSHA256Mismatch" => transient("the S3 server did not accept the request"),
         _ if status == StatusCode::NOT_IMPLEMENTED => lasting(
-            "the store does not support a request",
-            "if you have asked for `--sse`, leave that out",
+            "the S3 server does not support the request",
+            "if you used `--sse`, try without it",
         ),
         _ if status.is_server_error() || matches!(status.as_u16(), 408 | 429) => {
-            transient("the store is failing, full or busy")
+            transient("the S3 server is failing, full or busy")
         }
         _ if code == "RequestTimeTooSkewed" || skew.is_some() => lasting(
             &format!(
-                "the clock of this machine differs from the store's by {}",
-                skew.map_or("too much".to_owned(), human_duration)
+                "this machine's clock differs from the S3 server's by {}",
+                skew.map_or("too much".to_owned(), duration_in_words)
             ),
-            "set the clocks: `timedatectl set-ntp true`",
+            "sync the clocks: `timedatectl set-ntp true`",
         ),
         "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "InvalidToken" => lasting(
-            "the store does not accept the keys",
+            "the S3 server rejected the credentials",
             "check the access key and the secret key in the credentials",
         ),
         "PermanentRedirect" | "AuthorizationHeaderMalformed" | "InvalidRegion" => {
-            lasting("the bucket is in another region", "name it with `--region`")
+            lasting("the bucket is in another region", "specify the region with `--region`")
         }
         _ if status == StatusCode::FORBIDDEN => lasting(
-            "the store denies access with these keys",
-            "check the credentials; they must allow to list, read, write and delete under the prefix",
+            "the S3 server denied access",
+            "check the credentials; they need list, read, write and delete access to the prefix",
         ),
         "" => lasting(
-            "the address does not answer as S3 does",
-            "check `--url`: it takes the API, not the web console",
+            "the URL is not an S3 endpoint",
+            "check `--url`: it must point to the API, not the web console",
         ),
-        _ => lasting("the store has refused a request", "check `--url`, `--region` and `--sse`"),
+        _ => lasting("the S3 server rejected the request", "check `--url`, `--region` and `--sse`"),
     }
 }
 
@@ -123,8 +123,10 @@ mod tests {
         assert!(matches!(archived, StoreError::Withheld(_)), "{archived:?}");
 
         let what = |error| Failure::from(error).what;
-        assert!(what(refusal(403, "AccessDenied", "Transaction cap exceeded")).contains("a cap"));
+        assert!(
+            what(refusal(403, "AccessDenied", "Transaction cap exceeded")).contains("usage cap")
+        );
         assert!(what(refusal(400, "ExpiredToken", "")).contains("have expired"));
-        assert!(what(refusal(403, "AccessDenied", "Access Denied")).contains("these keys"));
+        assert!(what(refusal(403, "AccessDenied", "Access Denied")).contains("denied access"));
     }
 }

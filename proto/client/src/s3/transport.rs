@@ -142,19 +142,19 @@ fn unreachable(failure: Failure) -> StoreError {
     match failure.code {
         ErrorCode::OtherServer if failure.hint.is_some() => StoreError::Transient(failure),
         ErrorCode::OtherServer => StoreError::Transient(
-            failure.hint("check that the store runs, and its address in `--url`"),
+            failure.hint("check that the S3 server is running and that `--url` is correct"),
         ),
         _ => StoreError::Lasting(failure),
     }
 }
 
 fn silent() -> StoreError {
-    unreachable(Failure::new(ErrorCode::OtherServer, "the store does not answer in time"))
+    unreachable(Failure::new(ErrorCode::OtherServer, "the S3 request timed out"))
 }
 
 pub(super) fn broken(why: impl std::fmt::Display) -> StoreError {
     unreachable(
-        Failure::new(ErrorCode::OtherServer, "the store's answer is cut off, or is not one of S3")
+        Failure::new(ErrorCode::OtherServer, "the S3 response is truncated or invalid")
             .because(why),
     )
 }

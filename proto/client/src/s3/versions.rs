@@ -15,8 +15,9 @@ use super::{
 };
 
 /// What is wrong with such a bucket. Its name goes before this.
-pub const KEEPS_VERSIONS: &str = "keeps old versions, so deleted videos stay in it, and cost money";
-pub const EXPIRE_VERSIONS: &str = "give the bucket a lifecycle rule with \
+pub const KEEPS_VERSIONS: &str =
+    "keeps old versions, so deleted videos stay in it and still cost money";
+pub const EXPIRE_VERSIONS: &str = "add a bucket lifecycle rule with \
     `NoncurrentVersionExpiration`; Backblaze calls it \"Keep only the last version of the file\"";
 
 impl Bucket {

@@ -90,10 +90,10 @@ pub fn decode(
     let notice = match (given, had_errors) {
         (Some(_), false) => None,
         (Some(_), true) => {
-            Some(format!("read as {name}, but some of its bytes are not valid there"))
+            Some(format!("read as {name}, but some bytes are invalid in that encoding"))
         }
         (None, _) => {
-            Some(format!("read as {name}; if that is wrong, name another with --encoding"))
+            Some(format!("read as {name}; if that is wrong, specify another with --encoding"))
         }
     };
     Decoded { text: text.into_owned(), notice }

@@ -55,7 +55,7 @@ pub fn convert(
     encoding: Option<&'static Encoding>,
 ) -> Result<ReadSidecar, String> {
     if !is_text_subtitles(path) {
-        poster_codec(&data).ok_or("it is no JPEG, PNG or WebP")?;
+        poster_codec(&data).ok_or("it is not a JPEG, PNG or WebP image")?;
         let message = v1::Sidecar { data, ..Default::default() };
         return Ok(ReadSidecar { message, notice: None });
     }

@@ -34,7 +34,7 @@ impl CommandTrace {
         }
         let url = collector_url(&base).ok_or_else(|| {
             Failure::new(ErrorCode::Config, format!("{URL_VARIABLE} is not valid"))
-                .hint("write it like http://collector.lan:4318")
+                .hint("use a URL such as http://collector.lan:4318")
         })?;
         let traces = Traces::start(url, program, std::process::id().to_string(), 100);
 
@@ -61,7 +61,7 @@ impl Drop for CommandTrace {
             Ok(()) => writeln!(io::stderr(), "trace {id}"),
             Err(_) => writeln!(
                 io::stderr(),
-                "warning: {URL_VARIABLE} has not taken the trace; -v shows why"
+                "warning: {URL_VARIABLE} did not accept the trace; -v shows why"
             ),
         };
     }

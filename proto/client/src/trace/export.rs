@@ -101,5 +101,5 @@ impl SpanExporter for Collector {
 }
 
 fn failed(why: impl std::fmt::Display) -> Failure {
-    Failure::new(ErrorCode::OtherServer, "the collector has not taken the traces").because(why)
+    Failure::new(ErrorCode::OtherServer, "the collector did not accept the traces").because(why)
 }

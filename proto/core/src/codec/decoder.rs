@@ -85,7 +85,7 @@ fn unexpected(found: Token<'_>, expected: &str) -> Malformed {
         Token::Nil => "nil",
         Token::Bool(_) => "a boolean",
         Token::Unsigned(_) | Token::Signed(_) | Token::Float(_) => "a number",
-        Token::Text(_) => "a text",
+        Token::Text(_) => "a string",
         Token::Bytes(_) => "bytes",
         Token::Array(_) => "an array",
         Token::Map(_) => "a map",
@@ -217,7 +217,7 @@ impl<'de> Container<'_, 'de> {
     /// Items that the visitor has left would be read as the values after the container.
     fn leave(self) -> Result<(), Malformed> {
         if self.items_left > 0 {
-            return Err(Malformed(format!("{} items more than expected", self.items_left)));
+            return Err(Malformed(format!("{} more items than expected", self.items_left)));
         }
         self.decoder.depth -= 1;
         Ok(())

@@ -79,7 +79,7 @@ impl<'a> Tokens<'a> {
 
             // The rest are extension types, which no release writes, and one byte that MessagePack
             // does not use.
-            _ => return Err(Malformed(format!("no value begins with the byte {marker:#04x}"))),
+            _ => return Err(Malformed(format!("invalid marker byte {marker:#04x}"))),
         })
     }
 
@@ -114,10 +114,11 @@ impl<'a> Tokens<'a> {
 
     fn take_text(&mut self, length: u32) -> Result<Token<'a>, Malformed> {
         let text = str::from_utf8(self.take_slice(length)?);
-        text.map(Token::Text).map_err(|error| Malformed(format!("a text is not UTF-8: {error}")))
+        text.map(Token::Text)
+            .map_err(|error| Malformed(format!("a string is not valid UTF-8: {error}")))
     }
 }
 
 fn cut_off() -> Malformed {
-    Malformed("the value is cut off".to_owned())
+    Malformed("the value is truncated".to_owned())
 }

@@ -50,15 +50,15 @@ pub struct Recipe {
 /// Why bytes are no recipe of a chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidRecipe {
-    #[error("it has format {0}, which this release does not know")]
+    #[error("it has format {0}, which this release does not support")]
     UnknownFormat(u8),
-    #[error("it ends early")]
+    #[error("it is truncated")]
     Truncated,
-    #[error("it has a number of more than 64 bits")]
+    #[error("it contains a number that exceeds 64 bits")]
     NumberTooLarge,
     #[error("it copies no bytes, or bytes outside of a track")]
     InvalidCopy,
-    #[error("it does not give as many bytes as the chunk has")]
+    #[error("its output length does not match the chunk's")]
     WrongLength,
 }
 

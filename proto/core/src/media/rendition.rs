@@ -78,9 +78,9 @@ impl Rendition {
         match Self::from_name(name).or_else(|| Self::from_name(&format!("{name}p"))) {
             Some(aac @ Self::Aac { .. }) => Ok(aac),
             Some(step) if Self::ladder().contains(&step) => Ok(step),
-            _ => Err(Failure::new(ErrorCode::Invalid, format!("`{name}` is not a rendition"))
-                .because("there are 1080p, 720p, 480p and 360p, and a0-aac for the audio track a0")
-                .hint("`auto` makes all sizes up to that of the video")),
+            _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown rendition `{name}`"))
+                .because("expected 1080p, 720p, 480p or 360p, or a0-aac for audio track a0")
+                .hint("`auto` creates every size up to the video's resolution")),
         }
     }
 

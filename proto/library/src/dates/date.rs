@@ -83,12 +83,12 @@ impl DateSource {
     #[must_use]
     pub fn origin(self) -> &'static str {
         match self {
-            Self::Set => "as it was set",
+            Self::Set => "set manually",
             Self::Takeout => "from Google Takeout",
             Self::Tag => "from a tag in the file",
-            Self::Frames => "from the camera's data in the frames",
-            Self::Name => "from the name of the file",
-            Self::Folder => "from the name of its folder",
+            Self::Frames => "from camera metadata in the frames",
+            Self::Name => "from the file name",
+            Self::Folder => "from the folder name",
             Self::FileTime => "from the file's modification time",
         }
     }
@@ -182,8 +182,11 @@ impl RecordedDate {
         if YEARS.contains(&CalendarDay::at(self.ms).year) {
             return Ok(());
         }
-        let what =
-            format!("a date of recording is in the years {} to {}", YEARS.start(), YEARS.end());
+        let what = format!(
+            "the recording date must be between the years {} and {}",
+            YEARS.start(),
+            YEARS.end()
+        );
         Err(Failure::new(ErrorCode::Invalid, what))
     }
 

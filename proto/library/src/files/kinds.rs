@@ -113,7 +113,7 @@ impl SkippedKind {
             Self::Subtitles => format!("{count} with subtitles"),
             Self::Preview => counted(count, "camera preview"),
             Self::Hidden => format!("{count} hidden"),
-            Self::Other => format!("{count} of another kind"),
+            Self::Other => format!("{count} of other types"),
         }
     }
 }

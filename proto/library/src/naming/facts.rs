@@ -51,8 +51,8 @@ impl VideoKind {
     /// When it is not the name of a kind.
     pub fn parse(name: &str) -> Result<Self, Failure> {
         Self::ALL.into_iter().find(|kind| kind.as_str() == name).ok_or_else(|| {
-            Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is no kind of video"))
-                .because("the kinds are film, episode, clip and extra")
+            Failure::new(ErrorCode::Invalid, format!("unknown video kind `{name:.40}`"))
+                .because("valid kinds are film, episode, clip and extra")
         })
     }
 }
@@ -197,22 +197,24 @@ impl VideoFacts {
         let is_longer = |text: &String, chars_max| text.chars().nth(chars_max).is_some();
         let mut names = [&self.edition, &self.extra_of, &self.renamed_to].into_iter().flatten();
         let what = if self.season.max(self.episode).max(self.year) > Some(NUMBER_MAX) {
-            format!("a season, an episode or a year is at most {NUMBER_MAX}")
+            format!("a season, episode or year must be at most {NUMBER_MAX}")
         } else if !self.absent.iter().all(|field| Field::OPTIONAL.contains(field)) {
             format!(
                 "only these fields can be absent: {}",
                 Field::OPTIONAL.map(Field::name).join(", ")
             )
         } else if self.series.iter().any(|name| !name.is_empty() && name.trim().is_empty()) {
-            "the name of the series is blank".to_owned()
+            "the series name is blank".to_owned()
         } else if names.any(|name| is_longer(name, TITLE_CHARS_MAX)) {
-            format!("an edition or a name has at most {TITLE_CHARS_MAX} characters")
+            format!("an edition or name must be at most {TITLE_CHARS_MAX} characters")
         } else if self.chapters.len() > CHAPTERS_MAX
             || self.chapters.iter().any(|chapter| is_longer(&chapter.title, CAPTION_CHARS_MAX))
         {
-            format!("a video has at most {CHAPTERS_MAX} chapters of {CAPTION_CHARS_MAX} characters")
+            format!(
+                "a video can have at most {CHAPTERS_MAX} chapters, with titles of up to {CAPTION_CHARS_MAX} characters"
+            )
         } else if !self.chapters.is_sorted_by(|a, b| a.start_us < b.start_us) {
-            "the chapters are not in the order of their starts".to_owned()
+            "the chapters are not sorted by start time".to_owned()
         } else {
             return Ok(());
         };

@@ -8049,6 +8049,9 @@ pub struct DrainNodeResponse {
     /// The drain job, new or existing. Absent with `undrain`, and in a dry run that would start one.
     #[prost(uint64, optional, tag = "3")]
     pub job: ::core::option::Option<u64>,
+    /// What the videos lose with the node, and which of them are converted first.
+    #[prost(string, repeated, tag = "4")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeadershipRequest {

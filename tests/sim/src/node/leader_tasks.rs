@@ -161,6 +161,7 @@ impl Node {
             let voter = voters.contains(&node);
             ClusterMember {
                 node,
+                is_leader: node == self.id,
                 is_voter: voter,
                 is_learner: has_role && !voter,
                 is_eligible: has_role,

@@ -189,7 +189,10 @@ impl UploadHost for SimUploadHost {
         let (used, total) = self.node.store().map_or((0, 0), |store| store.space());
         let is_full = (used + more) * 100 > total * SPOOL_FULL_PERCENT;
         if is_full {
-            Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here"))
+            Err(Failure::new(
+                ErrorCode::NoSpace,
+                "not enough space to finish the upload on this node",
+            ))
         } else {
             Ok(())
         }

@@ -181,7 +181,7 @@ impl Home {
             return assert_eq!(self.audience(work), before, "{}", self.log);
         }
         if self.audience(work) != before {
-            output.says(&["come back from the trash", "is seen by"]);
+            output.says(&["restored from the trash", "is visible to"]);
         }
 
         // No file leads to a video that was trimmed.

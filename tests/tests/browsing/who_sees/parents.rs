@@ -163,7 +163,7 @@ pub(super) fn check_missing_sidecars(seed: u64) {
         write(tools, json, text);
     }
 
-    vsctl(tools, "upload -r videos --folder Family").ok().says(&["no JSON from Google Takeout"]);
+    vsctl(tools, "upload -r videos --folder Family").ok().says(&["no Google Takeout JSON"]);
     for (video, .., is_open) in cases {
         let id = newest_with_file(tools, Path::new(video));
         assert_eq!(home.guest_plays(&id), is_open, "{video}\n{}", home.log);

@@ -42,7 +42,7 @@ pub(super) fn check_claims(world: &World) {
         let summary = text(&audience["summary"]);
         let links = model.links.iter().filter(|link| model.plays(link, video)).count();
         assert_eq!(audience["links"], links, "{log}\n{video:?}");
-        assert_eq!(summary.contains("has a link"), links > 0, "{log}\n{summary}");
+        assert_eq!(summary.contains("with a link"), links > 0, "{log}\n{summary}");
 
         for person in &model.people {
             let accounts = audience["accounts"].as_array().expect("they are a list");

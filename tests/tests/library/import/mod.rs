@@ -230,7 +230,7 @@ fn a_feed_gives_only_what_is_new_and_never_what_was_removed() {
     must(tools, "purge a --yes");
     must(tools, "folder rename Physics Waves");
     site.put_feed(&["e", "d", "c", "b", "a"]);
-    import(tools, &[&feed]).ok().says(&["2 imported, 1 already", "left out 2 videos"]);
+    import(tools, &[&feed]).ok().says(&["2 imported, 1 already", "skipped 2 videos"]);
     assert_eq!(tools.show("e")["folder"], "Waves");
     must(tools, "playlist rm Physics e");
     import(tools, &[&feed]).ok().says(&["0 imported, 3 already"]);
@@ -460,7 +460,7 @@ fn a_player_that_gets_another_file_gives_that_too_but_never_a_purged_one() {
     import(tools, &[&site.put_player("/other", &["/old.m4v"])]).ok();
     must(tools, "purge @last --yes");
     let page = site.put_player("/other", &["/new.m4v", "/old.m4v"]);
-    import(tools, &[&page]).ok().says(&["1 imported", "may be a video that you have purged"]);
+    import(tools, &[&page]).ok().says(&["1 imported", "may have been purged"]);
     import(tools, &[&page, "--again"]).ok().says(&["1 imported, 1 already"]);
 }
 

@@ -148,7 +148,7 @@ fn a_video_whose_subtitles_fail_is_stored_and_completed_later() {
     site["videos"][0]["subtitles"] = json!(["de", "en"]);
     site["videos"][0]["subtitles_429"] = json!(["en"]);
     let youtube = YouTube::start(&site);
-    youtube.import(&[CHANNEL], &[]).ok().says(&["1 imported", "`--refresh` tries again"]);
+    youtube.import(&[CHANNEL], &[]).ok().says(&["1 imported", "use `--refresh` to retry"]);
     assert_eq!(youtube.subtitle_languages("Talk 0"), ["deu"]);
 
     site["videos"][0]["subtitles_429"] = json!([]);
@@ -190,7 +190,7 @@ fn a_site_that_has_said_to_slow_down_gets_no_further_request() {
         youtube
             .import(&[CHANNEL, &address(4), "--pause", "1s"], &[])
             .exits(9)
-            .says(&["1 failed, 3 not tried", "fewer requests"]);
+            .says(&["1 failed, 3 not tried", "rate-limiting requests"]);
         assert_eq!(youtube.requests("media"), [id(0)]);
         assert!(!youtube.requests("watch").contains(&id(4)));
     }
@@ -283,10 +283,13 @@ fn missing_helpers_are_named_before_the_first_download() {
     youtube
         .import(&[CHANNEL], &["--ffmpeg-location", "/nowhere"])
         .exits_nonzero()
-        .says(&["finds no ffmpeg", "1 not tried"]);
+        .says(&["cannot find ffmpeg", "1 not tried"]);
     assert_eq!(youtube.requests("media"), [""; 0]);
 
-    youtube.import(&[CHANNEL], &["--no-js-runtimes"]).ok().says(&["finds no JavaScript runtime"]);
+    youtube
+        .import(&[CHANNEL], &["--no-js-runtimes"])
+        .ok()
+        .says(&["cannot find a JavaScript runtime"]);
 }
 
 #[test]

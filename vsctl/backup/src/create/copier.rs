@@ -184,17 +184,20 @@ impl<'a> Copier<'a> {
 
                 // One failed read may be the fault of a cable or of permissions.
                 if suspects.contains(&id) {
-                    warn(&format!("the {} of earlier runs is damaged, and is dropped", file.track));
+                    warn(&format!(
+                        "the {} from earlier runs is damaged and was dropped",
+                        file.track
+                    ));
                     self.history.forget_file(&self.backup, id, &file).await?;
                 } else {
-                    warn(&format!("the {} of earlier runs cannot be read", file.track));
+                    warn(&format!("cannot read the {} from earlier runs", file.track));
                     damaged.insert(id);
                 }
             }
 
             for file in record.files.iter().filter(|_| !self.copied.contains(&id)) {
                 if !self.is_readable(file).await? && damaged.insert(id) {
-                    warn("a file of it is damaged, and the library cannot replace that");
+                    warn("one of its files is damaged and cannot be replaced from the library");
                 }
             }
         }
@@ -319,7 +322,7 @@ impl<'a> Copier<'a> {
     ) -> Result<Outcome, Failure> {
         let VideoCopy { record, bytes, failure, .. } = copy;
         if record.files.is_empty() && failure.is_none() {
-            return Err(Failure::new(ErrorCode::NotFound, "it has no track yet")
+            return Err(Failure::new(ErrorCode::NotFound, "it has no tracks yet")
                 .hint(format!("vsctl show {}", record.id.short())));
         }
 
@@ -328,7 +331,7 @@ impl<'a> Copier<'a> {
             self.history.replace(&mut self.backup, record, self.run_ms).await?;
         }
         if let Some(failure) = failure {
-            return Err(failure.because("the video is damaged; what can be read of it is saved"));
+            return Err(failure.because("the video is damaged; the readable parts were saved"));
         }
 
         let status = match known {

@@ -25,9 +25,9 @@ pub(crate) fn check_not_gone(folder: &Medium, library: &BackupRegistration) -> R
         return Ok(());
     }
 
-    Err(Failure::new(ErrorCode::Conflict, format!("the backup in {} is gone", folder.place))
-        .because("this library had one there; nothing was written")
-        .hint("mount its disk, or add `--new` to begin another backup there"))
+    Err(Failure::new(ErrorCode::Conflict, format!("the backup in {} is missing", folder.place))
+        .because("this library was backed up there before; nothing was written")
+        .hint("mount its disk, or add `--new` to start a new backup there"))
 }
 
 /// Warns of a folder that would be lost together with a disk of the library. Returns whether it would.
@@ -44,7 +44,7 @@ pub async fn warn_if_on_own_disk(folder: &Path, context: &Context) -> Result<boo
     };
 
     context.ui.message(&sanitize(&format!(
-        "! {} is on the same disk as the data of {}, so one failed disk loses both",
+        "! {} is on the same disk as the data of {}, so a disk failure would lose both",
         folder.display(),
         NodeId(node.id)
     )));
@@ -64,7 +64,7 @@ pub(crate) fn check_claimed(
     let place = &backup.medium.arguments;
     let claim = format!("`vsctl backup claim {place}`");
     let hint = if library.is_behind(&backup.header, cluster) {
-        format!("take its newer changes with `vsctl backup restore {place}`, then {claim}")
+        format!("restore its newer changes with `vsctl backup restore {place}`, then {claim}")
     } else {
         claim
     };
@@ -130,7 +130,7 @@ pub(crate) async fn check_same_library(
             "this library is missing {} from that backup; nothing was changed",
             counted(missing, "video")
         ))
-        .hint(format!("name another folder, or first `vsctl backup restore {folder}`")))
+        .hint(format!("use another folder, or run `vsctl backup restore {folder}` first")))
 }
 
 /// A library that was restored from an incomplete backup would make it look complete, and erase the
@@ -154,7 +154,7 @@ pub(crate) fn check_keeps_list_of_missing(
             "it lists {} that neither it nor this library has; nothing was changed",
             counted(nowhere, "video")
         ))
-        .hint("finish it from the library that it was made of, or name another folder"))
+        .hint("finish it from the original library, or use another folder"))
 }
 
 /// A library that was restored from this backup without its accounts would overwrite the only
@@ -181,7 +181,7 @@ pub(crate) async fn check_restore_finished(
             count => format!("{count} videos have"),
         };
         let why = format!(
-            "{subject} an owner in the backup, and none here: their accounts were not restored"
+            "{subject} an owner in the backup but not here: the accounts were not restored"
         );
         (why, ", or `vsctl video owner`")
     } else if access::has_unrestored(backup, cluster, context).await? {
@@ -193,11 +193,11 @@ pub(crate) async fn check_restore_finished(
     let folder = &backup.medium.arguments;
     Err(Failure::new(
         ErrorCode::Conflict,
-        format!("this library has only a part of the backup in {}", backup.root.display()),
+        format!("this library has only part of the backup in {}", backup.root.display()),
     )
     .because(format!("{why}; nothing was changed"))
     .hint(format!(
-        "name another folder, or first, as an admin, `vsctl backup restore {folder}`{way_out}"
+        "use another folder, or as an admin first run `vsctl backup restore {folder}`{way_out}"
     )))
 }
 
@@ -206,9 +206,9 @@ pub(crate) fn check_same_naming(backup: &Backup, as_files: bool) -> Result<(), F
     if as_files && !backup.header.as_files && !backup.records.is_empty() {
         return Err(Failure::new(
             ErrorCode::Conflict,
-            "this backup was begun without `--as-files`",
+            "this backup was created without `--as-files`",
         )
-        .hint("name another folder"));
+        .hint("use another folder"));
     }
     Ok(())
 }

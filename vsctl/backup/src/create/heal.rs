@@ -17,7 +17,7 @@ pub async fn run(backup: &Backup, context: &Context) -> Result<Vec<Failure>, Fai
     let healable = fetch_healable(context).await?;
     if !healable.waits_for.is_empty() {
         context.ui.message(&sanitize(&format!(
-            "! no video is healed while {} is away",
+            "! cannot heal videos while {} is unavailable",
             healable.waits_for
         )));
     }

@@ -82,7 +82,7 @@ async fn record_backup(began: SystemTime, context: &Context) {
     let request = v1::RecordBackupRequest { took_ms: began.elapsed().ok().map(millis) };
     if let Err(failure) = context.query(request, rpc!(operations.record_backup)).await {
         context.ui.message(&format!(
-            "! the backup is complete, but `vsctl doctor` will not know: {}",
+            "! the backup is complete, but could not be recorded for `vsctl doctor`: {}",
             failure.what
         ));
     }
@@ -161,13 +161,13 @@ impl<'a> Update<'a> {
         update.unhealed = unhealed;
         update.known.is_on_own_disk = is_on_own_disk;
         update.copy_library(&videos, report).await.map_err(|failure| match failure.code {
-            ErrorCode::NoSpace => failure.hint("free some space, then run the same command"),
+            ErrorCode::NoSpace => failure.hint("free some space, then run the same command again"),
             _ => failure,
         })?;
 
         if context.connection.stale.value {
             context.ui.message(
-                "! with --stale a node may not list every video, so none counts as removed",
+                "! with --stale a node may not list every video, so none are marked as removed",
             );
         } else {
             update.mark_removed(listed).await?;
@@ -206,7 +206,7 @@ impl<'a> Update<'a> {
 
         let plan = PrunePlan::new(&self.copier.backup, &self.copier.history, listed);
         if let Some(failure) = &plan.unlisted_files {
-            self.context.ui.message(&format!("! unused files are not pruned: {failure}"));
+            self.context.ui.message(&format!("! cannot prune unused files: {failure}"));
         }
         (!plan.is_empty()).then_some(plan)
     }
@@ -339,8 +339,8 @@ impl<'a> Update<'a> {
             context.ui.message("! without a quorum, only videos, details and settings are saved");
         } else if run.access == AccessOutcome::LeftOut {
             context.ui.message(
-                "! accounts and links are not saved: that needs the role admin, and nodes of this \
-                 release",
+                "! accounts and links are not saved: this requires the admin role and nodes that \
+                 run this release",
             );
         }
 
@@ -367,7 +367,7 @@ impl<'a> Update<'a> {
         if has_saved_access
             && let Err(failure) = access::save_audit_log(&self.copier.backup, context).await
         {
-            context.ui.message(&format!("! the audit log is not saved: {failure}"));
+            context.ui.message(&format!("! cannot save the audit log: {failure}"));
         }
         Ok(())
     }
@@ -389,7 +389,7 @@ impl<'a> Update<'a> {
 
         for id in unreadable.keys() {
             self.context.ui.message(&format!(
-                "! the record of video {} is damaged, and the library cannot replace it; `--prune` deletes it",
+                "! the record of video {} is damaged and cannot be replaced from the library; `--prune` deletes it",
                 id.short()
             ));
         }
@@ -419,7 +419,9 @@ fn videos_to_copy(videos: &[v1::Video], context: &Context) -> Result<Vec<Missing
     for video in videos.iter().rev() {
         if video.stream() == v1::StreamState::Live {
             let title = sanitize(&video.title);
-            context.ui.message(&format!("! {title} is live; a backup after its end will have it"));
+            context.ui.message(&format!(
+                "! {title} is live; it will be included in the first backup after it ends"
+            ));
         }
 
         // A stream is copied once it has ended, if anything was sent.

@@ -41,7 +41,7 @@ const OWNER_ONLY: u32 = 0o700;
 const SUMS: &str = "SHA256SUMS";
 const ARCHIVE: &str = "yt-dlp-archive.txt";
 const PLAYLISTS: &str = "Playlists";
-const NOT_CARRIED: &str = "note: an export has no accounts, links, comments, positions, history of others, \
+const NOT_CARRIED: &str = "note: an export does not include accounts, links, comments, positions, other users' history, \
     channels, settings, renditions or trash";
 
 /// An export while it is written.
@@ -73,14 +73,14 @@ impl<'a> ExportFolder<'a> {
         if earlier.is_none() && fs::read_dir(root).is_ok_and(|mut files| files.next().is_some()) {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                format!("{} has other files, and is no export", root.display()),
+                format!("{} is not empty and is not an export", root.display()),
             )
-            .hint("name a new folder, which may be inside that one"));
+            .hint("use a new folder or a subfolder"));
         }
 
         if earlier.as_ref().is_some_and(|earlier| earlier.origin != origin) {
             let what = format!("{} is the export of another library or account", root.display());
-            return Err(Failure::new(ErrorCode::Conflict, what).hint("name a new folder"));
+            return Err(Failure::new(ErrorCode::Conflict, what).hint("use a new folder"));
         }
 
         if let Some(interrupted) = earlier.as_mut().filter(|earlier| !earlier.is_complete) {
@@ -205,7 +205,7 @@ impl<'a> ExportFolder<'a> {
         if !outdated.is_empty() {
             let files = counted(outdated.len(), "outdated file");
             self.context.ui.message(&format!(
-                "! the folder keeps {files} of earlier runs; {} lists them",
+                "! the folder still contains {files} from earlier runs; {} lists them",
                 index::FILE
             ));
         }
@@ -317,7 +317,7 @@ impl<'a> ExportFolder<'a> {
         if of_plain_sites > 0 {
             let videos = counted(of_plain_sites, "video");
             self.context.ui.message(&format!(
-                "note: yt-dlp alone will not know {videos} of pages and feeds in {ARCHIVE}"
+                "note: standalone yt-dlp will not recognise {videos} from pages and feeds in {ARCHIVE}"
             ));
         }
 
@@ -338,7 +338,9 @@ impl<'a> ExportFolder<'a> {
         let mode = fs::set_permissions(self.root, Permissions::from_mode(OWNER_ONLY))
             .and_then(|()| self.root.metadata());
         if !mode.is_ok_and(|folder| folder.permissions().mode() & 0o777 == OWNER_ONLY) {
-            self.context.ui.message("! this folder cannot be closed to other users, who can then read private videos in it");
+            self.context.ui.message(
+                "! cannot restrict access to this folder; other users can read its private videos",
+            );
         }
         Ok(())
     }

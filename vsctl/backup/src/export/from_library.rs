@@ -69,7 +69,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
     let tables = read_tables(context).await?;
     for stream in videos.extract_if(.., |video| video.is_unrecorded_stream()) {
         context.ui.message(&sanitize(&format!(
-            "! {} is left out, since its stream has no finished recording",
+            "! skipped {}: its stream has no finished recording",
             stream.title
         )));
     }
@@ -101,7 +101,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
         let id = video
             .id
             .parse()
-            .map_err(|_| Failure::new(ErrorCode::Internal, "the library has sent an invalid id"))?;
+            .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
         exporter.position = format!("{number}/{}", videos.len());
         match Box::pin(exporter.export(&video.id)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
@@ -110,7 +110,7 @@ pub async fn run(root: &Path, report: &mut Report<'_>, context: &Context) -> Res
             Err(failure)
                 if failure.code.is_retryable() && context.stale_status().await.is_err() =>
             {
-                return Err(failure.because("the same command resumes"));
+                return Err(failure.because("run the same command to resume"));
             }
             outcome => report.add(id, &video.title, outcome),
         }
@@ -237,7 +237,9 @@ impl Exporter<'_> {
         }
         let joined = scratch.path().join(&as_mp4.file_name);
         join_tracks(&files, &joined).await.map_err(|failure| {
-            failure.hint("a video without an original needs ffmpeg, and room for twice its size")
+            failure.hint(
+                "a video without an original requires ffmpeg and free space of twice its size",
+            )
         })?;
 
         let content = content_of(&joined).await?;
@@ -279,7 +281,7 @@ fn create_parent(path: &Path) -> Result<(), Failure> {
 
 fn with_hint_for_full_disk(failure: Failure) -> Failure {
     if failure.code == ErrorCode::NoSpace {
-        failure.hint("free some space, then run the same command")
+        failure.hint("free some space, then run the same command again")
     } else {
         failure
     }
@@ -330,9 +332,9 @@ async fn read_tables(context: &Context) -> Result<LibraryTables, Failure> {
     let removed_sources = sources::fetch(context).await?;
 
     if !is_admin(context).await? {
-        context
-            .ui
-            .message("note: this is what your account sees; an admin's export has everything");
+        context.ui.message(
+            "note: only what your account can see is exported; an admin can export everything",
+        );
         return Ok(LibraryTables {
             folders: shown_folder_viewers(context).await?,
             playlists: shown_playlists(context).await?,

@@ -67,7 +67,7 @@ impl Index {
                 return Ok(None);
             }
             Ok(file) if !file.is_file() || file.len() > FILE_BYTES_MAX => {
-                return Err(unusable(&path, "it is no plain file, or is too large"));
+                return Err(unusable(&path, "it is not a regular file, or is too large"));
             }
             _ => fs::read(&path).map_err(|error| file_error(&path, "read", &error))?,
         };
@@ -76,7 +76,7 @@ impl Index {
         let index: Self =
             serde_json::from_slice(json).map_err(|error| unusable(&path, &error.to_string()))?;
         if index.format > EXPORT_FORMAT {
-            return Err(unusable(&path, "a later release of vsctl has written it"));
+            return Err(unusable(&path, "it was written by a newer version of vsctl"));
         }
         if !index
             .videos
@@ -84,7 +84,7 @@ impl Index {
             .flat_map(|video| video.path.components())
             .all(|part| matches!(part, Component::Normal(_)))
         {
-            return Err(unusable(&path, "it names a file outside the export"));
+            return Err(unusable(&path, "it refers to a file outside the export"));
         }
         Ok(Some(index))
     }
@@ -116,7 +116,7 @@ impl Index {
 fn unusable(path: &Path, why: &str) -> Failure {
     Failure::new(ErrorCode::Invalid, format!("cannot use {}", path.display()))
         .because(why)
-        .hint("export into a new folder; or move that file away, and do without the playlists")
+        .hint("export to a new folder, or move that file away to continue without the playlists")
 }
 
 #[cfg(test)]

@@ -57,7 +57,7 @@ impl Export {
         let what = format!("the export in {} is not complete", self.root.display());
         Err(Failure::new(ErrorCode::Partial, what)
             .because("it was interrupted, or some videos could not be read")
-            .hint("keep its library; run the export again, and then this upload"))
+            .hint("keep the source library; run the export again, then retry this upload"))
     }
 
     /// Puts the videos of the export first and in their order, and leaves outdated files out. With `adds_unfound`, also adds
@@ -74,7 +74,7 @@ impl Export {
             }
             Ok(Input::File(path, _)) if let Some(why) = self.reason_to_leave_out(path) => {
                 context.ui.message(&sanitize(&format!(
-                    "! {} is left out, since {why}; to upload it, name the file",
+                    "! skipped {}: {why}; to upload it, specify the file explicitly",
                     path.display()
                 )));
                 false
@@ -95,12 +95,12 @@ impl Export {
     fn reason_to_leave_out(&self, path: &Path) -> Option<&'static str> {
         let below_root = path.strip_prefix(&self.root).ok()?;
         if !ExportedVideo::path_beside(path).exists() {
-            return Some("no JSON file says who may see it");
+            return Some("it has no JSON file that sets its visibility");
         }
 
         // Only an interrupted run has files that are up to date and not listed.
         let is_outdated = self.index.is_complete || self.index.outdated.contains(below_root);
-        is_outdated.then_some("it is of an earlier export")
+        is_outdated.then_some("it is from an earlier export")
     }
 
     fn checked_input(&self, path: PathBuf) -> InputResult {
@@ -110,14 +110,14 @@ impl Export {
         let what = if leads_outside {
             "it is a link to a file outside the export"
         } else if path.exists() && !ExportedVideo::path_beside(&path).exists() {
-            "its JSON file is missing, so it is not known who may see it"
+            "its JSON file is missing, so its visibility is unknown"
         } else {
             return Ok(Input::File(path, Vec::new()));
         };
         Err((
             path.display().to_string(),
             Failure::new(ErrorCode::Invalid, what)
-                .hint("upload that file by itself, with `--private`"),
+                .hint("upload that file separately with `--private`"),
         ))
     }
 
@@ -131,7 +131,7 @@ impl Export {
             return Ok(());
         }
         if !is_admin(context).await? {
-            context.ui.message("! only an admin restores the viewers of folders, so their videos get those viewers instead");
+            context.ui.message("! restoring folder viewers requires the admin role; they are set on each video instead");
             return Ok(());
         }
 
@@ -167,7 +167,10 @@ impl Export {
             return Ok(());
         }
         if !is_admin(context).await? {
-            context.ui.message("! only an admin restores which imports were removed; give imports `--archive yt-dlp-archive.txt`");
+            context.ui.message(
+                "! restoring the list of removed imports requires the admin role; \
+             import with `--archive yt-dlp-archive.txt`",
+            );
             return Ok(());
         }
         sources::send(removed, context).await
@@ -199,7 +202,7 @@ impl Export {
 
             if saved.videos.iter().any(|id| missing.contains(id)) {
                 context.ui.message(&sanitize(&format!(
-                    "! the playlist {} comes with a run that uploads all its videos",
+                    "! the playlist {} is restored only by a run that uploads all its videos",
                     saved.name
                 )));
                 continue;
@@ -263,7 +266,7 @@ async fn restore_playlist(
     } else {
         return Err(Failure::new(
             ErrorCode::Denied,
-            format!("it is of the account {}", playlist.owner),
+            format!("it belongs to the account {}", playlist.owner),
         ));
     };
 

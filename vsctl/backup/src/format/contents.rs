@@ -348,7 +348,7 @@ impl Record {
         if parts.all(|part| matches!(part, Component::Normal(_))) {
             return Ok(());
         }
-        Err(damaged(source, "it names a file outside the backup"))
+        Err(damaged(source, "it refers to a file outside the backup"))
     }
 
     /// The library no longer names an owner or a viewer whose account was removed. The backup does,
@@ -506,9 +506,9 @@ impl Backup {
             }
             Err(_) if Self::exists(medium) => return Ok(Header::empty()),
             Err(_) => {
-                let what = format!("there is no backup in {}", root.display());
+                let what = format!("no backup found in {}", root.display());
                 return Err(Failure::new(ErrorCode::NotFound, what).hint(format!(
-                    "{}, or make one: `vsctl backup create {}`",
+                    "{}, or create one: `vsctl backup create {}`",
                     if medium.is_bucket() { "check the prefix" } else { "mount its disk" },
                     medium.arguments
                 )));
@@ -553,7 +553,7 @@ impl Backup {
     /// say.
     pub(crate) fn check_complete(&self, context: &Context) -> Result<(), Failure> {
         let hint = format!(
-            "if the library that it was made of still runs, finish it there: `vsctl backup create \
+            "if the original library is still running, finish it there: `vsctl backup create \
              {}`",
             self.medium.arguments
         );
@@ -567,8 +567,8 @@ impl Backup {
 
         let Some(run) = &self.header.last_run else {
             context.ui.message(
-                "! the backup does not say whether its last run ended; the next `vsctl backup \
-                 create` notes that",
+                "! the backup does not record whether its last run finished; the next `vsctl backup \
+                 create` will record it",
             );
             return Ok(());
         };
@@ -666,7 +666,7 @@ pub(crate) fn read_checked<T: DeserializeOwned>(
 
     let stored: Value = serde_json::from_slice(&text).map_err(|error| damaged(path, error))?;
     if stored["sha256"] != Hash::of(stored[key].to_string().as_bytes()).to_string() {
-        return Err(damaged(path, "it does not match its SHA-256"));
+        return Err(damaged(path, "SHA-256 checksum mismatch"));
     }
     T::deserialize(&stored[key]).map_err(|error| damaged(path, error))
 }

@@ -96,7 +96,7 @@ impl History {
     /// The last run until this time.
     pub(crate) fn run_until(&self, backup: &Backup, until_ms: u64) -> Result<Run, Failure> {
         self.runs.last_until(until_ms).ok_or_else(|| {
-            Failure::new(ErrorCode::NotFound, "the backup has no run that is so old")
+            Failure::new(ErrorCode::NotFound, "the backup has no run at or before that time")
                 .hint(format!("vsctl backup ls {}", backup.medium.arguments))
         })
     }

@@ -55,14 +55,17 @@ impl LastRun {
         let why = match (self.has_ended, missing.len()) {
             (true, 0) => return None,
             (true, count) => {
-                format!("its last run, begun {began}, could not copy {}:", counted(count, "video"))
+                format!(
+                    "its last run (started {began}) could not copy {}:",
+                    counted(count, "video")
+                )
             }
             (false, 0) => format!(
-                "its last run, begun {began}, did not end, so changes of its videos may be missing"
+                "its last run (started {began}) did not finish, so changes to videos may be missing"
             ),
             (false, count) => {
                 format!(
-                    "its last run, begun {began}, did not end, and it is missing {}:",
+                    "its last run (started {began}) did not finish and is missing {}:",
                     counted(count, "video")
                 )
             }
@@ -75,7 +78,7 @@ impl LastRun {
         }
         if missing.len() > NAMED_MAX {
             failure = failure.because(format!(
-                "and {} more, which `v-stack/backup.json` lists",
+                "and {} more, listed in `v-stack/backup.json`",
                 missing.len() - NAMED_MAX
             ));
         }

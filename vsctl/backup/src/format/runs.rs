@@ -153,7 +153,7 @@ pub fn parse_until_ms(text: &str) -> Result<u64, Failure> {
     time.and_then(|time| time.as_millisecond().try_into().ok()).ok_or_else(|| {
         Failure::new(
             ErrorCode::Invalid,
-            "write a day like 2026-11-21, or a time like 2026-11-21T03:00:00Z",
+            "expected a date like 2026-11-21 or a time like 2026-11-21T03:00:00Z",
         )
     })
 }

@@ -100,10 +100,10 @@ async fn check_free(bucket: &Bucket) -> Result<(), Failure> {
     };
     match serde_json::from_slice(&text).ok().filter(Holder::is_another_run) {
         Some(Holder { host, pid, .. }) => {
-            Err(Failure::new(ErrorCode::Conflict, "another backup writes to this prefix")
+            Err(Failure::new(ErrorCode::Conflict, "another backup is writing to this prefix")
                 .because(format!("process {pid} on {host}"))
                 .hint(format!(
-                    "wait until it ends, or for {} minutes if it was killed",
+                    "wait for it to finish, or wait {} minutes if it was killed",
                     EXPIRY_S / 60
                 )))
         }

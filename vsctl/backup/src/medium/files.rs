@@ -189,7 +189,11 @@ impl Medium {
         let is_intact = match &self.bucket {
             Some(bucket) => bucket.read_track(path, content, to).await.map_err(|failure| {
                 let is_local = matches!(failure.code, ErrorCode::NoSpace | ErrorCode::LocalFile);
-                if is_local { failure.hint("make room in the folder of `--to`") } else { failure }
+                if is_local {
+                    failure.hint("free some space in the `--to` folder")
+                } else {
+                    failure
+                }
             })?,
             None => {
                 let mut from = File::open(path).map_err(|_| damaged_or_missing(path))?;

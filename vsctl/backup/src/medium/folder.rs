@@ -35,9 +35,9 @@ pub fn lock(root: &Path, context: &Context) -> Result<File, Failure> {
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => Err(Failure::new(
             ErrorCode::Conflict,
-            format!("another backup writes to {}", root.display()),
+            format!("another backup is writing to {}", root.display()),
         )
-        .hint("wait until it ends")),
+        .hint("wait for it to finish")),
         // A file system that cannot lock does not prevent a backup.
         Err(TryLockError::Error(error)) => {
             context.ui.message(&format!(
@@ -64,8 +64,8 @@ pub fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
         return Ok(());
     }
 
-    Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", parent.display()))
-        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent))))
+    Err(Failure::new(ErrorCode::LocalFile, format!("folder {} not found", parent.display()))
+        .hint(format!("mount its disk, or run `mkdir -p {}`", shell_quote_path(parent))))
 }
 
 /// The paths in a folder. There are none if it does not exist, or is a file such as `.DS_Store`.

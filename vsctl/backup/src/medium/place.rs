@@ -128,9 +128,9 @@ impl BackupPlace {
         if sse || self.key_file.is_some() || self.store != StoreOptions::default() {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("{text} is a folder, and these options are for a bucket"),
+                format!("{text} is a folder, but these options require a bucket"),
             )
-            .hint("write s3://BUCKET/PREFIX, or leave them out"));
+            .hint("use s3://BUCKET/PREFIX, or omit these options"));
         }
         Ok(None)
     }

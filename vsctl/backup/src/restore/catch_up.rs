@@ -13,8 +13,8 @@ use crate::{
     tables::{access::is_admin, access_file::SavedAccess, channels, playlists},
 };
 
-const CHECK_BY_HAND: &str = "! removed links, tokens, accounts, playlists and live channels may be back, and so may \
-                             old roles and passwords; this restore cannot prove which, so check their lists";
+const CHECK_BY_HAND: &str = "! removed links, tokens, accounts, playlists and live channels may have been restored, as may \
+                             old roles and passwords; the restore cannot determine which, so review them";
 
 /// Has the library repeat the removals and revocations that it has lost.
 pub(crate) async fn close_again(

@@ -65,7 +65,7 @@ impl Restorer<'_> {
             // The video is whole without them, as in a library without a worker.
             Err(failure) if failure.code == ErrorCode::Conflict => {
                 self.context.ui.message(&sanitize(&format!(
-                    "! {}: {} is not made again: {failure}",
+                    "! {}: cannot recreate {}: {failure}",
                     record.title,
                     missing.join(", ")
                 )));

@@ -48,7 +48,9 @@ impl NamedRows {
                 finder.find(&playlists::read(backup)?, &format!("playlist `{name}`"), |list| {
                     list.id == *name || is_same_text(&list.name, name)
                 })?;
-            lists.push(only_one(found, name, |list| format!("{}  of {}", list.id, list.owner))?);
+            lists.push(only_one(found, name, |list| {
+                format!("{}  owned by {}", list.id, list.owner)
+            })?);
         }
 
         let mut channels = Vec::new();
@@ -58,7 +60,7 @@ impl NamedRows {
                     channel.id == *name || is_same_text(&channel.name, name)
                 })?;
             channels.push(only_one(found, name, |channel| {
-                format!("{}  of {}", channel.id, channel.owner)
+                format!("{}  owned by {}", channel.id, channel.owner)
             })?);
         }
 
@@ -120,7 +122,7 @@ impl RowFinder<'_> {
         let which = if self.run.is_some() { "that" } else { "the last" };
         Err(match other.and_then(|run| timestamp(run.date_ms())) {
             Some(at) => Failure::new(ErrorCode::NotFound, format!("{which} run has no {what}"))
-                .hint(format!("another run has: `--at {at}`")),
+                .hint(format!("found in another run: use `--at {at}`")),
             None => Failure::new(
                 ErrorCode::NotFound,
                 format!("the backup has no {what} in any of its runs"),
@@ -138,7 +140,7 @@ fn only_one<T>(
     if found.len() == 1 {
         return Ok(found.remove(0));
     }
-    let mut failure = Failure::new(ErrorCode::Ambiguous, format!("several are called `{name}`"));
+    let mut failure = Failure::new(ErrorCode::Ambiguous, format!("the name `{name}` is ambiguous"));
     failure.why.extend(found.iter().map(describe));
-    Err(failure.hint("name one by its id"))
+    Err(failure.hint("specify the id instead"))
 }

@@ -48,7 +48,7 @@ impl Restorer<'_> {
                 "was edited since the recovery"
             };
             self.context.ui.message(&sanitize(&format!(
-                "! {} {why}, and keeps its details; for those of the backup: \
+                "! {} {why}; its details were kept. To restore them from the backup: \
                  `vsctl backup restore {} {} --at {}`",
                 video.title,
                 self.backup.medium.arguments,
@@ -74,20 +74,20 @@ impl Restorer<'_> {
 
         let is_backup_newer = record.own.facts.replaced_ms > replaced_ms;
         let what = if is_backup_newer {
-            "the backup has it trimmed or with another file, and the library as it was before that"
+            "it is trimmed or replaced in the backup, but the library has the earlier version"
         } else {
-            "the backup has it as it was before it was trimmed or got another file"
+            "the backup has the version from before it was trimmed or replaced"
         };
         let id = record.id.short();
         let run = if self.present == PresentVideos::Reset { " --at TIME" } else { "" };
         let hint = format!(
-            "for that content: `vsctl backup extract {} {id}{run} --to DIR`, and `vsctl video replace {id} FILE`",
+            "to restore it: `vsctl backup extract {} {id}{run} --to DIR`, then `vsctl video replace {id} FILE`",
             self.backup.medium.arguments
         );
 
         if video.damaged || self.present == PresentVideos::Reset {
             return Err(Failure::new(ErrorCode::Conflict, what)
-                .because("so the video is not changed")
+                .because("the video was not changed")
                 .hint(hint));
         }
         if is_backup_newer {
@@ -125,7 +125,7 @@ impl Restorer<'_> {
         if let Some(video) = video.filter(|video| video.status() != v1::VideoStatus::Trashed) {
             self.reset(removed, &video).narrow_viewers().await?;
             self.context.ui.message(&sanitize(&format!(
-                "! {} had left the library, and is back; to remove it again: `vsctl rm {}`",
+                "! {} had been removed and is now restored; to remove it again: `vsctl rm {}`",
                 video.title,
                 removed.id.short()
             )));
@@ -189,7 +189,7 @@ impl Restorer<'_> {
         if video.owner.is_empty() && has_account && !self.context.dry_run {
             let Record { id, title, owner, .. } = record;
             self.context.ui.message(&sanitize(&format!(
-                "! {title} has no owner; if {owner} is who owned it: `vsctl video owner {} {owner}`",
+                "! {title} has no owner; to assign it to {owner}: `vsctl video owner {} {owner}`",
                 id.short()
             )));
         }

@@ -100,7 +100,7 @@ impl Reset<'_> {
             edited => return edited.map(drop),
         };
 
-        context.ui.confirm(&sanitize(&format!("{refusal}; go on?"))).await?;
+        context.ui.confirm(&sanitize(&format!("{refusal}; continue?"))).await?;
         let confirmed = v1::EditVideoRequest { may_widen: true, ..edit };
         context.mutate(confirmed, rpc!(meta.edit_video)).await.map(drop)
     }

@@ -108,7 +108,7 @@ impl Restorer<'_> {
         if record.own.facts.replaced_ms != newest.own.facts.replaced_ms && !self.context.dry_run {
             let title = &record.title;
             let question = format!(
-                "bring \"{title}\" back as it was before it was trimmed or replaced, also for its links?"
+                "revert \"{title}\" to before it was trimmed or replaced, including for its links?"
             );
             self.context.ui.confirm(&sanitize(&question)).await?;
         }
@@ -128,7 +128,7 @@ impl Restorer<'_> {
         }
         if record.original().is_none() && !Feature::Recovery.is_in(self.version) {
             let what = format!(
-                "without its original it is repaired only from cluster version {} on",
+                "repairing a video without its original requires cluster version {}",
                 Feature::Recovery.version()
             );
             return Err(
@@ -162,7 +162,7 @@ impl Restorer<'_> {
                 return Err(failure);
             }
             self.context.ui.message(&sanitize(&format!(
-                "! {}: its file is back, but {}",
+                "! {}: its file was restored, but {}",
                 record.title, failure.what
             )));
         }

@@ -40,7 +40,7 @@ pub async fn restore(
     let has_absent_facts = records.iter().any(|record| !record.own.facts.absent.is_empty());
     if has_absent_facts && !Feature::AbsentFacts.is_in(version) {
         context.ui.message(&format!(
-            "! details that were set to `none` are guessed again before cluster version {}: \
+            "! details set to `none` are guessed again; keeping them requires cluster version {}: \
              `vsctl cluster upgrade status`",
             Feature::AbsentFacts.version()
         ));
@@ -119,7 +119,7 @@ pub async fn restore(
     if !backup.has_header {
         context
             .ui
-            .message("! backup.json is missing, so no setting is restored: `vsctl settings ls`");
+            .message("! backup.json is missing, so no settings are restored: `vsctl settings ls`");
     }
     if is_unclaimed && selection.is_whole_backup() && !report.has_failures() && !context.dry_run {
         let place = &backup.medium.arguments;
@@ -162,9 +162,9 @@ async fn check_release(dir: &Path, context: &Context) -> Result<u32, Failure> {
     let upgrade = match fetch_upgrade(context).await {
         // Such a release would give the videos new ids, and show the private ones.
         Err(failure) if failure.code == ErrorCode::NotSupported => {
-            let what = "this library runs a release without backups";
+            let what = "this cluster runs a release that does not support backups";
             return Err(Failure::new(ErrorCode::NotSupported, what).hint(format!(
-                "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
+                "upgrade it, or upload a backup made with `--as-files`: `vsctl upload -r {}`",
                 shell_quote_path(dir)
             )));
         }
@@ -173,21 +173,21 @@ async fn check_release(dir: &Path, context: &Context) -> Result<u32, Failure> {
 
     if !Feature::RestoredDetails.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
-            "! accounts, links, dates and views are not restored before cluster version \
+            "! accounts, links, dates and views are not restored; they require cluster version \
              {}: `vsctl cluster upgrade status`",
             Feature::RestoredDetails.version()
         ));
     }
     if !Feature::Library.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
-            "! positions, edited series, and the viewers and links of folders are not restored \
-             before cluster version {}: `vsctl cluster upgrade status`",
+            "! positions, edited series, and the viewers and links of folders are not restored; \
+             they require cluster version {}: `vsctl cluster upgrade status`",
             Feature::Library.version()
         ));
     }
     if !Feature::Live.is_in(upgrade.cluster_version) {
         context.ui.message(&format!(
-            "! messages are not restored before cluster version {}: \
+            "! messages are not restored; they require cluster version {}: \
              `vsctl cluster upgrade status`",
             Feature::Live.version()
         ));
@@ -232,7 +232,7 @@ async fn tier_names(backup: &Backup, context: &Context) -> Result<Vec<String>, F
     let names: Vec<_> = fetch_tiers(context).await?.into_iter().map(|tier| tier.name).collect();
     for (name, place) in backup.header.tiers.iter().filter(|(name, _)| !names.contains(name)) {
         context.ui.message(&sanitize(&format!(
-            "! any videos of tier {name} ({place}) go to the disks; if they do not fit, stop this \
+            "! videos in tier {name} ({place}) are restored to the disks; if they do not fit, stop this \
              and run `vsctl tier add {name}` with a new prefix"
         )));
     }
@@ -245,7 +245,7 @@ async fn warn_of_old_nodes(context: &Context) -> Result<(), Failure> {
     for node in nodes.iter().filter(|node| !node.is_removed() && !node.status().is_up()) {
         let id = NodeId(node.id);
         context.ui.message(&format!(
-            "! {id} is not up. If the restore waits for it, press Ctrl-C, start it or give it up with \
+            "! {id} is not up. If the restore waits for it, press Ctrl-C, start the node or remove it with \
              `vsctl node rm {id} --lost`, and restore again"
         ));
     }

@@ -73,7 +73,7 @@ pub(crate) async fn add_missing(
         missing.retain(|file| !is_artwork(file));
         let title = sanitize(&record.title);
         context.ui.message(&format!(
-            "! {title}: restore again for its artwork once the upgrade is finished"
+            "! {title}: to get its artwork, restore again after the upgrade has finished"
         ));
     }
     for file in missing.iter().filter(|_| !context.dry_run) {

@@ -40,11 +40,11 @@ pub(crate) fn shortfall(
     match (backup.access_outcome(), saved) {
         (Some(AccessOutcome::Saved), _) | (Some(AccessOutcome::NotNeeded) | None, None) => None,
         (Some(AccessOutcome::LeftOut), None) => Some(
-            "the backup has no accounts and links: only an admin saves them, with a quorum"
+            "the backup has no accounts or links: saving them requires the admin role and a quorum"
                 .to_owned(),
         ),
         (_, Some(saved)) => Some(format!(
-            "the last run saved no accounts and links: the accounts were saved {}, and links are \
+            "the last run saved no accounts or links: the accounts were saved {}, and links are \
              not restored",
             context.ui.format_time(saved.saved_at_ms)
         )),
@@ -66,7 +66,7 @@ pub async fn save(
 
     // An account of the earlier file that the library no longer has is kept, and marked.
     let earlier = SavedAccess::read(backup).unwrap_or_else(|failure| {
-        context.ui.message(&format!("! {}; it is written again", failure.what));
+        context.ui.message(&format!("! {}; rewriting it", failure.what));
         None
     });
     if !context.dry_run {
@@ -93,7 +93,7 @@ pub async fn save(
         if is_open_to_others {
             let path = shell_quote_path(&path);
             context.ui.message(&format!(
-                "! this disk cannot keep other users from {path}, which has hashes of passwords"
+                "! this disk cannot restrict access to {path}, which contains password hashes"
             ));
         }
     }
@@ -269,14 +269,14 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
         for Group { name: group, members, .. } in &saved.groups {
             if present.groups.contains(group) && !members.contains(name) {
                 context.ui.message(&sanitize(&format!(
-                    "! {name} stays in group:{group}, unlike in the backup: `vsctl group ls`"
+                    "! {name} is still in group:{group}, which differs from the backup: `vsctl group ls`"
                 )));
             }
         }
         let mut folders = present.only.iter().flat_map(|only| &only.paths);
         if folders.any(|folder| !account.only.contains(folder)) {
             context.ui.message(&sanitize(&format!(
-                "! {name} stays limited to other folders than in the backup: `vsctl user ls`"
+                "! {name} keeps folder limits that differ from the backup: `vsctl user ls`"
             )));
         }
     }
@@ -307,7 +307,7 @@ fn print_restored(
         context.report_change(&format!("limit {what}"), &format!("limited {what}"));
     }
     for group in &restored.groups_narrowed {
-        let what = sanitize(&format!("the members of group:{group} that the backup does not have"));
+        let what = sanitize(&format!("the members of group:{group} that are not in the backup"));
         context.report_change(&format!("remove {what}"), &format!("removed {what}"));
     }
     if restored.folders_added > 0 {
@@ -317,7 +317,7 @@ fn print_restored(
     if !restored.accounts_added.is_empty() && !restored.accounts_present.is_empty() {
         let names = restored.accounts_present.join(", ");
         context.ui.message(&sanitize(&format!(
-            "  these were here already, and keep their role and password: {names}"
+            "  these accounts already exist and keep their role and password: {names}"
         )));
     }
 
@@ -325,7 +325,7 @@ fn print_restored(
     if !left_out.is_empty() {
         let names = left_out.join(", ");
         context.ui.message(&sanitize(&format!(
-            "! left out, since they were removed or lost: {names}; add `--account NAME`"
+            "! skipped removed or lost accounts: {names}; add `--account NAME`"
         )));
     }
 }

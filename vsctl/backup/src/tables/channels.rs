@@ -95,7 +95,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
         return Ok(());
     }
     if backup.access_outcome() == Some(AccessOutcome::LeftOut) {
-        context.ui.message("! channels are not restored: the last run has not saved them, so their keys may be outdated");
+        context.ui.message("! channels are not restored: the last run did not save them, so their keys may be outdated");
         return Ok(());
     }
 
@@ -107,7 +107,8 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
     }
     if !restored.added.is_empty() {
         let what = counted(restored.added.len(), "channel");
-        let keys = "a key that you replaced after this backup works again: `vsctl live channel rotate-key NAME`";
+        let keys =
+            "keys rotated since this backup are valid again: `vsctl live channel rotate-key NAME`";
         context.report_change(&format!("restore {what}"), &format!("restored {what}; {keys}"));
     }
     Ok(())
@@ -122,7 +123,7 @@ pub(crate) async fn restore_named(saved: SavedChannel, context: &Context) -> Res
     if present.iter().any(|channel| {
         channel.id == saved.id || (channel.name == saved.name && channel.owner == saved.owner)
     }) {
-        context.ui.message(&format!("the library has {what}, which stays as it is"));
+        context.ui.message(&format!("{what} already exists and was not changed"));
         return Ok(());
     }
 

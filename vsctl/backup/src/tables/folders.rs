@@ -64,7 +64,7 @@ pub(crate) async fn restore_named(saved: FolderViewers, context: &Context) -> Re
             context.ui.plan(&sanitize(&format!("plan: {}", refusal.what)))
         }
         Err(refusal) => {
-            context.ui.confirm(&sanitize(&format!("{}; go on?", refusal.what))).await?;
+            context.ui.confirm(&sanitize(&format!("{}; continue?", refusal.what))).await?;
             request.may_widen = true;
             context.query(request, rpc!(backup.restore_folder_viewers)).await?;
         }

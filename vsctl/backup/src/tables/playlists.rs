@@ -130,7 +130,7 @@ pub async fn restore(backup: &Backup, context: &Context) -> Result<(), Failure> 
     if !without_owner.is_empty() && !context.dry_run {
         let names = sanitize(&Vec::from_iter(without_owner).join(", "));
         context.ui.message(&format!(
-            "! the playlists of {names} are left out, since this library has no such accounts"
+            "! skipped the playlists of {names}: this library has no such accounts"
         ));
     }
     Ok(())
@@ -152,14 +152,14 @@ pub(crate) async fn restore_named(saved: SavedPlaylist, context: &Context) -> Re
             None => Some(SavedPlaylist { changed_at_ms: context.began_at_ms, ..saved }),
         };
     let Some(playlist) = playlist else {
-        context.ui.message(&format!("{what} has all its videos of that run"));
+        context.ui.message(&format!("{what} already has all its videos from that run"));
         return Ok(());
     };
 
     let request =
         v1::RestorePlaylistRequest { playlist: Some(playlist.into()), dry_run: context.dry_run };
     if !context.query(request, rpc!(backup.restore_playlist)).await?.is_changed {
-        return Err(Failure::new(ErrorCode::Conflict, format!("{what} was changed meanwhile"))
+        return Err(Failure::new(ErrorCode::Conflict, format!("{what} was modified concurrently"))
             .hint("run the same command again"));
     }
     context.report_change(&format!("restore {what}"), &format!("restored {what}"));
@@ -176,12 +176,12 @@ async fn confirm_if_linked(id: &str, what: &str, context: &Context) -> Result<()
         return Ok(());
     }
 
-    let consequence = format!("whoever has a link to {what} would see the videos that come back");
+    let consequence = format!("anyone with a link to {what} would see the restored videos");
     if context.dry_run {
         context.ui.plan(&format!("plan: {consequence}"));
         return Ok(());
     }
-    context.ui.confirm(&format!("{consequence}; go on?")).await
+    context.ui.confirm(&format!("{consequence}; continue?")).await
 }
 
 /// Names the playlists that a restore has left with other videos than the backup's, since they were changed after a recovery.
@@ -204,8 +204,8 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
         let extra = present.videos.iter().filter(|video| !saved_videos.contains(video)).count();
         if extra > 0 && present.kind == Kind::Named {
             context.ui.message(&sanitize(&format!(
-                "! the playlist {} keeps {} more than in the backup, also in its links; look for \
-                 any that you had taken out: `vsctl playlist show {}`",
+                "! the playlist {} has {} more than in the backup, visible through its links; \
+                 check for any that you had removed: `vsctl playlist show {}`",
                 present.name,
                 counted(extra, "video"),
                 present.id

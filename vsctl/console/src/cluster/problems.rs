@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use vs_core::{id::NodeId, state::NodeState, text::sanitize, unit::human_duration};
+use vs_core::{id::NodeId, state::NodeState, text::sanitize, unit::duration_in_words};
 use vs_screen::text::listed;
 use vs_wire::v1;
 
@@ -16,8 +16,7 @@ impl ClusterData {
     pub(crate) fn problems(&self) -> Vec<v1::Problem> {
         if let Some(reason) = &self.outage {
             let age = Duration::from_secs(self.now_ms.saturating_sub(self.status_at_ms) / 1_000);
-            let what =
-                format!("this is the state of {} ago: {}", human_duration(age), sanitize(reason));
+            let what = format!("last updated {} ago: {}", duration_in_words(age), sanitize(reason));
             return vec![failure(what, "the console keeps trying all nodes", None)];
         }
 

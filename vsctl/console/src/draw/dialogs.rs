@@ -57,11 +57,11 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
     let mut keys = vec![
         ("↑ ↓ j k", "select a row; also PgUp, PgDn, Home, End and the wheel"),
         ("← →", "go to the previous or the next pane"),
-        ("1-9 tab", "enlarge a pane, with 9 the problems; 0 shows all"),
+        ("1-9 tab", "enlarge a pane (9 is Problems); 0 shows all"),
         ("enter", "show details, with the chunk map for a video"),
-        ("/", "filter the pane or the log; among videos, search all"),
+        ("/", "filter the pane or the log, or search all videos"),
         ("click", "select a row, show its details, or enlarge a pane by its title"),
-        ("p", "play a video; enter does too in the enlarged pane of videos"),
+        ("p", "play a video (also enter in the enlarged Videos pane)"),
     ];
     if permissions.is_operator() {
         keys.push(("l", "show the log of a node"));
@@ -78,8 +78,8 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
     }
     if permissions.may_inject_faults() {
         keys.extend([
-            ("K U", "kill a node; revive it, and end its other faults"),
-            ("S C", "slow a node down; cut it off from the others"),
+            ("K U", "kill a node; revive it and clear its faults"),
+            ("S C", "slow down a node; isolate it from the others"),
             ("A D", "add a node; damage a chunk of a node or of a video"),
         ]);
     }
@@ -95,7 +95,7 @@ fn help(permissions: &Permissions, theme: Theme) -> DialogBox {
     if permissions.may_change_videos() {
         lines.extend([
             Line::default(),
-            Line::styled("Each change shows its dry run first, and asks.", theme.dim()),
+            Line::styled("Changes show a dry run, then ask to confirm.", theme.dim()),
         ]);
     }
     DialogBox {
@@ -129,7 +129,7 @@ fn plan(action: &Action, stage: &Stage, scroll: usize, console: &Console) -> Dia
 
     let (output, style, keys): (&str, Style, &[_]) = match stage {
         Stage::Planning => ("Dry run…", theme.dim(), &[("n", "cancel")]),
-        Stage::Planned(plan) => (plan, Style::new(), &[("y", "do it"), ("n", "cancel")]),
+        Stage::Planned(plan) => (plan, Style::new(), &[("y", "apply"), ("n", "cancel")]),
         Stage::Running => ("Working…", theme.dim(), &[("esc", "hide")]),
         Stage::Failed(failure) => (failure, theme.bad(), &[("esc", "close")]),
     };

@@ -72,8 +72,7 @@ impl ChunkMap {
         }
 
         if left_out > 0 {
-            let note =
-                format!("{:indent$}{} without a chunk of it", "", counted(left_out, "more row"));
+            let note = format!("{:indent$}{} with no chunks", "", counted(left_out, "more row"));
             lines.push(Line::styled(note, theme.dim()));
         }
         for mut line in legend(marks, axis.columns, theme) {

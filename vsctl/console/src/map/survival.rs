@@ -73,13 +73,11 @@ impl Survival {
 
         match (self.losses, &self.tier) {
             (_, Some(TierShare { name, is_damaged: true, .. })) => {
-                format!(
-                    "Some of it is lost: the tier {name} was found to have missing or damaged objects of it."
-                )
+                format!("Some of it is lost: objects in the tier {name} are missing or damaged.")
             }
             (None, Some(TierShare { name, .. })) => {
                 format!(
-                    "It is in the tier {name}, which was not checked, and survives what that does."
+                    "It is in the tier {name}, which was not checked; its durability depends on that tier."
                 )
             }
             (Some(losses), Some(TierShare { name, bytes, .. })) => {
@@ -113,7 +111,7 @@ impl Survival {
             format!("{share} of it cannot be read while {} are down.", listed(&needed))
         } else if !self.unreachable.is_empty() {
             format!(
-                "{share} of it is lost, unless what is down has a stray copy: {}.",
+                "{share} of it is lost, unless one of these offline locations has a stray copy: {}.",
                 listed(&self.unreachable)
             )
         } else {

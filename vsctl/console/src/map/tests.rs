@@ -263,7 +263,7 @@ fn in_tier() -> Census {
 fn a_tier_is_not_said_to_be_checked() {
     assert_eq!(
         in_tier().sentence(),
-        "It is in the tier cold, which was not checked, and survives what that does."
+        "It is in the tier cold, which was not checked; its durability depends on that tier."
     );
 }
 

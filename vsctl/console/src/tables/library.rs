@@ -217,7 +217,7 @@ pub(crate) fn viewers(data: &ClusterData, is_operator: bool) -> Table {
     let placeholder = match data.outage {
         Some(_) => "unknown",
         None if is_operator => "nobody",
-        None => "only operators see this",
+        None => "for operators only",
     };
     Table {
         columns: &VIEWER_COLUMNS,

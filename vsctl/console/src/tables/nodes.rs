@@ -62,7 +62,7 @@ const DISK_COLUMNS: [Column; 7] = [
     Column::text("STATE", 0),
     Column::drawn("CHUNKS", 6, 16, 3),
     Column::number("", 0, 2),
-    Column::number("ROOM", 0, 1),
+    Column::number("FREE", 0, 1),
     Column::elastic("PATH", 12, 0).aligned(Alignment::Path),
 ];
 

@@ -64,7 +64,7 @@ fn the_help_of_a_playground_fits_a_small_screen() {
     scene.permissions.is_playground = true;
     let mut console = scene.open(80, 24);
     press(&mut console, "?");
-    assert!(text_of(&console).contains("shows its dry run first"));
+    assert!(text_of(&console).contains("Changes show a dry run"));
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn a_status_that_has_become_old_shows_nothing_as_ok() {
     console.apply([], NOW_MS + 9_000);
 
     let text = text_of(&console);
-    assert!(text.contains("this is the state of 9.0s ago"), "{text}");
+    assert!(text.contains("last updated 9.0s ago"), "{text}");
     for word in ["healthy", "● up", "LEADER", " ok ", "nobody"] {
         assert!(!text.contains(word), "{word} is shown:\n{text}");
     }

@@ -33,7 +33,7 @@ pub struct CompareArgs {
     a: PathBuf,
     /// The later report
     b: PathBuf,
-    /// A change of up to this many percent counts as none
+    /// Ignore changes of up to this many percent
     #[arg(long, value_name = "PERCENT", default_value_t = 10)]
     tolerance: u16,
 }
@@ -114,6 +114,6 @@ fn read(path: &Path) -> Result<Vec<ResultRow>, Failure> {
     report.map(|report| report.items).map_err(|error| {
         Failure::new(ErrorCode::LocalFile, format!("cannot read the report {}", path.display()))
             .because(error)
-            .hint("make one: `vsctl bench run --report FILE`")
+            .hint("create one: `vsctl bench run --report FILE`")
     })
 }

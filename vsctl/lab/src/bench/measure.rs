@@ -64,7 +64,7 @@ pub(crate) async fn measure_all(
     let tag = format!("bench={}", Uuid::new_v4());
     let mut videos = TestVideos::from_file_or_ffmpeg(None)?;
     app.ui.set_interrupt_message(Some(format!(
-        "interrupted; its videos are left: vsctl ls --filter tag={tag}"
+        "interrupted; test videos were left behind: vsctl ls --filter tag={tag}"
     )));
     let bench = Bench { app, nodes, endpoints, tag, figures: RefCell::default() };
 
@@ -273,9 +273,9 @@ impl Bench<'_> {
         let sent: Vec<f64> =
             self.nodes.iter().filter(|node| node.status() == NodeState::Up).map(sent_by).collect();
         match sent.as_slice() {
-            [_] => self.skip("load_spread", "one node is up"),
+            [_] => self.skip("load_spread", "only one node is up"),
             sent if sent.len() > SLOT_NODES_MAX => {
-                self.skip("load_spread", "one video is too little for so many nodes")
+                self.skip("load_spread", "too many nodes for one test video")
             }
             sent => {
                 let mean = sent.iter().sum::<f64>() / sent.len() as f64;
@@ -313,7 +313,7 @@ impl Bench<'_> {
 }
 
 fn no_answer(addr: &str, why: impl std::fmt::Display) -> Failure {
-    Failure::new(ErrorCode::Unreachable, format!("a request to {addr} has failed"))
+    Failure::new(ErrorCode::Unreachable, format!("a request to {addr} failed"))
         .because(why)
         .hint("vsctl status")
 }

@@ -24,8 +24,8 @@ Examples:
   vsctl bench run --report bench.json --junit bench.xml
   vsctl bench run --players 300 --seconds 120
 
-It needs ffmpeg and vsplay, uploads test videos and purges them. It kills a
-leader only in a cluster of `vsd dev`. Exits 1 when a target is missed.";
+Requires ffmpeg and vsplay. Uploads test videos, then purges them. Kills the
+leader only in a `vsd dev` cluster. Exits 1 when a target is missed.";
 
 /// Measure the cluster against its targets
 #[derive(Debug, Subcommand)]
@@ -48,11 +48,11 @@ pub struct RunArgs {
     /// Also write the results as JUnit XML
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
-    /// Players at the same time
+    /// Number of concurrent players
     #[arg(long, value_name = "N", default_value_t = PLAYERS)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=300))]
     players: u16,
-    /// How long they play
+    /// Playback time in seconds
     #[arg(long, value_name = "N", default_value_t = 60)]
     #[arg(value_parser = clap::value_parser!(u32).range(4..=3_600))]
     seconds: u32,
@@ -112,7 +112,7 @@ async fn run_all(args: &RunArgs, app: &App) -> anyhow::Result<Exit> {
             "plan: upload test videos, play them {players} times at once for {seconds} s, and \
              purge them"
         ));
-        app.ui.plan("plan: kill the leader once, if this is a cluster of `vsd dev`");
+        app.ui.plan("plan: kill the leader once, if this is a `vsd dev` cluster");
         return Ok(Exit::Ok);
     }
 
@@ -122,7 +122,7 @@ async fn run_all(args: &RunArgs, app: &App) -> anyhow::Result<Exit> {
         Some(figure) => target.judge(figure),
         None => ResultRow {
             outcome: Outcome::Missed,
-            ..target.judge(Err("its measurement failed".to_owned()))
+            ..target.judge(Err("the measurement failed".to_owned()))
         },
     });
     output::list(&app.style, &RESULTS, &rows, None)?;

@@ -44,7 +44,7 @@ pub(crate) static TARGETS: [Target; 14] = [
         "ms",
         "the slowest player, from its start to its first chunk",
     ),
-    target("rebuffers", (AtMost, 1.0), "", "the player with the most"),
+    target("rebuffers", (AtMost, 1.0), "", "the most of any player"),
     target("buffer", (Above, 20.0), "s", "the lowest average of any player"),
     target(
         "chunk_get",
@@ -56,20 +56,15 @@ pub(crate) static TARGETS: [Target; 14] = [
         "requests",
         (AtLeast, REQUESTS as f64),
         "",
-        "clients that fetch from one node at once, without an error",
+        "concurrent clients fetching from one node without errors",
     ),
-    target("node_response", (Below, 50.0), "ms", "95th percentile of pings, of the slowest node"),
-    target(
-        "uploads",
-        (AtLeast, UPLOADS as f64),
-        "",
-        "clients that upload at once, without an error",
-    ),
+    target("node_response", (Below, 50.0), "ms", "95th percentile ping of the slowest node"),
+    target("uploads", (AtLeast, UPLOADS as f64), "", "concurrent uploads without errors"),
     target(
         "playbacks",
         (AtLeast, PLAYERS as f64),
         "",
-        "players at once that reach the end, in real time",
+        "concurrent players that finish in real time",
     ),
     target("throughput", (Above, 40.0), "Mbit/s", "verified chunks from one node, one at a time"),
     target(

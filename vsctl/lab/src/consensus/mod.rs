@@ -45,7 +45,7 @@ const SETTLE_TIME: Duration = Duration::from_millis(500);
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub struct ConsensusArgs {
-    /// What happens [default: normal, or with --serve each in turn]
+    /// Scenario to run [default: normal, or with --serve each in turn]
     #[arg(long, value_name = "NAME", value_enum)]
     scenario: Option<Scenario>,
     /// Draw the steps in a browser [default: on a free port]
@@ -143,7 +143,8 @@ async fn record(scenario: Scenario, cluster: &Cluster, app: &App) -> anyhow::Res
 
     let living = app.for_background(&endpoints);
     app.ui.set_interrupt_message(Some(
-        "interrupted; its video is left: vsctl ls --filter tag=lab=consensus".to_owned(),
+        "interrupted; the test video was left behind: vsctl ls --filter tag=lab=consensus"
+            .to_owned(),
     ));
     let played: Result<Steps, Failure> = async {
         let video =
@@ -221,9 +222,9 @@ async fn edit(
         };
         let sent = own_step(StepKind::Request, *id, "sends an edit to");
         match Box::pin(app.call_node("EditVideo", client.meta().edit_video(request))).await {
-            Ok(_) => Ok([sent, own_step(StepKind::Done, *id, "is told that it is done, by")]),
+            Ok(_) => Ok([sent, own_step(StepKind::Done, *id, "receives a confirmation from")]),
             Err(failure) if failure.code.exit_status() == Exit::Conflict => {
-                Ok([sent, own_step(StepKind::Refused, *id, "is told of a conflict, by")])
+                Ok([sent, own_step(StepKind::Refused, *id, "receives a conflict error from")])
             }
             Err(failure) => Err(failure),
         }

@@ -92,7 +92,7 @@ fn describe(step: &Step, earlier: usize) -> String {
     match step.kind() {
         StepKind::Put => format!("sends chunk {:.8} to {peer}: {detail}", step.chunk),
         StepKind::Durable => format!(
-            "hears that {peer} has synced it: copy {}{}",
+            "learns that {peer} has synced it: copy {}{}",
             earlier + 1,
             if earlier == 1 { ", a quorum" } else { "" }
         ),
@@ -102,13 +102,13 @@ fn describe(step: &Step, earlier: usize) -> String {
         StepKind::Vote => format!("asked {peer} for its vote: {detail}"),
         StepKind::Append => format!("appends the edit to its log as entry {entries}"),
         StepKind::Send => format!("sends entry {entries} to {peer}, as leader of {detail}"),
-        StepKind::Ack => format!("hears that {peer} has synced entry {entries}"),
+        StepKind::Ack => format!("learns that {peer} has synced entry {entries}"),
         StepKind::Apply => format!(
             "applies entry {entries}{}{}",
             if earlier == 0 { ": a majority has it" } else { "" },
             match detail.as_str() {
                 "Rejected" => "; refused",
-                "Outdated" => "; the video has changed, so the edit is decided again",
+                "Outdated" => "; the video has changed, so the edit is re-evaluated",
                 _ => "",
             }
         ),

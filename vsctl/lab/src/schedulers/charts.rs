@@ -52,7 +52,7 @@ pub(crate) fn page(name: String, scenario: &Scenario, seeds: usize) -> Page {
             } @else {
                 "The bandwidths follow the recorded traces “" (name) "”. "
             }
-            "Of " (seeds) " runs, this one has the median difference in waiting."
+            "Of " (seeds) " runs, this one has the median difference in waiting time."
         }
         .pair { @for playback in &playbacks { (playback.chart(&scale)) } }
         p { span.sent { "Blue" } " is the video in the buffer, and " span.bad { "red" } " is a stall." }
@@ -99,7 +99,7 @@ impl Playback {
         html! {
             section {
                 h2 { (self.scheduler.as_str()) }
-                p { (format!("It starts after {startup_s:.1} s, and has {} of {stall_s:.1} s in all.", counted(count, "stall"))) }
+                p { (format!("It starts after {startup_s:.1} s and has {}, {stall_s:.1} s in total.", counted(count, "stall"))) }
                 svg viewBox=(VIEW_BOX) role="img" aria-label="The buffer over time" {
                     @for share in [0.0, 0.25, 0.5, 0.75, 1.0] {
                         @let level = HEIGHT - share * HEIGHT;

@@ -31,7 +31,7 @@ Examples:
   vsctl lab smart-vs-naive --serve
 
 The player's own code plays three minutes at 5 Mbit/s from three nodes, in
-simulated time. Gains are those of smart over round-robin, with 95 % intervals.
+simulated time. Gains compare smart with round-robin, with 95 % intervals.
 -o wide shows all four schedulers.";
 /// The worst profile takes this many times as long as the video.
 const REAL_SLOWDOWN_MAX: u32 = 20;
@@ -40,7 +40,7 @@ const REAL_SLOWDOWN_MAX: u32 = 20;
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub struct CompareArgs {
-    /// Runs for each network; at least one for each trace
+    /// Runs per network; at least one per trace
     #[arg(long, value_name = "N", default_value_t = 30)]
     #[arg(value_parser = clap::value_parser!(u16).range(3..=10_000))]
     seeds: u16,
@@ -130,7 +130,8 @@ async fn real_runs(args: &CompareArgs, seconds: u32, app: &App) -> Result<Vec<Re
     cluster.check_size()?;
     let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
     app.ui.set_interrupt_message(Some(
-        "interrupted; its video is left: vsctl ls --filter tag=lab=schedulers".to_owned(),
+        "interrupted; the test video was left behind: vsctl ls --filter tag=lab=schedulers"
+            .to_owned(),
     ));
     let video =
         Box::pin(upload_ready_video(clips.repeated(seconds)?, "vsctl lab", "lab=schedulers", app))

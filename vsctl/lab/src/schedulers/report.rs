@@ -52,7 +52,7 @@ impl Runs {
     }
 }
 
-/// Smart against round-robin, as fractions. A gain is null where round-robin has nothing to gain
+/// Smart vs. round-robin, as fractions. A gain is null where round-robin has nothing to gain
 /// on.
 #[derive(Debug, Default, Serialize)]
 struct Gains {
@@ -277,7 +277,7 @@ impl Report {
                 output::table(style, &MEANS, &means)
             ),
             format!(
-                "Least buffer after one node steps down to {STEP_MBPS} Mbit/s at {STEP_S} s\n{}\n",
+                "Minimum buffer after one node steps down to {STEP_MBPS} Mbit/s at {STEP_S} s\n{}\n",
                 least.join(", ")
             ),
             format!(
@@ -285,7 +285,7 @@ impl Report {
                 output::table(style, &ERRORS, &self.predictors)
             ),
             format!(
-                "Smart against round-robin, with 95 % intervals\n{}",
+                "Smart vs. round-robin, with 95 % intervals\n{}",
                 output::table(style, &GAINS, &gains)
             ),
         ];

@@ -33,7 +33,11 @@ pub(crate) fn load(path: Option<&Path>) -> Result<Groups, Failure> {
 
     let mut groups = Groups::new();
     add(path, "traces", &mut groups)?;
-    if groups.is_empty() { Err(unreadable(path, "the folder has none")) } else { Ok(groups) }
+    if groups.is_empty() {
+        Err(unreadable(path, "the folder contains no trace files"))
+    } else {
+        Ok(groups)
+    }
 }
 
 /// Adds a file to `group`, or the files of a folder to a group with the folder's name.
@@ -55,7 +59,7 @@ fn add(path: &Path, group: &str, groups: &mut Groups) -> Result<(), Failure> {
     }
 
     if !metadata.is_file() || metadata.len() > FILE_BYTES_MAX {
-        return Err(unreadable(path, "it is not a file of at most 16 MiB"));
+        return Err(unreadable(path, "it is not a regular file, or exceeds 16 MiB"));
     }
     let bytes = fs::read(path).map_err(failed)?;
     let text = encoding_rs::UTF_8.decode(&bytes).0.replace('\r', "\n");
@@ -66,7 +70,7 @@ fn add(path: &Path, group: &str, groups: &mut Groups) -> Result<(), Failure> {
         Err(_) => Trace::parse(&text),
     };
 
-    let why = "a trace has two or more lines of rising seconds and Mbit/s, as in `5.0 1.25`";
+    let why = "expected two or more lines of seconds (increasing) and Mbit/s, such as `5.0 1.25`";
     groups.entry(group.to_owned()).or_default().push(trace.ok_or_else(|| unreadable(path, why))?);
     Ok(())
 }

@@ -23,7 +23,7 @@ impl Site {
         TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map(Self).map_err(|error| {
             Failure::new(ErrorCode::Conflict, format!("cannot listen on port {port}"))
                 .because(error)
-                .hint("`--serve` without a port takes a free one")
+                .hint("use `--serve` without a port to pick a free one")
         })
     }
 

@@ -28,9 +28,9 @@ Examples:
   vsctl login approve KX7M4D
   vsctl login approve KX7M4D --user kids
 
-The TV gets its code on the log-in page of the library, and a Jellyfin app
-under Quick Connect. The command says which device shows the code, and asks
-before it logs that in.";
+A TV shows its code on the library's login page; a Jellyfin app shows it under
+Quick Connect. The command names the device that requested the code, and asks
+for confirmation before logging it in.";
 
 const RIGHTS: [(&str, DeviceRights); 3] = [
     ("watch", DeviceRights::Watch),
@@ -44,16 +44,16 @@ const RIGHTS: [(&str, DeviceRights); 3] = [
 pub(crate) struct ApproveArgs {
     /// Six letters and digits
     code: String,
-    /// As this account, if you are an admin [default: yours]
+    /// Log in as this account (admins only) [default: yours]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
-    /// watch, watch-private or all [default: watch if it asks, else all]
+    /// watch, watch-private or all [default: watch if interactive, else all]
     #[arg(long, value_name = "WHAT", value_parser = one_of(&RIGHTS), hide_possible_values = true)]
     rights: Option<DeviceRights>,
-    /// Ask for a PIN, without which the TV cannot switch to this person
+    /// Set a PIN that is required to switch to this user on the TV
     #[arg(long)]
     pin: bool,
-    /// Read that PIN from standard input
+    /// Read the PIN from standard input
     #[arg(long, conflicts_with = "pin")]
     pin_stdin: bool,
 }
@@ -72,7 +72,7 @@ impl ApproveArgs {
 
         // An earlier release would give all rights.
         if rights != DeviceRights::All {
-            app.require(Feature::SharedScreens, "TVs that only watch").await?;
+            app.require(Feature::SharedScreens, "watch-only TVs").await?;
         }
         Ok(rights)
     }
@@ -120,18 +120,20 @@ pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
     let device = sanitize(&format!("{} at {}", approval.device, approval.address));
     let account = sanitize(&approval.account)
         + match rights {
-            DeviceRights::Watch => ", to watch what is not private",
-            DeviceRights::WatchPrivate => ", to watch",
-            DeviceRights::All => ", with all rights of that account",
+            DeviceRights::Watch => " (watch only, no private videos)",
+            DeviceRights::WatchPrivate => " (watch only)",
+            DeviceRights::All => " (full access)",
         };
 
     if !app.dry_run {
-        app.ui.confirm(&format!("{device} asked {asked}. Log it in as {account}?")).await?;
+        app.ui
+            .confirm(&format!("{device} requested a login {asked}. Log it in as {account}?"))
+            .await?;
         let request = v1::ApproveLoginRequest { dry_run: false, ..request };
         approval = app.call_node("ApproveLogin", client.access().approve_login(request)).await?;
     }
 
-    let undo = format!("to end that: vsctl token revoke {}", sanitize(&approval.token));
+    let undo = format!("to undo: vsctl token revoke {}", sanitize(&approval.token));
     app.report_change(
         &format!("log in {device} as {account}"),
         &format!("logged in {device} as {account}\n  {undo}"),

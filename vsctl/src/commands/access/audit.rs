@@ -17,28 +17,28 @@ Examples:
   vsctl audit ls --user ana --since 7d
   vsctl audit ls --refused -o jsonl
 
-Entries are kept for the setting audit.keep.";
+The audit.keep setting controls how long entries are kept.";
 
-/// Show who changed what, and who was refused
+/// Show who changed what, and who was denied
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum AuditCommand {
     /// List the audit log, newest first
     #[command(alias = "list", after_help = AFTER_HELP)]
     Ls {
-        /// Only of this account
+        /// Only entries for this account
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
-        /// Only refused attempts
+        /// Only denied attempts
         #[arg(long)]
         refused: bool,
-        /// Only of this time, as in 24h
+        /// Only entries newer than this, such as 24h
         #[arg(long, value_name = "TIME", value_parser = positive_duration)]
         since: Option<Duration>,
-        /// At most so many
+        /// Maximum number of entries
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
         limit: Option<u32>,
-        /// Go on where an earlier list ended
+        /// Continue from a previous page
         #[arg(long, value_name = "TOKEN")]
         page_token: Option<String>,
     },

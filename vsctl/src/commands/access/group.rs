@@ -18,14 +18,14 @@ Examples:
   vsctl group add adults --members ana,ben
   vsctl group set adults --add cem
 
-Name a group as group:NAME among the viewers of a video or a folder.
-The groups that single sign-on reports are called sso:NAME.";
+Use group:NAME to add a group to the viewers of a video or a folder.
+Groups from single sign-on are named sso:NAME.";
 const ADD_AFTER_HELP: &str = "\
 Examples:
   vsctl group add adults --members ana,ben
   vsctl group add sso:teachers
 
-Add a group of single sign-on only to name it before a member has logged in.";
+Add a single sign-on group only if you need it before any member has logged in.";
 const SET_AFTER_HELP: &str = "\
 Examples:
   vsctl group set adults --members ana,ben,cem
@@ -43,16 +43,16 @@ pub(crate) enum GroupCommand {
     Add {
         /// The group's name
         name: String,
-        /// The accounts in it
+        /// The group's members
         #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item())]
         members: Vec<String>,
     },
     Set(SetArgs),
-    /// Remove a group; what only its members saw stays closed
+    /// Remove a group; videos shared only with it stay private
     #[command(aliases = ["delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl group rm adults\n  vsctl group rm adults --yes")]
     Rm {
-        /// Which group
+        /// The group's name
         name: String,
     },
 }
@@ -63,9 +63,9 @@ pub(crate) enum GroupCommand {
 #[command(group = ArgGroup::new("change").required(true).multiple(true))]
 #[command(override_usage = "vsctl group set <NAME> <--members|--add|--remove> <NAMES>")]
 pub(crate) struct SetArgs {
-    /// Which group
+    /// The group's name
     name: String,
-    /// Exactly these accounts are in it
+    /// Replace the members with these accounts
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = list_item(), group = "change")]
     #[arg(conflicts_with_all = ["add", "remove"])]
     members: Option<Vec<String>>,
@@ -129,7 +129,7 @@ async fn remove(name: String, app: &App) -> Result<v1::Group, Failure> {
         let until = if name.starts_with("sso:") { " until they log in again" } else { "" };
         app.ui
             .confirm(&format!(
-                "remove group:{name}? Its members lose what is shared with it{until}"
+                "remove group:{name}? Its members lose access to what is shared with it{until}"
             ))
             .await?;
         app.mutate(v1::GroupRequest { dry_run: false, ..request }, remove).await?;

@@ -37,8 +37,8 @@ Examples:
   vsctl login 192.168.1.20:7400 --token-file admin.token
   vsctl login 192.168.1.20:7400 --user ana
 
-Without --user it takes a token: from --token-file, a prompt or a pipe. It is
-kept in a context, which becomes the current one, also for vsplay.";
+Without --user, reads a token from --token-file, a prompt or a pipe. The token
+is saved in a context, which becomes the current one for vsctl and vsplay.";
 
 /// The name of a new context has at most this many characters of the host.
 const HOST_CHARS_MAX: usize = 40;
@@ -49,7 +49,7 @@ const HOST_CHARS_MAX: usize = 40;
 pub(crate) struct LoginArgs {
     #[command(subcommand)]
     pub(crate) command: Option<LoginCommand>,
-    /// Nodes of the cluster [default: those in use]
+    /// Cluster nodes [default: the current endpoints]
     #[arg(value_name = "HOST:PORT[,…]", value_parser = flags::endpoints)]
     addrs: Option<Endpoints>,
     /// Log in with the password of this account
@@ -58,7 +58,7 @@ pub(crate) struct LoginArgs {
     /// Read the password from standard input
     #[arg(long, requires = "user")]
     password_stdin: bool,
-    /// Trust this authority without asking
+    /// Trust this certificate authority without asking
     #[arg(long, value_name = "SHA256")]
     authority: Option<Hash>,
     /// Name of the context [default: the host]
@@ -84,7 +84,8 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
             || args.name.is_some()
             || args.authority.is_some()
         {
-            let failure = Failure::new(ErrorCode::Invalid, "`approve` comes right after `login`");
+            let failure =
+                Failure::new(ErrorCode::Invalid, "`approve` must come directly after `login`");
             return Err(failure.hint("vsctl login approve CODE --user NAME").into());
         }
         return approve::run(approval, app).await;
@@ -96,7 +97,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         context_for(args.name.as_deref(), &addrs, &ConfigFile::open()?.config()?, app)?;
     if app.dry_run {
         app.ui.plan(&format!(
-            "plan: log in at {}, and keep the token in context {name}",
+            "plan: log in at {} and save the token in context {name}",
             addrs.join(",")
         ));
         return Ok(Exit::Ok);
@@ -123,7 +124,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     };
     if let Some(before) = known.cluster.filter(|before| *before != token.cluster) {
         app.ui.message(&format!(
-            "! context {name} was of cluster {}, and is now of {}",
+            "! context {name} changed from cluster {} to {}",
             before.short(),
             token.cluster.short()
         ));
@@ -210,11 +211,12 @@ pub(crate) async fn confirm_authority(addrs: &[String], app: &App) -> Result<Has
         Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", addrs.join(",")))
     })??;
 
-    app.ui.confirm(&format!(
-        "trust the authority {authority}? `vsctl context ls -o wide` of an admin shows the right \
-         one."
-    ))
-    .await?;
+    app.ui
+        .confirm(&format!(
+            "trust the certificate authority {authority}? An admin can check it with \
+         `vsctl context ls -o wide`."
+        ))
+        .await?;
     Ok(authority)
 }
 
@@ -236,7 +238,7 @@ pub(super) fn context_for(
         None => new_context_name(addrs, config),
     };
     check_context_name(&name).map_err(|why| {
-        Failure::new(ErrorCode::Invalid, why).hint("name it: `vsctl login --name home`")
+        Failure::new(ErrorCode::Invalid, why).hint("specify a name: `vsctl login --name home`")
     })?;
 
     let settings = config.contexts().get(&name).cloned().unwrap_or_default();
@@ -306,7 +308,7 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
         return Ok(Exit::Ok);
     };
     if app.connection.given_token.is_some() {
-        return Err(Failure::new(ErrorCode::Invalid, "a token file has no session")
+        return Err(Failure::new(ErrorCode::Invalid, "cannot log out of a token file")
             .hint("vsctl token revoke ID")
             .into());
     }
@@ -321,12 +323,12 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
         match end_session(app).await {
             Ok(None) => {}
             Ok(Some(id)) => app.ui.message(&format!(
-                "! the token stays valid for others who have it: `vsctl token revoke {id}`"
+                "! the token is still valid for anyone who has it; to revoke it: `vsctl token revoke {id}`"
             )),
             // The server no longer accepts the token, so there is nothing to end.
             Err(failure) if failure.code == ErrorCode::Unauthenticated => {}
             Err(failure) => {
-                app.ui.message(&format!("! the server still knows the token: {}", failure.what))
+                app.ui.message(&format!("! cannot revoke the token on the server: {}", failure.what))
             }
         }
     }

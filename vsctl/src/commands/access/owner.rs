@@ -14,17 +14,17 @@ Examples:
   vsctl video owner @last ana
   vsctl video owner \"Big Buck Bunny\" ben --dry-run
 
-It needs the role operator. The video then counts against the quota of its new
-owner. Links of the old owner stop working, unless that is an operator.";
+Requires the operator role. The video then counts against the new owner's quota.
+The previous owner's links stop working, unless that owner is an operator.";
 
-/// Give a video to another account
+/// Transfer a video to another account
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct OwnerArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
-    /// The name of its new owner
+    pub(crate) id: String,
+    /// The new owner
     name: String,
 }
 
@@ -36,7 +36,7 @@ pub(crate) async fn run(args: OwnerArgs, app: &App) -> anyhow::Result<Exit> {
         app.mutate(request, rpc!(access.set_owner)).await?;
 
     let what = sanitize(&format!("{title} to {}", args.name));
-    app.report_change(&format!("give {what}"), &format!("gave {what}"));
+    app.report_change(&format!("transfer {what}"), &format!("transferred {what}"));
     for warning in warnings {
         app.ui.message(&format!("! {}", sanitize(&warning)));
     }

@@ -20,14 +20,14 @@ use crate::{
     tables::access::{NEW_PHONES, NewPhoneRow, PHONES, PhoneRow},
 };
 
-/// Let phones send their videos over WebDAV
+/// Let phones upload videos over WebDAV
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl phone add Pixel\n  vsctl phone ls")]
 pub(crate) enum PhoneCommand {
-    /// Print a password that only adds to one folder
+    /// Create an upload-only password for one folder
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add {
-        /// What the phone is called
+        /// A name for the phone
         name: String,
         /// The folder for its videos [default: a private one]
         #[arg(long, value_name = "PATH", add = ArgValueCompleter::new(completion::folders))]
@@ -36,10 +36,10 @@ pub(crate) enum PhoneCommand {
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
     },
-    /// List phones, with the last upload and refusal of each
+    /// List phones, with their last upload and rejection
     #[command(alias = "list", after_help = "Examples:\n  vsctl phone ls\n  vsctl phone ls -o json")]
     Ls,
-    /// End the password of a phone; its videos stay
+    /// Revoke a phone's password; its videos are kept
     #[command(aliases = ["rm", "remove", "delete"])]
     #[command(
         after_help = "Examples:\n  vsctl phone revoke Pixel\n  vsctl phone revoke 3f2a9c01 --dry-run"
@@ -55,8 +55,8 @@ Examples:
   vsctl phone add Pixel
   vsctl phone add iPhone --folder Family/Ben --user ben
 
-The same name replaces a password, and keeps the list of what was sent. Without
---folder it also keeps the folder.";
+Reusing a name replaces the password and keeps the upload history. The folder
+is also kept unless you specify --folder.";
 
 pub(crate) async fn run(command: PhoneCommand, app: &App) -> anyhow::Result<Exit> {
     let schema = if matches!(command, PhoneCommand::Add { .. }) { &NEW_PHONES } else { &PHONES };
@@ -114,16 +114,16 @@ async fn add(request: v1::AddPhoneRequest, app: &App) -> anyhow::Result<()> {
     let new = app.query(request, rpc!(access.add_phone)).await?;
     let phone = new.phone.clone().unwrap_or_default();
     let what = sanitize(&format!(
-        "the phone {}, which sends to {}",
+        "phone {}, which uploads to {}",
         phone.name,
         FolderPath::of_tag(&phone.folder)
     ));
     app.report_change(
         &format!("add {what}"),
-        &format!("added {what}; type this into its WebDAV app"),
+        &format!("added {what}; enter these details in its WebDAV app"),
     );
     if !phone.seen_by.is_empty() {
-        app.ui.message(&format!("  its clips are seen by {}", sanitize(&phone.seen_by)));
+        app.ui.message(&format!("  its videos are seen by {}", sanitize(&phone.seen_by)));
     }
     for warning in &new.warnings {
         app.ui.message(&format!("! {}", sanitize(warning)));
@@ -155,7 +155,7 @@ async fn revoke(name: &str, app: &App) -> anyhow::Result<()> {
         } else {
             (ErrorCode::Ambiguous, "more than one")
         };
-        return Err(Failure::new(code, format!("{count} phone is called `{name}`"))
+        return Err(Failure::new(code, format!("{count} phone is named `{name}`"))
             .hint("`vsctl phone ls` shows their ids")
             .into());
     };

@@ -34,7 +34,7 @@ async fn read(
 /// Asks for a secret on the terminal, without echo.
 pub(super) async fn ask(what: &'static str, app: &App) -> Result<String, Failure> {
     if !app.ui.can_prompt() {
-        return Err(Failure::new(ErrorCode::Invalid, "there is no terminal to ask on")
+        return Err(Failure::new(ErrorCode::Invalid, "cannot prompt: no terminal")
             .hint("pipe the password in, and add `--password-stdin`"));
     }
 
@@ -69,10 +69,10 @@ pub(super) async fn new_password(from_stdin: bool, app: &App) -> Result<String, 
     }
 
     let password = ask("New password", app).await?;
-    if ask("The same again", app).await? == password {
+    if ask("Repeat password", app).await? == password {
         Ok(password)
     } else {
-        Err(Failure::new(ErrorCode::Invalid, "the two passwords differ")
+        Err(Failure::new(ErrorCode::Invalid, "passwords do not match")
             .because("nothing was changed"))
     }
 }

@@ -21,8 +21,8 @@ Examples:
   vsctl cluster secure
   vsctl cluster secure --prepare
 
-Nodes move one by one, without a restart. You are logged in as admin. From then
-on every client needs a log-in, and there is no way back.";
+Nodes switch one at a time, without a restart, and you are logged in as admin.
+After that, every client must log in. This cannot be undone.";
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -30,7 +30,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct SecureArgs {
-    /// Do not require a log-in yet, so that clients can get theirs first
+    /// Do not require login yet, so that clients can be set up first
     #[arg(long)]
     prepare: bool,
 }
@@ -43,20 +43,20 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
 
     let before = identity(app).await?;
     if before.tls == "required" {
-        app.ui.message("this library requires TLS and a log-in already");
+        app.ui.message("this library already requires TLS and login");
         return Ok(Exit::Ok);
     }
 
     let change = if prepare {
-        "encrypt what nodes send to each other, and allow accounts"
+        "enable accounts and TLS between nodes"
     } else {
-        "require TLS and a log-in of every client"
+        "require TLS and login for all clients"
     };
     if app.dry_run {
         app.ui.plan(&format!("plan: {change}"));
         return Ok(Exit::Ok);
     }
-    app.ui.confirm(&format!("{change}, for good?")).await?;
+    app.ui.confirm(&format!("permanently {change}?")).await?;
 
     // The new token will be the only way in, so make sure first that the file for it can be
     // written.
@@ -70,23 +70,23 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     if before.token.is_none() {
         let token = token_of(&answer, secret)?;
         save_login(&context, &endpoints, &token)
-            .map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
+            .map_err(|failure| failure.hint("run `vsd admin-token` on a node"))?;
         app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));
     }
 
     app.ui.set_interrupt_message(Some(
-        "interrupted; the cluster goes on, and the same command waits for it".to_owned(),
+        "interrupted; the switch continues; rerun the command to wait for it".to_owned(),
     ));
     let goals: &[&str] = if prepare { &["dialing", "required"] } else { &["required"] };
     wait_for_stage(goals, addrs, app).await?;
 
     let state = if prepare {
-        "nodes use TLS; once all clients have logged in: vsctl cluster secure"
+        "nodes use TLS; once all clients have logged in, run: vsctl cluster secure"
     } else {
-        "TLS and a log-in are required"
+        "TLS and login are now required"
     };
     app.ui.message(&format!(
-        "✓ {state}\n  you are logged in, in context {context}\n  add people: vsctl user add NAME \
+        "✓ {state}\n  you are logged in, in context {context}\n  add users: vsctl user add NAME \
          --password"
     ));
     Ok(Exit::Ok)

@@ -36,7 +36,7 @@ async fn print(requests: Vec<v1::GetAudiencesRequest>, app: &App) {
     match fetch_audiences(requests, app).await {
         Ok(audiences) => lines(&audiences).iter().for_each(|line| app.ui.message(line)),
         Err(failure) if is_of_earlier_release(&failure) => {}
-        Err(failure) => app.ui.message(&format!("! cannot say who sees it: {}", failure.what)),
+        Err(failure) => app.ui.message(&format!("! cannot check visibility: {}", failure.what)),
     }
 }
 

@@ -33,31 +33,31 @@ pub(crate) struct ShareArgs {
     /// Id, unique prefix, exact title or @last; several become a playlist
     #[arg(id = "id", value_name = "ID", required_unless_present_any = ["folder", "playlist", "channel"])]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
-    ids: Vec<String>,
-    /// This folder, also videos that are added later
+    pub(crate) ids: Vec<String>,
+    /// Share a folder, including videos added later
     #[arg(long, value_name = "PATH", conflicts_with = "id")]
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
-    /// This playlist, also videos that are added later
+    /// Share a playlist, including videos added later
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder"])]
     #[arg(add = ArgValueCompleter::new(completion::playlists))]
     playlist: Option<String>,
-    /// What is on this channel, and its last recording
+    /// Share a live channel and its last recording
     #[arg(long, value_name = "NAME", conflicts_with_all = ["id", "folder", "playlist"])]
     channel: Option<String>,
-    /// After this time, or never [default: 7d; never with --embed or --channel]
+    /// Lifetime, or never [default: 7d; never with --embed or --channel]
     #[arg(long, value_name = "TIME")]
     expires: Option<Lifetime>,
     /// Allow downloading the uploaded file
     #[arg(long)]
     download: bool,
-    /// Whom it is for [default: the title]
+    /// Who the link is for [default: the title]
     #[arg(long, value_name = "TEXT")]
     label: Option<String>,
-    /// Print the HTML that puts its player into a web site
+    /// Print HTML to embed the player in a website
     #[arg(long, conflicts_with = "folder")]
     embed: bool,
-    /// Only this site may show the player; may be repeated
+    /// Allow embedding only on this site; may be repeated
     #[arg(long = "site", value_name = "SITE", conflicts_with = "folder")]
     sites: Vec<String>,
     #[command(flatten)]
@@ -72,7 +72,7 @@ pub(crate) enum ShareCommand {
         after_help = "Examples:\n  vsctl share ls\n  vsctl share ls --all -o wide"
     )]
     Ls(LsArgs),
-    /// End a link at once
+    /// Revoke a link immediately
     #[command(aliases = ["rm", "delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke \
                             3f2a9c01 --dry-run")]
@@ -98,10 +98,10 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let (grant, title) = grant_and_title(&args, app).await?;
     let usage = match grant {
         _ if args.embed => {
-            "put this into the page; whoever sees that has the link, and so any chat that is open to guests"
+            "paste this into your page; anyone who sees the page can use the link, and any chat open to guests"
         }
         Grant::FolderLink(_) => {
-            "open it in a browser; it shows subfolders too, but nothing that has its own viewers"
+            "open it in a browser; it includes subfolders, except items with their own viewer list"
         }
         Grant::VideosLink(_) | Grant::PlaylistLink(_) => {
             "open it in a browser; for mpv, VLC or a TV add /playlist.m3u"

@@ -1,7 +1,7 @@
 //! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here
 //! and shown once.
 
-use std::{io::IsTerminal, str::FromStr};
+use std::{io::IsTerminal, str::FromStr, time::Duration};
 
 use clap::{Args, Subcommand};
 use vs_client::{
@@ -12,7 +12,7 @@ use vs_core::{
     embed::{PlayerSize, iframe_html},
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
-    token::Secret,
+    token::{Secret, Token},
 };
 use vs_wire::{
     TokenKind, TokenStatus,
@@ -27,11 +27,11 @@ use vsctl_terminal::{
 use super::login::token_of;
 use crate::tables::access::{TOKENS, TokenRow};
 
-/// Make and revoke tokens for programs
+/// Create and revoke API tokens
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl token create --scope read\n  vsctl token ls")]
 pub(crate) enum TokenCommand {
-    /// Print a new token
+    /// Create a token and print it
     #[command(
         alias = "add",
         after_help = "Examples:\n  vsctl token create --user tv --expires never\n  vsctl token \
@@ -41,24 +41,24 @@ pub(crate) enum TokenCommand {
         /// The token's account [default: yours]
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
-        /// What it may do [default: all that the account may]
+        /// Permissions [default: all of the account's]
         #[arg(long, value_delimiter = ',')]
         #[arg(value_parser = ["read", "upload", "edit", "metrics", "operate", "admin"])]
         scope: Vec<String>,
-        /// After this time, or never
+        /// Lifetime, or never
         #[arg(long, value_name = "TIME", default_value = "365d")]
         expires: Lifetime,
-        /// What it is for
+        /// A short description
         #[arg(long, value_name = "TEXT")]
         label: Option<String>,
     },
-    /// List tokens and sessions: yours, or as an admin everybody's
+    /// List your tokens and sessions (everyone's, for admins)
     #[command(
         alias = "list",
         after_help = "Examples:\n  vsctl token ls\n  vsctl token ls --all -o json"
     )]
     Ls(LsArgs),
-    /// End a token or a session at once
+    /// Revoke a token or a session immediately
     #[command(aliases = ["rm", "delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke \
                             3f2a9c01 --dry-run")]
@@ -83,17 +83,17 @@ Examples:
   vsctl node token > join.token
   vsctl node token --reusable --ttl never
 
-Who has it can become a node, and a node can do everything. List and end such
-tokens with `vsctl token`.";
+Anyone with this token can join as a node, which has full access. List and
+revoke join tokens with `vsctl token`.";
 
-/// Print a token with which a new node joins
+/// Print a join token for a new node
 #[derive(Args, Debug)]
 #[command(after_help = JOIN_AFTER_HELP)]
 pub(crate) struct JoinTokenArgs {
     /// Time until the token expires, or never
     #[arg(long, value_name = "TIME", default_value = "1h")]
     ttl: Lifetime,
-    /// For any number of nodes
+    /// Let any number of nodes use it
     #[arg(long)]
     reusable: bool,
 }
@@ -151,13 +151,30 @@ pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit
 
 /// Runs `vsctl node token`.
 pub(crate) async fn for_node(args: &JoinTokenArgs, app: &App) -> anyhow::Result<Exit> {
-    let usage = "on the new machine: vsd serve --join HOST:PORT --token-file FILE";
+    let usage =
+        "on the new machine: vsd start --join HOST:PORT --listen 0.0.0.0:7400 --token-file FILE";
     create(
         NewToken::new(Grant::Join(v1::JoinGrant { reusable: args.reusable }), args.ttl),
         usage,
         app,
     )
     .await
+}
+
+/// Makes a token with which one node can join within `lifetime`.
+pub(crate) async fn create_join_token(lifetime: Duration, app: &App) -> Result<Token, Failure> {
+    let secret = Secret(rand::random());
+    let token = token_of(&identity(app).await?, secret)?;
+
+    let request = v1::CreateTokenRequest {
+        secret_sha256: secret.hash().0.to_vec(),
+        label: "node add".to_owned(),
+        lifetime_ms: Some(millis(lifetime)),
+        grant: Some(Grant::Join(v1::JoinGrant { reusable: false })),
+        ..Default::default()
+    };
+    app.query(request, rpc!(access.create_token)).await?;
+    Ok(token)
 }
 
 /// Makes a token or a link, and prints it. The server gets only the hash of its secret. `usage`
@@ -200,8 +217,8 @@ pub(super) async fn create(new: NewToken, usage: &str, app: &App) -> anyhow::Res
     });
     let what = format!("{} ({}) that {ends}", noun(&info), info.scopes.join(", "));
     app.report_change(
-        &format!("make a {what}"),
-        &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
+        &format!("create a {what}"),
+        &format!("{} is a {what}; it is shown only once\n  {}", info.id, usage),
     );
 
     if makes_playlist {
@@ -270,7 +287,7 @@ pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::
 
     let mut what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
     if !info.ended_links.is_empty() {
-        what += &format!(", and the links that it made: {}", info.ended_links.join(", "));
+        what += &format!(", and the links created with it: {}", info.ended_links.join(", "));
     }
     app.report_change(&format!("revoke {what}"), &format!("revoked {what}"));
     output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
@@ -282,6 +299,9 @@ fn with_upgrade_hint(failure: Failure) -> Failure {
     if failure.what != "the kind of token is missing" {
         return failure;
     }
-    Failure::new(ErrorCode::NotSupported, "the node's release cannot make this kind of link")
-        .hint("upgrade it, or put the videos into a playlist and use `vsctl share --playlist NAME`")
+    Failure::new(
+        ErrorCode::NotSupported,
+        "this kind of link is not supported by the node's version",
+    )
+    .hint("upgrade the node, or add the videos to a playlist and use `vsctl share --playlist NAME`")
 }

@@ -29,16 +29,16 @@ Examples:
   vsctl user add ana --role uploader --password
   vsctl user add Jörg --only Kids,Family
 
-A viewer watches. An uploader also adds videos and changes its own. An editor
-changes all that it sees. An operator manages all videos and the cluster. An
-admin also manages accounts.";
+Viewers can watch. Uploaders can also add videos and edit their own. Editors
+can edit any video they can see. Operators manage all videos and the cluster.
+Admins also manage accounts.";
 const INVITE_AFTER_HELP: &str = "\
 Examples:
   vsctl user invite ana
   vsctl user invite admin --expires 1h
 
-Add the account first. The link works once, also for a forgotten password, and
-it replaces an earlier one.";
+Add the account first. The link works once, and replaces any earlier link.
+It can also reset a forgotten password.";
 
 /// Manage accounts and their roles
 #[derive(Debug, Subcommand)]
@@ -49,15 +49,15 @@ pub(crate) enum UserCommand {
     /// List the accounts
     #[command(alias = "list", after_help = "Examples:\n  vsctl user ls\n  vsctl user ls -o json")]
     Ls,
-    /// Add an account; a viewer unless --role says otherwise
+    /// Add an account; the default role is viewer
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add(AccountArgs),
-    /// Print a link with which somebody chooses their password
+    /// Print a link that lets a user set their password
     #[command(after_help = INVITE_AFTER_HELP)]
     Invite {
-        /// Which account
+        /// The account's name
         name: String,
-        /// After this time, or never
+        /// Lifetime, or never
         #[arg(long, value_name = "TIME", default_value = "7d")]
         expires: Lifetime,
     },
@@ -65,18 +65,18 @@ pub(crate) enum UserCommand {
     #[command(after_help = "Examples:\n  vsctl user set ana --quota 500GiB\n  vsctl user set ana \
                             --password")]
     Set(AccountArgs),
-    /// Remove an account with its tokens and links; its videos stay
+    /// Remove an account, its tokens and links; keep its videos
     #[command(aliases = ["delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl user rm ana\n  vsctl user rm ana --yes")]
     Rm {
-        /// Which account
+        /// The account's name
         name: String,
     },
     /// Change your own password, and end your other sessions
     #[command(after_help = "Examples:\n  vsctl user passwd\n  cat old new | vsctl user passwd \
                             --password-stdin")]
     Passwd {
-        /// Read two lines from standard input: the old and the new one
+        /// Read the old and new password from stdin, one per line
         #[arg(long)]
         password_stdin: bool,
     },
@@ -90,28 +90,28 @@ pub(crate) struct AccountArgs {
     #[arg(long, hide_possible_values = true)]
     #[arg(value_parser = ["viewer", "uploader", "editor", "operator", "admin"])]
     role: Option<String>,
-    /// Ask for a password; without one it can only use tokens
+    /// Prompt for a password; otherwise only tokens work
     #[arg(long)]
     password: bool,
     /// Read the password from standard input
     #[arg(long, conflicts_with = "password")]
     password_stdin: bool,
-    /// How much it may upload, as in 500GiB, or none
+    /// Upload quota, such as 500GiB, or none
     #[arg(long, value_name = "SIZE", value_parser = parse_quota)]
     quota: Option<u64>,
     /// Limit to these folders and videos shared by name
     #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
     only: Option<Vec<String>>,
-    /// Lift that limit
+    /// Remove the --only limit
     #[arg(long, conflicts_with = "only")]
     everything: bool,
-    /// Hide videos rated above this age or not at all; or none
+    /// Hide videos unrated or rated above this age; or none
     #[arg(long, value_name = "YEARS", value_parser = parse_age)]
     age: Option<AgeLimit>,
     /// Allow unrated videos in these folders despite --age
     #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
     unrated_in: Option<Vec<String>>,
-    /// What pages call it, in any script
+    /// Name shown on web pages, in any alphabet
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
 }
@@ -124,7 +124,7 @@ fn parse_age(text: &str) -> Result<AgeLimit, String> {
     match text.parse() {
         Ok(age @ ..=AGE_MAX) => Ok(AgeLimit(Some(age))),
         _ if text == "none" => Ok(AgeLimit(None)),
-        _ => Err(format!("give a number from 0 to {AGE_MAX}, or none")),
+        _ => Err(format!("expected a number from 0 to {AGE_MAX}, or none")),
     }
 }
 
@@ -135,10 +135,10 @@ fn parse_quota(text: &str) -> Result<u64, String> {
     }
 
     match parse_bytes(text) {
-        Ok(0) => {
-            Err("an account that may not upload has the role viewer; `none` lifts the quota"
-                .to_owned())
-        }
+        Ok(0) => Err(
+            "the quota cannot be 0; use the viewer role to block uploads, or `none` for no quota"
+                .to_owned(),
+        ),
         parsed => parsed.map_err(|error| error.to_string()),
     }
 }
@@ -201,7 +201,7 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
     let account = match command {
         UserCommand::Ls => return ls(app).await,
         UserCommand::Invite { name, expires } => {
-            let usage = format!("whoever opens it chooses the password of {}", sanitize(&name));
+            let usage = format!("anyone who opens it can set the password for {}", sanitize(&name));
             let grant = Grant::Invitation(v1::InvitationGrant { account: name });
             return token::create(token::NewToken::new(grant, expires), &usage, app).await;
         }
@@ -298,14 +298,14 @@ fn print_limit(account: &v1::Account, app: &App) {
             Some(folders) => format!("and unrated ones in {}", folders.paths.join(", ")),
         };
         app.ui.message(&sanitize(&format!(
-            "  it sees videos rated for age {age} or below, {unrated}"
+            "  this account can see videos rated for age {age} or below, {unrated}"
         )));
     }
 
     let Some(only) = &account.only else { return };
     let folders: String = only.paths.iter().map(|path| format!("{path}, ")).collect();
     app.ui.message(&sanitize(&format!(
-        "  it sees only {folders}its own videos and those that name it: vsctl ls --as {}",
+        "  this account can see only {folders}its own videos and those shared with it by name: vsctl ls --as {}",
         account.name
     )));
 }
@@ -316,7 +316,7 @@ pub(super) async fn require_groups_version(app: &App) -> Result<(), Failure> {
         return Ok(());
     }
     let what = format!(
-        "this needs cluster version {}, and the cluster has {has}",
+        "this requires cluster version {}, but the cluster is at version {has}",
         Feature::Groups.version()
     );
     Err(Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade finish"))
@@ -331,12 +331,12 @@ fn print_open_links(account: &v1::Account, app: &App) {
 
     let links = counted(account.open_links.len(), "open link");
     app.ui.message(&format!(
-        "! {} still has {links}; end one with `vsctl share revoke ID`",
+        "! {} still has {links}; revoke one with `vsctl share revoke ID`",
         sanitize(&account.name)
     ));
     for link in &account.open_links {
         let made = human::when(&app.style, link.created_at_ms);
-        app.ui.message(&format!("  {}  {}  made {made}", link.id, sanitize(&link.label)));
+        app.ui.message(&format!("  {}  {}  created {made}", link.id, sanitize(&link.label)));
     }
 }
 
@@ -347,7 +347,7 @@ async fn remove(name: String, app: &App) -> Result<v1::Account, Failure> {
     let request = v1::AccountRequest { name, dry_run: true, ..Default::default() };
     let account = app.query(request.clone(), remove).await?;
     if !app.dry_run {
-        app.ui.confirm(&format!("remove {} with its tokens and links?", account.name)).await?;
+        app.ui.confirm(&format!("remove {} and its tokens and links?", account.name)).await?;
         app.mutate(v1::AccountRequest { dry_run: false, ..request }, remove).await?;
     }
     Ok(account)

@@ -28,18 +28,18 @@ Examples:
   vsctl video viewers @last ana,group:family
   vsctl video viewers @last --everyone
 
-Its owner, operators and admins always see it, and so do those with a link.
-The viewers of its folders hold too. If they keep somebody out whom you name, it
+The owner, operators, admins and anyone with a link can always see the video.
+Folder restrictions also apply. If they exclude someone you name, the command
 asks first, and offers to move the video.";
 
-/// Choose the accounts that see a video
+/// Choose who can see a video
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP, group = ArgGroup::new("audience").required(true))]
 #[command(override_usage = "vsctl video viewers <ID> <NAMES|--nobody|--everyone>")]
 pub(crate) struct ViewersArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    id: String,
+    pub(crate) id: String,
     /// Only these accounts, and groups as group:NAME
     #[arg(value_delimiter = ',', value_parser = list_item(), group = "audience")]
     names: Vec<String>,
@@ -54,7 +54,7 @@ pub(crate) struct ViewersArgs {
     move_to: Option<String>,
     #[command(flatten)]
     related: RelatedArgs,
-    /// End its links, take it out of shared playlists, and hide its copies
+    /// Revoke its links, remove it from shared playlists, hide its copies
     #[arg(long, conflicts_with = "everyone")]
     close_all: bool,
 }
@@ -155,7 +155,7 @@ async fn choose_exposures(
     for v1::Exposure { id, what, remedy, .. } in exposures {
         app.ui.message(&format!("! {}", sanitize(what)));
         if remedy.is_empty() {
-            app.ui.message("  only its owner or an admin can change that");
+            app.ui.message("  only its owner or an admin can change this");
             continue;
         }
 
@@ -197,11 +197,11 @@ async fn settle(
     if !app.dry_run {
         let refuse = |failure: Failure| match &offer {
             Some(offer) => {
-                failure.hint(format!("this would work: `{}`; or add `--yes`", command_for(offer)))
+                failure.hint(format!("run `{}` instead, or add `--yes`", command_for(offer)))
             }
             None => failure,
         };
-        app.ui.confirm(&format!("{what}; go on?")).await.map_err(refuse)?;
+        app.ui.confirm(&format!("{what}; continue?")).await.map_err(refuse)?;
     }
     app.ui.message(&format!("! {what}"));
     Ok(request)

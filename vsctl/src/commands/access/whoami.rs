@@ -16,7 +16,7 @@ use vsctl_terminal::{
     },
 };
 
-/// Show your account, and which library you use
+/// Show the current account and library
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  vsctl whoami\n  vsctl whoami -o json")]
 pub(crate) struct WhoamiArgs {}
@@ -44,7 +44,7 @@ pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
 
 fn render_text(row: &Value, style: &Style) -> String {
     let mut lines = if row["user"].is_null() {
-        vec!["user      none: this library asks for no login".to_owned()]
+        vec!["user      none: this library does not require login".to_owned()]
     } else {
         vec![
             format!("user      {}", text(row, "user")),

@@ -12,7 +12,7 @@ Examples:
   vsctl backup claim s3://films/backup --key-file backup.key
 
 A library whose metadata was recovered may be older than its backup. Run
-`vsctl backup restore` first, which brings the newer changes back.";
+`vsctl backup restore` first, to bring back the newer changes.";
 
 /// Let a recovered library write to its backup; asks first
 #[derive(Args, Debug)]

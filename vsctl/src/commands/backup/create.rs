@@ -25,15 +25,15 @@ Examples:
   vsctl backup create s3://films/backup --key-file backup.key
 
 The backup remembers --as-files, --keep-days and --keep-months for later runs.
-Without --verify, each run reads only a share of the files in the backup.";
+Without --verify, each run checks only some of the files in the backup.";
 
-/// Copy what is new of videos, details, settings and accounts; resumes
+/// Back up videos, details, settings and accounts incrementally
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct CreateArgs {
     #[command(flatten)]
     place: PlaceArgs,
-    /// Ask the store to encrypt with its keys (SSE-S3)
+    /// Use server-side encryption (SSE-S3)
     #[arg(long)]
     sse: bool,
     /// Name files by title, for use without V-Stack
@@ -45,10 +45,10 @@ pub(crate) struct CreateArgs {
     /// First repair damaged videos from the backup
     #[arg(long)]
     heal: bool,
-    /// Delete what has left the library; asks first
+    /// Delete removed items from backup; asks first
     #[arg(long)]
     prune: bool,
-    /// Begin again if the backup in the folder is gone
+    /// Start a new backup if the old one is missing
     #[arg(long)]
     new: bool,
     /// Keep one run a day for N days [default: 31]
@@ -127,7 +127,7 @@ async fn prune(update: &mut Update<'_>, plan: &PrunePlan, app: &App) -> Result<(
         };
         app.ui
             .confirm(&format!(
-                "delete {videos}{also} and {files} from all runs of the backup, for good?"
+                "permanently delete {videos}{also} and {files} from all backup runs?"
             ))
             .await?;
     }

@@ -14,8 +14,8 @@ Examples:
   vsctl export /media/usb/library
   vsctl export /media/usb/library --dry-run
 
-It writes the videos with their subtitles, pictures, details and playlists.
-The same command resumes. `vsctl upload -r DIR` reads all of it back.";
+Exports the videos with their subtitles, images, details and playlists.
+Rerun the command to resume. To import an export, run `vsctl upload -r DIR`.";
 
 /// Write the whole library into a folder, as plain files
 #[derive(Args, Debug)]
@@ -31,7 +31,7 @@ pub(crate) async fn run(args: ExportArgs, app: &App) -> anyhow::Result<Exit> {
     let mut report = report::begin(app)?;
     check_parent_exists(&args.dir)?;
 
-    app.ui.set_interrupt_message(Some("interrupted; the same command resumes".to_owned()));
+    app.ui.set_interrupt_message(Some("interrupted; rerun the command to resume".to_owned()));
     vsctl_backup::export::from_library::run(&args.dir, &mut report, app).await?;
     report::finish(report, "written", Vec::new(), app)
 }

@@ -17,7 +17,7 @@ Examples:
   vsctl backup extract /media/usb/films --to ~/Videos
   vsctl backup extract s3://films/backup --key-file backup.key --to ~/Videos
 
-It needs no running library. The same command resumes, and no file is replaced.";
+Works without a running cluster. Rerun to resume. No files are overwritten.";
 
 /// Write the files of a backup into a folder, named by title
 #[derive(Args, Debug)]
@@ -27,7 +27,7 @@ pub(crate) struct ExtractArgs {
     place: PlaceArgs,
     #[command(flatten)]
     selection: SelectionArgs,
-    /// The folder for the files
+    /// Output folder
     #[arg(long, value_name = "DIR")]
     to: PathBuf,
     /// Add details, playlists and checksums, as `vsctl export` does
@@ -41,9 +41,12 @@ pub(super) async fn run(args: ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     check_parent_exists(&args.to)?;
     let selection = Selection::from(args.selection);
     if args.export && !selection.is_whole_backup() {
-        return Err(Failure::new(ErrorCode::Invalid, "an export has all videos of the last run")
-            .hint("leave out `--export`, or the videos and `--at`")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "`--export` always extracts all videos of the latest run",
+        )
+        .hint("remove `--export`, or remove the video arguments and `--at`")
+        .into());
     }
 
     let backup = args.place.open().await?;

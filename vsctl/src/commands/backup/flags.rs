@@ -13,7 +13,7 @@ use vsctl_backup::{
 
 #[derive(Args, Debug)]
 pub(crate) struct PlaceArgs {
-    /// The folder of the backup, or s3://BUCKET/PREFIX
+    /// The backup folder, or s3://BUCKET/PREFIX
     dir: PathBuf,
     #[command(flatten)]
     store: StoreOptions,
@@ -36,13 +36,13 @@ impl PlaceArgs {
 
 #[derive(Args, Debug)]
 pub(super) struct SelectionArgs {
-    /// Only these, by id, prefix or title; also removed ones
+    /// Only these (id, prefix or title), even if removed
     #[arg(value_name = "ID")]
     videos: Vec<String>,
-    /// Also removed videos, and former files
+    /// Include removed videos and replaced files
     #[arg(long, conflicts_with = "videos")]
     removed: bool,
-    /// As in the last run until this day or time
+    /// Use the last run up to this date or time
     #[arg(long, value_name = "TIME", value_parser = parse_until_ms)]
     at: Option<u64>,
 }

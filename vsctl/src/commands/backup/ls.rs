@@ -19,9 +19,9 @@ Examples:
   vsctl backup ls /media/usb/films
   vsctl backup ls s3://films/backup --key-file backup.key -o json
 
-`restore` and `extract` take the time of a run with --at.";
+To use a run, pass its time to `restore` or `extract` with --at.";
 
-/// List the runs that a backup keeps, the newest first
+/// List the runs in a backup, newest first
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {

@@ -17,7 +17,7 @@ use clap::Subcommand;
 use vs_core::error::Exit;
 use vsctl_terminal::app::App;
 
-/// Copy the library into a folder or S3, and get it back
+/// Back up the library to a folder or S3, and restore it
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup \
                         restore /media/usb/films")]
@@ -34,7 +34,7 @@ pub(crate) enum BackupCommand {
 
 /// Runs a subcommand of `vsctl backup`.
 pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exit> {
-    app.ui.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
+    app.ui.set_interrupt_message(Some("interrupted; rerun the command to resume".to_owned()));
     match command {
         BackupCommand::Create(args) => create::run(args, app).await,
         BackupCommand::Verify(args) => verify::run(args, app).await,

@@ -19,11 +19,11 @@ Examples:
   vsctl backup restore /media/usb/films
   vsctl backup restore /media/usb/films \"Big Buck Bunny\" --at 2026-11-21
 
-Videos that the library has stay as they are, unless they are damaged, or named
-with --at. The same command resumes. An admin also restores accounts and links.
-Exits 8 if the backup is not complete, after it has restored all that is there.";
+Videos already in the library are not changed, unless they are damaged or named
+with --at. Rerun to resume. For admins, accounts and links are restored too.
+If the backup is incomplete, restores everything it can, then exits 8.";
 
-/// Upload the videos of a backup that the library does not have
+/// Restore missing videos from a backup
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct RestoreArgs {
@@ -31,7 +31,7 @@ pub(crate) struct RestoreArgs {
     place: PlaceArgs,
     #[command(flatten)]
     selection: SelectionArgs,
-    /// Also this removed account; may be repeated
+    /// Restore a removed account; may be repeated
     #[arg(long = "account", value_name = "NAME", conflicts_with_all = ["videos", "at"])]
     accounts: Vec<String>,
     /// Only this playlist; may be repeated

@@ -27,7 +27,7 @@ Examples:
   vsctl backup schedule s3://films/backup --credentials-file keys --encrypt
   vsctl backup schedule /media/usb/films --node n1";
 
-/// Have the cluster back itself up now, and each night
+/// Back up now, and schedule a nightly backup
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ScheduleArgs {
@@ -36,13 +36,13 @@ pub(crate) struct ScheduleArgs {
     /// The node with the folder, if there are several
     #[arg(long, value_name = "N", requires = "place")]
     node: Option<NodeId>,
-    /// Begin again if the backup in the folder is gone
+    /// Start a new backup if the old one is missing
     #[arg(long, requires = "place")]
     new: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]
     at: u32,
-    /// Make no more backups; those that were made stay
+    /// Disable the schedule; existing backups are kept
     #[arg(long, conflicts_with = "place")]
     off: bool,
     #[command(flatten)]
@@ -50,7 +50,7 @@ pub(crate) struct ScheduleArgs {
 }
 
 fn parse_minute_of_day(text: &str) -> Result<u32, &'static str> {
-    let time = Time::strptime("%H:%M", text).map_err(|_| "write it like 03:00")?;
+    let time = Time::strptime("%H:%M", text).map_err(|_| "expected HH:MM, such as 03:00")?;
     Ok(u32::from(time.hour().unsigned_abs()) * 60 + u32::from(time.minute().unsigned_abs()))
 }
 
@@ -67,13 +67,13 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
             turn_on(place, request, app).await?
         }
         None if args.bucket != NewBucketOptions::default() => {
-            return Err(Failure::new(ErrorCode::Invalid, "these options need a place")
+            return Err(Failure::new(ErrorCode::Invalid, "these options require a destination")
                 .hint("add s3://BUCKET/PREFIX")
                 .into());
         }
         None if args.off => {
             let schedule = set(v1::SetBackupScheduleRequest::default(), app).await?;
-            app.report_change("turn the nightly backup off", "turned the nightly backup off");
+            app.report_change("disable the nightly backup", "disabled the nightly backup");
             schedule
         }
         None => app.query(v1::GetBackupScheduleRequest {}, rpc!(tiers.get_backup_schedule)).await?,
@@ -97,8 +97,11 @@ async fn prepare_bucket(
     app: &App,
 ) -> Result<v1::SetBackupScheduleRequest, Failure> {
     if args.node.is_some() || args.new {
-        return Err(Failure::new(ErrorCode::Invalid, "`--node` and `--new` are for a folder")
-            .hint("leave them out"));
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            "`--node` and `--new` apply only to a folder",
+        )
+        .hint("remove these options"));
     }
 
     let (bucket, key) = args.bucket.read(place, "backup", app).await?;
@@ -124,14 +127,13 @@ async fn prepare_folder(
 ) -> Result<v1::SetBackupScheduleRequest, Failure> {
     let invalid = |what: String, hint: &str| Err(Failure::new(ErrorCode::Invalid, what).hint(hint));
     if !Path::new(path).is_absolute() {
-        let hint =
-            "write it as its node sees it, like /media/usb/films, or write s3://BUCKET/PREFIX";
+        let hint = "specify the path on the node, such as /media/usb/films, or s3://BUCKET/PREFIX";
         return invalid(format!("{path} is not an absolute path"), hint);
     }
     if args.bucket != NewBucketOptions::default() {
         return invalid(
-            format!("{path} is a folder, and these options are for a bucket"),
-            "leave them out",
+            format!("{path} is a folder, but these options apply only to a bucket"),
+            "remove these options",
         );
     }
 
@@ -142,7 +144,7 @@ async fn prepare_folder(
         (None, [only]) => only.id,
         (None, _) => {
             return invalid(
-                format!("which node has {path}?"),
+                format!("cannot determine which node has {path}"),
                 "add `--node N`; `vsctl node ls` lists them",
             );
         }
@@ -164,12 +166,12 @@ async fn turn_on(
     app: &App,
 ) -> Result<v1::BackupSchedule, Failure> {
     let minute = request.minute_of_day;
-    let nightly = format!("each night at {:02}:{:02} UTC", minute / 60, minute % 60);
+    let nightly = format!("every night at {:02}:{:02} UTC", minute / 60, minute % 60);
     let schedule = set(request, app).await?;
     app.report_change(
         &format!("back up to {place} now, and {nightly}"),
         &format!(
-            "backing up to {place} now, and {nightly}\n  see how it ends: vsctl backup schedule"
+            "backing up to {place} now, and {nightly}\n  check the result: vsctl backup schedule"
         ),
     );
     Ok(schedule)

@@ -18,9 +18,12 @@ use crate::commands::node::find::{NodeArgs, NodeConnection};
 /// hashes of passwords.
 pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow::Result<Exit> {
     if file.symlink_metadata().is_ok() {
-        return Err(Failure::new(ErrorCode::Conflict, format!("{} exists", file.display()))
-            .hint("name another file")
-            .into());
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("{} already exists", file.display()),
+        )
+        .hint("choose a different file name")
+        .into());
     }
 
     let NodeConnection { node, client } = NodeConnection::open(&NodeArgs { node }, app).await?;
@@ -28,10 +31,10 @@ pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow
 
     let path = shell_quote_path(file);
     let done = format!(
-        "{path} has the metadata of {node}, {}\n  check it: vsd snapshot info {path}",
+        "saved the metadata of {node} to {path} ({})\n  check it: vsd snapshot info {path}",
         human::bytes(&app.style, bytes)
     );
-    app.report_change(&format!("save the metadata of {node} in {path}"), &done);
+    app.report_change(&format!("save the metadata of {node} to {path}"), &done);
     Ok(Exit::Ok)
 }
 

@@ -10,7 +10,7 @@ use super::{flags::PlaceArgs, report};
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  vsctl backup verify /media/usb/films\n  vsctl backup verify \
                         /media/usb/films -o jsonl\n\nExits 8 when something is damaged or \
-                        missing, or the last run did not end.")]
+                        missing, or the last run did not finish.")]
 pub(crate) struct VerifyArgs {
     #[command(flatten)]
     place: PlaceArgs,

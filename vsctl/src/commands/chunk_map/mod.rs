@@ -42,19 +42,19 @@ Examples:
   vsctl where @last
   vsctl where 8f3c2a1e --watch
 
-It asks every node, and reads no chunk: `vsctl scrub start` finds new damage.
+Queries every node but reads no chunks; `vsctl scrub start` finds new damage.
 Exits 8 if a part is lost, and 7 if a node or disk that is down may have it.";
 
 /// The width of the map in a pipe.
 const DEFAULT_COLUMNS: usize = 100;
 
-/// Map a video's chunks, and say what it survives
+/// Show a video's chunk map and fault tolerance
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct WhereArgs {
     /// An id, a unique prefix, an exact title or @last
     #[arg(value_name = "VIDEO", add = ArgValueCompleter::new(completion::videos))]
-    video: String,
+    pub(crate) video: String,
     /// Follow a repair or a move until interrupted
     #[arg(short, long)]
     pub(crate) watch: bool,
@@ -64,7 +64,8 @@ pub(crate) struct WhereArgs {
 pub(crate) async fn run(args: WhereArgs, app: &App) -> anyhow::Result<Exit> {
     PLACES.check(&app.style)?;
     if args.watch && app.style.is_document() {
-        let failure = Failure::new(ErrorCode::Invalid, "one document cannot go on for ever");
+        let failure =
+            Failure::new(ErrorCode::Invalid, "`--watch` is not supported with this output format");
         return Err(failure.hint("use `-o jsonl`").into());
     }
 

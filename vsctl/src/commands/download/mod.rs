@@ -52,11 +52,11 @@ Examples:
   vsctl download --all --to /media/usb/films
   vsctl download @last - --track v0 | ffprobe -i -
 
-In the folder of --to, files are named by title and numbered where names meet.
-Added subtitles and posters are written beside them. Nothing is replaced
-there, and the same command resumes.";
+In the --to folder, files are named by title, and numbered if names collide.
+Added subtitles and posters are saved next to them. Existing files are never
+overwritten there. Rerun the command to resume.";
 
-/// Get the files of videos back, verified byte for byte
+/// Download videos, verified byte for byte
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct DownloadArgs {
@@ -64,26 +64,26 @@ pub(crate) struct DownloadArgs {
     /// file to write, - for stdout
     #[arg(value_name = "ID", required_unless_present = "all")]
     #[arg(add = ArgValueCompleter::new(completion::videos_or_paths))]
-    words: Vec<PathBuf>,
-    /// Folder to write to; for one video also a file with an extension
+    pub(crate) words: Vec<PathBuf>,
+    /// Output folder or, for one video, a file name with an extension
     #[arg(long, value_name = "DIR", value_hint = ValueHint::AnyPath)]
-    to: Option<PathBuf>,
+    pub(crate) to: Option<PathBuf>,
     /// Every video that is not in the trash
     #[arg(long, requires = "to", conflicts_with = "words")]
     all: bool,
     /// The tag that names subfolders; `upload -r` sets `folder`
     #[arg(long, value_name = "K", default_value = FOLDER_TAG, requires = "to")]
     folder_tag: String,
-    /// Which track: the uploaded file, or one of those `show` lists
+    /// The track: the uploaded file, or one listed by `show`
     #[arg(long, value_name = "NAME", default_value = ORIGINAL_TRACK)]
     track: String,
-    /// Continue an interrupted download of one file
+    /// Resume an interrupted single-file download
     #[arg(long)]
     resume: bool,
-    /// Replace the one file if it exists
+    /// Overwrite the file (single file only)
     #[arg(long)]
     force: bool,
-    /// Save a damaged video's remains as NAME.salvaged.EXT
+    /// Save what is readable as NAME.salvaged.EXT
     #[arg(long, conflicts_with_all = ["all", "resume"])]
     salvage: bool,
 }
@@ -122,14 +122,20 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
             return download_one(id, Some(&folder.join("")), &args, app).await;
         }
         _ if args.salvage => {
-            return Err(Failure::new(ErrorCode::Invalid, "`--salvage` is for one video")
-                .hint("vsctl ls --filter status=damaged")
-                .into());
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "`--salvage` works on only one video at a time",
+            )
+            .hint("vsctl ls --filter status=damaged")
+            .into());
         }
         (_, Some(to)) if is_stdout(to) || to.is_file() => {
-            return Err(Failure::new(ErrorCode::Invalid, "several videos do not go into one file")
-                .hint("name a folder: `--to DIR`")
-                .into());
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "cannot download several videos to one file",
+            )
+            .hint("specify a folder: `--to DIR`")
+            .into());
         }
         _ => {}
     }
@@ -223,7 +229,9 @@ fn with_salvage_hint(error: anyhow::Error, id: &str, track: &str) -> anyhow::Err
     }
     failure
         .clone()
-        .hint(format!("`vsctl status` says how to repair it; get what is left with `{command}`"))
+        .hint(format!(
+            "see `vsctl status` for how to repair it; save the readable parts with `{command}`"
+        ))
         .into()
 }
 
@@ -237,9 +245,9 @@ async fn salvage_one(
     if dest.is_some_and(is_stdout) {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            "`--salvage` needs a file, whose name marks it",
+            "`--salvage` cannot write to standard output",
         )
-        .hint("name one, or leave `-` out")
+        .hint("specify a file name, or omit `-`")
         .into());
     }
     let reader = &open_video(id, app).await?;
@@ -249,7 +257,7 @@ async fn salvage_one(
     let partial = salvaged_name(&whole);
     check_free(&partial, args.force)?;
     if app.dry_run {
-        app.ui.plan(&sanitize(&format!("plan: write what can be read to {}", partial.display())));
+        app.ui.plan(&sanitize(&format!("plan: write the readable parts to {}", partial.display())));
         return Ok(Exit::Ok);
     }
 
@@ -270,18 +278,18 @@ async fn salvage_one(
         return Ok(Exit::Ok);
     }
 
-    let remedy = "`vsctl status` says how to repair the video";
+    let remedy = "see `vsctl status` for how to repair the video";
     if salvaged.missing_bytes() + track.init.len() as u64 == track.bytes {
         return Err(Failure::new(
             ErrorCode::Integrity,
-            format!("nothing of track {} can be read", track.name),
+            format!("track {} is completely unreadable", track.name),
         )
-        .hint(format!("{remedy}; `--track v0` may have the picture"))
+        .hint(format!("{remedy}; `--track v0` may still have the video stream"))
         .into());
     }
     put_in_place(salvaged.file.path(), &partial, args.force)?;
     let what = format!(
-        "{} has zeros in place of {} of {}",
+        "{} is incomplete: {} of {} replaced with zeros",
         partial.display(),
         human::bytes(&app.style, salvaged.missing_bytes()),
         human::bytes(&app.style, track.bytes)
@@ -303,7 +311,7 @@ async fn download_verified(
             ErrorCode::Invalid,
             "a download to standard output cannot be resumed",
         )
-        .hint("name a file: `vsctl download ID FILE --resume`")
+        .hint("specify a file: `vsctl download ID FILE --resume`")
         .into());
     }
     if to_stdout && io::stdout().is_terminal() && !app.dry_run {
@@ -311,7 +319,7 @@ async fn download_verified(
             ErrorCode::Invalid,
             "refusing to write video data to the terminal",
         )
-        .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
+        .hint("specify a file, or use a pipe: `vsctl download ID - | ffprobe -i -`")
         .into());
     }
 
@@ -371,11 +379,10 @@ fn destination(
         || names::file_name(&with_file_name(manifest).file_name, &manifest.id.to_string(), track);
     match dest {
         Some(dest) if dest.is_dir() => Ok(dest.join(name())),
-        Some(dest) if is_folder(dest) => Err(Failure::new(
-            ErrorCode::LocalFile,
-            format!("there is no folder {}", dest.display()),
-        )
-        .hint(format!("make it first: `mkdir -p {}`", human::shell_quote_path(dest)))),
+        Some(dest) if is_folder(dest) => {
+            Err(Failure::new(ErrorCode::LocalFile, format!("folder {} not found", dest.display()))
+                .hint(format!("create it first: `mkdir -p {}`", human::shell_quote_path(dest))))
+        }
         Some(dest) => Ok(dest.to_owned()),
         None => Ok(PathBuf::from(name())),
     }
@@ -405,7 +412,7 @@ async fn download_into_folder(
 ) -> anyhow::Result<Exit> {
     if args.force {
         app.ui.message(
-            "! --force is for one file: in a folder nothing is replaced, and names that meet are \
+            "! --force applies only to a single file: in a folder nothing is overwritten, and duplicate names are \
              numbered",
         );
     }
@@ -476,7 +483,7 @@ async fn download_by_title(
     }
 
     if app.style.is_plain() && !app.dry_run {
-        let outcome = if is_complete { "was there, verified" } else { "verified" };
+        let outcome = if is_complete { "already downloaded, verified" } else { "verified" };
         output::write_sentences(&app.style, &summary(&manifest, &row, outcome, app))?;
         if !row.sidecars.is_empty() {
             app.ui.message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
@@ -531,7 +538,7 @@ fn write_nfo_files(
             written.push(path);
         } else {
             app.ui.message(&sanitize(&format!(
-                "! {path} says something else than the library does of {}, and stays as it is",
+                "! {path} differs from the library's details for {}; not overwritten",
                 video_file.display()
             )));
         }

@@ -70,8 +70,8 @@ impl Detail {
 fn origin(field: Field, video: &v1::Video, stored: &VideoFacts) -> &'static str {
     match (field, video.local_date()) {
         (Field::RecordedAt, Some(date)) => date.source.origin(),
-        _ if field.has_value_in(stored) => "as it was set",
+        _ if field.has_value_in(stored) => "set manually",
         (Field::Year, _) => "guessed from the title",
-        _ => "guessed from the path of the file",
+        _ => "guessed from the file path",
     }
 }

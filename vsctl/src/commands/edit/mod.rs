@@ -39,7 +39,7 @@ Examples:
 pub(crate) struct EditArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
-    pub(super) id: String,
+    pub(crate) id: String,
     /// The new title
     #[arg(long)]
     pub(super) title: Option<String>,
@@ -70,10 +70,10 @@ pub(crate) struct EditArgs {
     /// The episode number within the season, or none
     #[arg(long, value_name = "N", value_parser = number_or_none)]
     pub(super) episode: Option<OrNone<u32>>,
-    /// The year in which it was made, or none
+    /// The production year, or none
     #[arg(long, value_parser = number_or_none)]
     pub(super) year: Option<OrNone<u32>>,
-    /// When it was recorded, as in 1987-06, or none
+    /// The recording date, such as 1987-06, or none
     #[arg(long, value_name = "DATE", value_parser = date_or_none)]
     pub(super) recorded: Option<OrNone<RecordedDate>>,
     /// Replace the genres; may be repeated
@@ -85,20 +85,20 @@ pub(crate) struct EditArgs {
     /// Replace the cast; may be repeated
     #[arg(long, value_name = "NAME[=ROLE]")]
     pub(super) actor: Vec<String>,
-    /// From 0 to 10, as in 7.4
+    /// Rating from 0 to 10, such as 7.4
     #[arg(long, value_name = "N", value_parser = parse_rating)]
     pub(super) rating: Option<u32>,
-    /// As in PG-13
+    /// Age rating, such as PG-13
     #[arg(long, value_name = "TEXT")]
     pub(super) age_rating: Option<String>,
     /// The set of films, such as a trilogy
     #[arg(long, value_name = "NAME")]
     pub(super) set: Option<String>,
-    /// Forget what was set, as in year,genres
+    /// Reset these fields, such as year,genres
     #[arg(long, value_name = "FIELD", value_delimiter = ',', value_parser = Field::parse)]
     #[arg(add = ArgValueCandidates::new(completion::fields))]
     pub(super) clear: Vec<Field>,
-    /// Refuse unless the video is at this revision
+    /// Fail unless the video is at this revision
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
     pub(super) if_revision: u64,
 }
@@ -163,7 +163,7 @@ pub(super) async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         && args.untag.is_empty()
     {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
-            .hint("say what to change: `vsctl video edit ID --title TITLE`")
+            .hint("specify what to change: `vsctl video edit ID --title TITLE`")
             .into());
     }
 

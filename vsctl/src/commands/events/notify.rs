@@ -25,14 +25,14 @@ URLs:
 
 smtp:// requires STARTTLS, unless tls=false. The URL is never shown again.";
 
-/// Get a message when a problem begins, and when it ends
+/// Get notified when a problem starts or is resolved
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl notify add https://ntfy.sh/TOPIC\n  vsctl notify ls")]
 pub(crate) enum NotifyCommand {
-    /// Send problems to ntfy or by mail; sends a test first
+    /// Send alerts to ntfy or by email; sends a test first
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add(AddArgs),
-    /// List the notifiers, and whether their messages arrive
+    /// List notifiers and their delivery status
     #[command(
         alias = "list",
         after_help = "Examples:\n  vsctl notify ls\n  vsctl notify ls -o json"
@@ -49,21 +49,21 @@ pub(crate) enum NotifyCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct AddArgs {
-    /// A topic of ntfy, a mail server, or a heartbeat address
+    /// An ntfy topic, a mail server or a heartbeat URL
     url: String,
-    /// What to call it [default: its kind]
+    /// The notifier's name [default: its kind]
     #[arg(long)]
     name: Option<String>,
     /// Call the URL every 5 minutes while all is well
     #[arg(long)]
     heartbeat: bool,
-    /// Let messages name videos
+    /// Include video titles in messages
     #[arg(long, conflicts_with = "heartbeat")]
     titles: bool,
-    /// Has a token for ntfy, or the password for mail
+    /// File with the ntfy token or the mail password
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// Trust the authorities in this PEM file for TLS
+    /// Trust the CA certificates in this PEM file
     #[arg(long, value_name = "FILE")]
     ca_file: Option<PathBuf>,
 }
@@ -138,7 +138,7 @@ async fn find(NotifierName { name }: NotifierName, app: &App) -> Result<String, 
     if fetch_notifiers(app).await?.iter().any(|notifier| notifier.name == name) {
         Ok(name)
     } else {
-        Err(Failure::new(ErrorCode::NotFound, format!("no notifier {name}"))
+        Err(Failure::new(ErrorCode::NotFound, format!("notifier {name} not found"))
             .hint("vsctl notify ls"))
     }
 }

@@ -42,10 +42,10 @@ The exchange and the topic are vstack.events by default.";
     after_help = "Examples:\n  vsctl sink add phone https://example.org/hook\n  vsctl sink ls"
 )]
 pub(crate) enum SinkCommand {
-    /// Deliver the events from now on to a URL
+    /// Deliver new events to a URL
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add {
-        /// What to call it
+        /// A name for the sink
         name: String,
         /// The URL of a webhook, RabbitMQ or Kafka
         url: String,
@@ -64,7 +64,7 @@ pub(crate) enum SinkCommand {
     Set {
         #[command(flatten)]
         sink: SinkName,
-        /// Where to deliver from now on
+        /// The new URL to deliver to
         #[arg(long)]
         url: Option<String>,
         #[command(flatten)]
@@ -73,28 +73,28 @@ pub(crate) enum SinkCommand {
     /// Send one event of the type vstack.sink.test
     #[command(after_help = "Examples:\n  vsctl sink test phone\n  vsctl sink test jobs -o json")]
     Test(SinkName),
-    /// Stop delivering; events wait for as long as they are kept
+    /// Pause delivery; events are queued until they expire
     #[command(
         after_help = "Examples:\n  vsctl sink pause phone\n  vsctl sink pause jobs --dry-run"
     )]
     Pause(SinkName),
-    /// Go on after a pause, or retry at once
+    /// Resume delivery, or retry immediately
     #[command(
         after_help = "Examples:\n  vsctl sink resume phone\n  vsctl sink resume jobs --dry-run"
     )]
     Resume(SinkName),
-    /// Deliver events again, or pass over one that the receiver refuses
+    /// Redeliver events, or skip one that the receiver rejects
     #[command(
         after_help = "Examples:\n  vsctl sink replay jobs\n  vsctl sink replay jobs --since 1200"
     )]
     Replay {
         #[command(flatten)]
         sink: SinkName,
-        /// Go on after this event; 0 for all that are kept
+        /// Start after this event; 0 for all retained events
         #[arg(long, value_name = "ID", default_value_t = 0)]
         since: u64,
     },
-    /// Remove a sink; asks first if it is stopped while events wait
+    /// Remove a sink; asks first if it is stopped with a backlog
     #[command(aliases = ["delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl sink rm phone\n  vsctl sink rm jobs --yes")]
     Rm(SinkName),
@@ -111,10 +111,10 @@ pub(crate) struct SinkOptions {
     /// Only these events, such as video.ready or node.*
     #[arg(long = "type", value_name = "TYPE,…")]
     types: Vec<String>,
-    /// Has a webhook's secret, or a broker's password
+    /// File with the webhook secret or broker password
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// Trust the authorities in this PEM file for TLS
+    /// Trust the CA certificates in this PEM file
     #[arg(long, value_name = "FILE")]
     ca_file: Option<PathBuf>,
 }
@@ -176,7 +176,10 @@ pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit>
     app.report_change(&format!("{plan} sink {}", sink.name), &format!("{done} sink {}", sink.name));
     if sink.state() == SinkState::Paused && !app.dry_run && app.style.is_for_people() && !is_removal
     {
-        app.ui.message(&format!("  it sends nothing until `vsctl sink resume {}`", sink.name));
+        app.ui.message(&format!(
+            "  delivery is paused until you run `vsctl sink resume {}`",
+            sink.name
+        ));
     }
     output::data(&app.style, &SINKS, &SinkRow::new(&sink, None))?;
     Ok(Exit::Ok)
@@ -192,7 +195,7 @@ async fn add(mut settings: v1::SinkSettings, app: &App) -> anyhow::Result<Exit> 
 
     let name = &sink.name;
     let shown = drawn.filter(|_| !app.dry_run);
-    let once = if shown.is_some() { "; its signing secret is shown once" } else { "" };
+    let once = if shown.is_some() { "; its signing secret is shown only once" } else { "" };
     app.report_change(
         &format!("add sink {name}"),
         &format!("added sink {name}{once}\n  try it: vsctl sink test {name}"),
@@ -220,7 +223,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
             SinkState::Failing => {
                 let began = human::when(&app.style, sink.failing_since_ms);
                 app.ui.message(&sanitize(&format!(
-                    "! {} began to fail {began}: {}",
+                    "! {} started failing {began}: {}",
                     sink.name, sink.error
                 )));
             }

@@ -25,17 +25,17 @@ Examples:
   vsctl events --type video.ready,node --follow
   vsctl events --since 0 -o jsonl
 
-With --since or --type it prints the event stream that sinks get. --since
-prints all that follow, or with --limit the first of them.";
+With --since or --type it prints the event stream that sinks receive. --since
+prints all later events, or only the first N with --limit.";
 
 /// Show what has happened in the cluster
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct EventsArgs {
-    /// The events after this one; 0 for all that are kept
+    /// Start after this event; 0 for all retained events
     #[arg(long, value_name = "ID")]
     since: Option<u64>,
-    /// Only these, such as video.ready or node.*
+    /// Only these types, such as video.ready or node.*
     #[arg(long = "type", value_name = "TYPE,…")]
     types: Vec<String>,
     #[command(flatten)]
@@ -100,7 +100,7 @@ impl Reader<'_> {
         let page = self.app.query(self.request.clone(), rpc!(events.read_events)).await?;
         if page.has_gap {
             self.app.ui.message(&format!(
-                "! some events after {} were skipped, because they are no longer kept: see \
+                "! some events after {} were skipped, because they have expired: see \
                  events.keep and events.max in `vsctl settings ls`",
                 self.request.after
             ));

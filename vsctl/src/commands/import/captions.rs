@@ -53,7 +53,7 @@ pub(super) async fn fetch(video: &Path, yt_dlp: &YtDlp) -> Result<Option<String>
     let beside =
         video.with_extension(format!("{}.generated.vtt", track.trim_end_matches(ORIGINAL)));
     let renamed = fs::rename(video.with_file_name(format!("{STEM}.{track}.vtt")), beside);
-    Ok(renamed
-        .err()
-        .map(|error| failure.unwrap_or_else(|| format!("its automatic captions: {error}"))))
+    Ok(renamed.err().map(|error| {
+        failure.unwrap_or_else(|| format!("cannot fetch automatic captions: {error}"))
+    }))
 }

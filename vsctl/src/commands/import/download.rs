@@ -84,9 +84,7 @@ impl Importer<'_> {
             return self.report.add_fate(
                 &url,
                 &entry,
-                &Fate::Failed(
-                    "yt-dlp has not joined its video and its audio; check ffmpeg".to_owned(),
-                ),
+                &Fate::Failed("yt-dlp did not merge the video and audio; check ffmpeg".to_owned()),
             );
         }
 
@@ -116,9 +114,10 @@ impl Importer<'_> {
 
     /// Uploads a download, unless the library has its source by now.
     pub(super) async fn store(&mut self, pending: &Pending) -> anyhow::Result<()> {
-        let source = pending.entry.source().ok_or_else(|| {
-            Failure::new(ErrorCode::NotFetched, "yt-dlp names no id of the video")
-        })?;
+        let source = pending
+            .entry
+            .source()
+            .ok_or_else(|| Failure::new(ErrorCode::NotFetched, "yt-dlp reported no video id"))?;
         self.known.note_archive_line(&source);
         self.known.hold_back_if_purged(&pending.entry);
         self.work_dir.write_notes(&self.known.notes)?;

@@ -57,16 +57,14 @@ impl Importer<'_> {
         let url = &subscription.shown_url();
         if self.throttled_hosts.contains(&subscription.host()) {
             self.has_untried_address = true;
-            return self.report.add_failure(
-                url,
-                "not tried, since the site has asked for fewer requests".to_owned(),
-            );
+            return self
+                .report
+                .add_failure(url, "not tried: the site is rate-limiting requests".to_owned());
         }
         if depth > NESTING_MAX {
-            return self.report.add_failure(
-                url,
-                "not tried, since it is nested too deeply; import it by itself".to_owned(),
-            );
+            return self
+                .report
+                .add_failure(url, "not tried: nested too deeply; import it separately".to_owned());
         }
 
         let (entries, listing) = self.list_with_unique_ids(subscription).await?;
@@ -150,7 +148,7 @@ impl Importer<'_> {
             new.iter().filter_map(|entry| entry.source()).any(|source| source.site == "youtube");
         let setup = &self.yt_dlp.setup;
         if !setup.has_ffmpeg() {
-            let what = "yt-dlp finds no ffmpeg, with which it joins video and audio; install that";
+            let what = "yt-dlp cannot find ffmpeg, which it needs to merge video and audio; install ffmpeg";
             if is_youtube {
                 return Err(what.to_owned());
             }
@@ -158,7 +156,7 @@ impl Importer<'_> {
         }
         if is_youtube && !setup.has_javascript() {
             self.report.warn_once(&format!(
-                "yt-dlp finds no JavaScript runtime, so the best formats may be missing: {INSTALL}"
+                "yt-dlp cannot find a JavaScript runtime, so the best formats may be missing: {INSTALL}"
             ));
         }
         Ok(())
@@ -172,7 +170,7 @@ impl Importer<'_> {
         let host = subscription.host();
         if outcome.is_throttled {
             self.report.warn_once(&format!(
-                "{host} asks for fewer requests; try in an hour, with `--pause 10s`"
+                "{host} is rate-limiting requests; retry in an hour with `--pause 10s`"
             ));
             self.throttled_hosts.insert(host);
         }
@@ -360,7 +358,8 @@ impl Importer<'_> {
             counted(all, "video")
         )));
         for entry in new {
-            let doubt = if entry.source().is_none() { " (unless the library has it)" } else { "" };
+            let doubt =
+                if entry.source().is_none() { " (unless already in the library)" } else { "" };
             self.app.ui.plan(&sanitize(&format!("  {}{doubt}", entry.title.0)));
         }
     }

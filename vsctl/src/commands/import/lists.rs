@@ -79,8 +79,9 @@ fn parse_subscription(line: &str, base: Option<&FolderPath>) -> Result<Subscript
     {
         "" => base.cloned(),
         folder if folder.contains("://") || folder.starts_with('-') => {
-            return Err(Failure::new(ErrorCode::Invalid, "what follows the URL is no folder")
-                .hint("write one URL on each line, and give options for yt-dlp after `--` on the command line"));
+            return Err(Failure::new(ErrorCode::Invalid, "expected a folder after the URL").hint(
+                "put one URL on each line, and pass yt-dlp options after `--` on the command line",
+            ));
         }
         folder => {
             Some(FolderPath::parse(&format!("{}/{folder}", base.map_or("", FolderPath::as_str)))?)
@@ -128,10 +129,10 @@ pub(super) fn read_archive(path: &Path) -> Result<HashSet<String>, Failure> {
         }
         _ => Err(Failure::new(
             ErrorCode::Invalid,
-            format!("{} is no archive file of yt-dlp", path.display()),
+            format!("{} is not a yt-dlp archive file", path.display()),
         )
-        .because(format!("line {number} is not a site, a space and an id"))
-        .hint("name the file that you gave to `--download-archive`")),
+        .because(format!("line {number}: expected a site and an id, separated by a space"))
+        .hint("specify the file that you passed to `--download-archive`")),
     };
     filled_lines(&text).map(check).collect()
 }
@@ -153,10 +154,8 @@ fn read_text(path: &Path) -> Result<String, Failure> {
             Err(unreadable(ErrorCode::NotFound).because(error))
         }
         Err(error) => Err(unreadable(ErrorCode::LocalFile).because(error)),
-        Ok(length) if length as u64 > bytes_max => {
-            Err(unreadable(ErrorCode::Invalid)
-                .because(format!("it is longer than {FILE_MIB_MAX} MiB")))
-        }
+        Ok(length) if length as u64 > bytes_max => Err(unreadable(ErrorCode::Invalid)
+            .because(format!("the file exceeds the maximum of {FILE_MIB_MAX} MiB"))),
         Ok(_) => Ok(decode(&bytes, None, None)
             .text
             .trim_start_matches('\u{feff}')

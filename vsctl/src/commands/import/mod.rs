@@ -52,8 +52,8 @@ Examples:
   vsctl import https://videos.example/@physics --folder Lectures/Physics
   vsctl import --from-file subscriptions.txt -- --sponsorblock-mark all
 
-The same command fetches only what is new, and never what was trashed or purged.
-A channel becomes a folder, and a playlist also a playlist. It needs yt-dlp.
+Requires yt-dlp. A rerun fetches only new videos, never trashed or purged ones.
+A channel becomes a folder; a playlist also becomes a library playlist.
 Exits 9 when only some videos were imported.";
 
 /// Fetch videos, playlists and channels from the web
@@ -63,29 +63,29 @@ pub(crate) struct ImportArgs {
     /// The URL of a video, a playlist, a channel or a feed
     #[arg(value_name = "URL", required_unless_present = "from_file")]
     urls: Vec<String>,
-    /// Read URLs from a file; a line is URL [FOLDER]
+    /// Read a file with one URL [FOLDER] per line
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     from_file: Option<PathBuf>,
     /// Put the videos into this folder [default: the channel's]
     #[arg(long, value_name = "PATH", value_parser = FolderPath::parse)]
     #[arg(add = ArgValueCompleter::new(crate::completion::folders))]
     folder: Option<FolderPath>,
-    /// Other accounts do not see them
+    /// Hide the videos from other accounts
     #[arg(long)]
     private: bool,
-    /// Leave out what this archive file of yt-dlp lists
+    /// Skip videos listed in this yt-dlp archive file
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     archive: Option<PathBuf>,
-    /// Also fetch what was purged
+    /// Also fetch purged videos
     #[arg(long)]
     again: bool,
-    /// Add missing subtitles and details; tag what is gone
+    /// Add missing subtitles, details; tag delisted videos
     #[arg(long)]
     refresh: bool,
-    /// Wait this long before each video, as in 10s
+    /// Delay before each video, such as 10s
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pause: Option<Duration>,
-    /// Download here [default: below ~/.local/state]
+    /// Download here [default: under ~/.local/state]
     #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
     work_dir: Option<PathBuf>,
     /// Options for yt-dlp
@@ -113,7 +113,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
     }
     if yt_dlp.setup.hides_warnings() {
         app.ui.message(
-            "! yt-dlp has the option `--no-warnings`, so rejected cookies and missing subtitles go unnoticed",
+            "! yt-dlp is run with `--no-warnings`, so rejected cookies and missing subtitles go unnoticed",
         );
     }
     app.require(Feature::Playlists, "imports").await?;
@@ -136,7 +136,7 @@ pub(crate) async fn run(args: ImportArgs, app: &App) -> anyhow::Result<Exit> {
         throttled_hosts: HashSet::new(),
         has_untried_address: false,
     };
-    app.ui.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
+    app.ui.set_interrupt_message(Some("interrupted; rerun the command to resume".to_owned()));
     let outcome = Box::pin(importer.import_all(&subscriptions)).await;
 
     drop(importer.progress);

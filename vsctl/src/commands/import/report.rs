@@ -169,11 +169,10 @@ impl<'a> Report<'a> {
         match fate {
             Fate::Stored(video) => self.counts.known += usize::from(!self.uncounted.remove(video)),
             Fate::Unwanted => self.counts.unwanted += 1,
-            Fate::PerhapsPurged => self
-                .leave_out(title, "it may be a video that you have purged; `--again` fetches it"),
-            Fate::Filtered => {
-                self.leave_out(title, "yt-dlp has passed over it; see the options that it gets")
+            Fate::PerhapsPurged => {
+                self.leave_out(title, "it may have been purged; use `--again` to fetch it")
             }
+            Fate::Filtered => self.leave_out(title, "filtered out by yt-dlp; check its options"),
             Fate::NotTried => self.counts.not_tried += 1,
             Fate::Rejected => {}
             Fate::Failed(error) => self.add(ImportRow { error: Some(error.clone()), ..row })?,
@@ -191,7 +190,7 @@ impl<'a> Report<'a> {
 
     fn leave_out(&mut self, title: &str, why: &str) {
         self.counts.otherwise_left_out += 1;
-        self.remarks.push(format!("left out: {title}: {why}"));
+        self.remarks.push(format!("skipped: {title}: {why}"));
     }
 
     pub(super) fn is_fresh(&self, video: &str) -> bool {
@@ -226,7 +225,7 @@ impl<'a> Report<'a> {
 
     pub(super) fn add_missing_subtitles(&mut self, entry: &Entry, failures: &[String]) {
         for why in failures {
-            self.warn_once(&format!("{}: {why}; `--refresh` tries again", entry.title.0));
+            self.warn_once(&format!("{}: {why}; use `--refresh` to retry", entry.title.0));
         }
     }
 
@@ -245,12 +244,12 @@ impl<'a> Report<'a> {
             Ok(None) => {}
             Ok(Some(v1::Playlist { name, videos, .. })) => {
                 self.app.ui.message(&sanitize(&format!(
-                    "✓ the playlist {name} has {}",
+                    "✓ playlist {name} has {}",
                     counted(videos, "video")
                 )));
             }
             Err(failure) => {
-                self.add_failure(url, format!("its playlist is not complete: {failure}"))?
+                self.add_failure(url, format!("the playlist is incomplete: {failure}"))?
             }
         }
         Ok(())
@@ -319,7 +318,7 @@ impl<'a> Report<'a> {
         };
         let further = [
             (of_entries(Status::Unavailable), "not available"),
-            (unwanted + otherwise_left_out, "left out"),
+            (unwanted + otherwise_left_out, "skipped"),
             (of_entries(Status::Failed), "failed"),
             (not_tried, "not tried"),
         ];
@@ -331,7 +330,7 @@ impl<'a> Report<'a> {
         if unwanted > 0 {
             let videos = counted(unwanted, "video");
             summary += &format!(
-                "\n  left out {videos} that you have trashed, purged or archived; see `vsctl trash` and `--again`"
+                "\n  skipped {videos} that you trashed, purged or archived; see `vsctl trash` and `--again`"
             );
         }
         for remark in self.remarks.iter().take(REMARKS_MAX) {

@@ -58,8 +58,8 @@ impl Importer<'_> {
         let urls = files.moved.iter().map(|file| format!("a part of the URL of {file}"));
         for changed in parameters.chain(urls) {
             self.report.warn_once(&format!(
-                "{}: {changed} has changed, and is taken for a signature; \
-                 if it names another video, import the URL of that file",
+                "{}: {changed} has changed, and is assumed to be a signature; \
+                 if it is a different video, import that file's URL",
                 subscription.shown_url()
             ));
         }

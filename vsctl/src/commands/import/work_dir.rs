@@ -69,7 +69,7 @@ impl WorkDir {
                 Ok(()) => break,
                 Err(TryLockError::Error(error)) => return Err(failed(error)),
                 Err(TryLockError::WouldBlock) if attempt == 0 => {
-                    app.ui.message("waiting for another import to end")
+                    app.ui.message("waiting for another import to finish")
                 }
                 Err(TryLockError::WouldBlock) => tokio::time::sleep(LOCK_POLL).await,
             }
@@ -184,5 +184,5 @@ fn make_private(folder: &Path) -> Result<PathBuf, Failure> {
 fn cannot_write(path: &Path, error: io::Error) -> Failure {
     Failure::new(ErrorCode::LocalFile, format!("cannot write {}", path.display()))
         .because(error)
-        .hint("free some space there, or correct its permissions")
+        .hint("free up disk space, or fix the permissions")
 }

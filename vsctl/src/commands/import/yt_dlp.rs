@@ -87,12 +87,12 @@ const FILE_NAME: &str = "%(autonumber)d/Videos/%(file_title).150B.%(ext)s";
 
 /// Options that an import would overrule or be broken by, each with what to do instead.
 const REFUSED: &[(&[&str], &str)] = &[
-    (&["--"], "name the URLs before the first `--`"),
-    (&["--download-archive"], "give that file to vsctl: `--archive FILE`"),
-    (&["-a", "--batch-file"], "give that file to vsctl: `--from-file FILE`"),
+    (&["--"], "put the URLs before the first `--`"),
+    (&["--download-archive"], "use vsctl's `--archive FILE` instead"),
+    (&["-a", "--batch-file"], "use vsctl's `--from-file FILE` instead"),
     (
         &["-o", "--output", "-P", "--paths"],
-        "`--folder PATH` chooses the folder in the library, and `--work-dir DIR` that on the disk",
+        "use `--folder PATH` for the library folder, or `--work-dir DIR` for the download directory",
     ),
     (
         &["-s", "--simulate", "--skip-download", "--no-download"],
@@ -159,7 +159,7 @@ impl YtDlp {
             if let Some((_, hint)) = REFUSED.iter().find(|(names, _)| names.contains(&option)) {
                 return Err(Failure::new(
                     ErrorCode::Invalid,
-                    format!("an import cannot pass `{option}` on to yt-dlp"),
+                    format!("cannot pass `{option}` to yt-dlp"),
                 )
                 .hint(*hint));
             }
@@ -327,7 +327,7 @@ fn cannot_start(error: io::Error) -> Failure {
         return lost(error);
     }
     Failure::new(ErrorCode::NotSupported, "yt-dlp is not installed, or not on the PATH")
-        .hint(format!("install a recent one, as with `{INSTALL}`"))
+        .hint(format!("install a recent version, for example with `{INSTALL}`"))
 }
 
 impl Run {
@@ -340,7 +340,7 @@ impl Run {
             let Ok(read) = waited else { continue };
             let Some(line) = read.map_err(lost)? else { break };
             let message = Message::parse(&line).map_err(|error| {
-                Failure::new(ErrorCode::NotFetched, "cannot read what yt-dlp says of a video")
+                Failure::new(ErrorCode::NotFetched, "cannot parse the video metadata from yt-dlp")
                     .because(error)
             })?;
             if message.is_some() {
@@ -383,7 +383,7 @@ impl Run {
             || (status.code().is_some() && !outcome.errors.is_empty());
         if !is_explained {
             outcome.is_aborted = true;
-            outcome.errors.push(format!("yt-dlp has ended with {status}"));
+            outcome.errors.push(format!("yt-dlp failed ({status})"));
         }
         Ok(outcome)
     }

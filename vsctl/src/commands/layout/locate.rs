@@ -32,7 +32,7 @@ Examples:
   vsctl layout locate 2c26b46b68ff --check
 
 Eight hex digits are looked up as a chunk hash first, then as a video id.
-With --check it exits 9 when a node does not answer.";
+With --check, exits 9 if a node is unreachable.";
 
 /// Chunks to check with one call.
 const CHECK_HASHES: usize = 4_000;
@@ -41,16 +41,16 @@ const CHECK_HASHES: usize = 4_000;
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LocateArgs {
-    /// A video, or the first 8 digits or more of a chunk's hash
+    /// A video, or a chunk hash prefix of at least 8 digits
     #[arg(value_name = "VIDEO|HASH", add = ArgValueCompleter::new(completion::videos))]
-    what: String,
+    pub(crate) what: String,
     /// Only chunks of this track
     #[arg(long, value_name = "NAME")]
     track: Option<String>,
     /// Only chunks of this segment, counted from 0
     #[arg(long, value_name = "N")]
     segment: Option<u32>,
-    /// Ask every node what it has
+    /// Check which chunks each node has
     #[arg(long)]
     check: bool,
 }
@@ -105,7 +105,7 @@ async fn resolve_target(
         if what.len() > chunk::PREFIX_MIN {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                format!("no node that answers has a chunk `{what}`"),
+                format!("chunk `{what}` not found on any reachable node"),
             ));
         }
     }
@@ -173,7 +173,7 @@ async fn locate_chunks(
     app: &App,
 ) -> Result<Vec<ChunkLocation>, Failure> {
     if let Some(name) = args.track.as_ref().filter(|name| manifest.any_track(name).is_none()) {
-        let mut failure = Failure::new(ErrorCode::NotFound, format!("no track `{name}`"));
+        let mut failure = Failure::new(ErrorCode::NotFound, format!("track `{name}` not found"));
         failure.why.extend(manifest.tracks.iter().map(|track| track.name.clone()));
         return Err(failure);
     }
@@ -183,7 +183,7 @@ async fn locate_chunks(
     }
 
     if manifest.video.scheme.as_ref().is_some_and(|scheme| !scheme.tier.is_empty()) {
-        app.ui.message("chunks that are in a tier are on no node, and are not listed");
+        app.ui.message("chunks stored in a tier are not listed");
     }
 
     let has_handoffs = has_handoffs(manifest, app).await?;

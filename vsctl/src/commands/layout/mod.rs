@@ -55,7 +55,7 @@ pub(crate) enum LayoutCommand {
 #[derive(Args, Debug)]
 #[command(after_help = SHOW_AFTER_HELP)]
 pub(crate) struct ShowArgs {
-    /// Show this epoch, while something still needs it [default: the current]
+    /// Show this epoch, if it is still in use [default: current]
     #[arg(long, value_name = "N")]
     epoch: Option<Epoch>,
 }

@@ -23,14 +23,14 @@ Examples:
   vsctl layout plan --add eu-2 --add eu-3=2
   vsctl layout plan --drain n3 --weight n2=0.5 -o wide
 
-Changes nothing. Without options it shows what the current layout still moves.
-Options can be repeated. Exits 11 when some node would be too full.";
+Changes nothing. Without options, shows the moves that are still pending.
+Options can be repeated. Exits 11 if any node would be too full.";
 
 /// Show what would move if nodes were added, drained or reweighted
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct PlanArgs {
-    /// Add a node in this zone, with weight W if not 1
+    /// Add a node in this zone, with optional weight W
     #[arg(long, value_name = "ZONE[=W]", value_parser = parse_new_node)]
     add: Vec<NodeChange>,
     /// Move everything off this node
@@ -86,7 +86,7 @@ impl PlanArgs {
                 let node = NodeId(change.node);
                 return Err(Failure::new(
                     ErrorCode::Invalid,
-                    format!("{node} cannot be changed in two ways at once"),
+                    format!("conflicting changes for {node}"),
                 ));
             }
 
@@ -130,8 +130,9 @@ fn parse_node_zone(text: &str) -> Result<NodeChange, String> {
 }
 
 fn node_and<'a>(text: &'a str, example: &str) -> Result<(NodeId, &'a str), String> {
-    let (node, value) =
-        text.split_once('=').ok_or_else(|| format!("a node and a value, as in {example}"))?;
+    let (node, value) = text
+        .split_once('=')
+        .ok_or_else(|| format!("expected a node and a value, as in {example}"))?;
     Ok((node.parse().map_err(|error| format!("{error}"))?, value))
 }
 

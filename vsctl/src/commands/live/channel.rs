@@ -33,8 +33,8 @@ Examples:
   vsctl live channel add \"Room 12\" --folder Lessons/Maths
   vsctl live channel add Chapel --private --grace 20m
 
-The key is shown only this once. Each time that somebody begins to send with it,
-a new video begins in the folder.";
+The key is shown only once. Each stream that is published with it creates a new
+video in the folder.";
 const SHOW_AFTER_HELP: &str = "\
 Examples:
   vsctl live channel show Chapel
@@ -56,45 +56,45 @@ Examples:
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum ChannelCommand {
-    /// Add a channel, and print where to send and where to watch
+    /// Add a channel and print its publish and watch URLs
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add(AddArgs),
     /// List the channels
     #[command(alias = "list")]
     #[command(after_help = "Examples:\n  vsctl live channel ls\n  vsctl live channel ls -o json")]
     Ls,
-    /// Show what is on or comes next, and its addresses
+    /// Show a channel's current or next stream and its URLs
     #[command(aliases = ["get", "describe"], after_help = SHOW_AFTER_HELP)]
     Show(ChannelName),
-    /// Change it; the videos that it has made stay as they are
+    /// Edit a channel; existing videos are not changed
     #[command(after_help = SET_AFTER_HELP, override_usage = "vsctl live channel set <OPTIONS> <NAME|ID>")]
     Set(SetArgs),
-    /// Give it a new key, and disconnect its publisher
+    /// Replace the key and disconnect the publisher
     #[command(after_help = ROTATE_KEY_AFTER_HELP)]
     RotateKey(ChannelName),
-    /// Remove it with its key and its links; its videos stay. Asks first
+    /// Remove a channel, its key and links, but not videos; asks first
     #[command(aliases = ["delete", "remove"], after_help = RM_AFTER_HELP)]
     Rm(ChannelName),
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct AddArgs {
-    /// The channel's name; with date and time, the title of its videos
+    /// Channel name; its videos are titled with it, plus date and time
     name: String,
-    /// Shown below the picture
+    /// Shown below the video
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
     /// Put its videos into this folder
     #[arg(long, value_name = "PATH")]
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
-    /// Only for its owner, operators, and whoever gets a link
+    /// Restrict to the owner, operators and anyone with a link
     #[arg(long)]
     private: bool,
-    /// End a stream after so long without a publisher
+    /// End a stream after this long without a publisher
     #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
-    /// Who reads and writes messages: everyone, accounts or off
+    /// Who can use the chat: everyone, accounts or off
     ///
     /// The default is accounts in a folder with viewers, and otherwise everyone.
     #[arg(long, value_name = "MODE", value_parser = ChatMode::from_name)]
@@ -116,13 +116,13 @@ pub(crate) struct SetArgs {
     #[arg(long, group = "change", value_name = "PATH")]
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
-    /// End a stream after so long without a publisher, or default
+    /// End a stream after this long without a publisher, or default
     #[arg(long, group = "change", value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
-    /// Who reads and writes messages: everyone, accounts or off
+    /// Who can use the chat: everyone, accounts or off
     #[arg(long, group = "change", value_name = "MODE", value_parser = ChatMode::from_name)]
     chat: Option<ChatMode>,
-    /// Give it to this account; its key stays
+    /// Transfer it to this account, keeping its key
     #[arg(long, group = "change", value_name = "NAME")]
     owner: Option<String>,
 }
@@ -221,7 +221,7 @@ async fn rotate_key(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
 
     let name = sanitize(&channel.name);
     app.report_change(
-        &format!("give {name} a new key"),
+        &format!("rotate the key of {name}"),
         &format!("{name} has a new key, which is shown once"),
     );
     print_with_key(&channel, &key, app)
@@ -239,7 +239,7 @@ async fn remove(channel: &v1::Channel, app: &App) -> anyhow::Result<()> {
 
     let request = request_for(channel, ChannelAction::Remove, app);
     let removed = app.mutate_long_running(request, rpc!(live.control_channel)).await?;
-    app.report_change(&plan, &format!("removed the channel {name}; its videos stay"));
+    app.report_change(&plan, &format!("removed the channel {name}; its videos were kept"));
     output::data(&app.style, &CHANNELS, &ChannelRow::new(&removed))
 }
 

@@ -23,11 +23,11 @@ use crate::{
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl chat ls Wedding\n  vsctl chat mode Wedding off")]
 pub(crate) enum ChatCommand {
-    /// List them, the oldest first
+    /// List messages, oldest first
     #[command(alias = "list")]
     #[command(after_help = "Examples:\n  vsctl chat ls Wedding\n  vsctl chat ls Wedding -o wide")]
     Ls(VideoName),
-    /// Write one
+    /// Post a message
     #[command(aliases = ["add", "say"])]
     #[command(
         after_help = "Examples:\n  vsctl chat post Wedding Hi\n  vsctl chat post 8f3c Wow --at 1:30"
@@ -40,11 +40,11 @@ pub(crate) enum ChatCommand {
         /// Position in the video [default: now if live, or else 0]
         #[arg(long, value_name = "TIME", value_parser = parse_position)]
         at: Option<Duration>,
-        /// What you are called in a library without accounts
+        /// Display name, for a library without accounts
         #[arg(long, env = "USER", hide_env = true)]
         name: Option<String>,
     },
-    /// Delete one
+    /// Delete a message
     #[command(aliases = ["delete", "remove"])]
     #[command(
         after_help = "Examples:\n  vsctl chat rm Wedding 12\n  vsctl chat rm 8f3c 3 --dry-run"
@@ -52,20 +52,20 @@ pub(crate) enum ChatCommand {
     Rm {
         #[command(flatten)]
         video: VideoName,
-        /// As `vsctl chat ls` shows it
+        /// As shown by `vsctl chat ls`
         number: u64,
     },
-    /// Keep somebody from writing
+    /// Stop a user from posting
     #[command(
         after_help = "Examples:\n  vsctl chat mute Wedding ben\n  vsctl chat mute 8f3c 'Al (guest)'"
     )]
     Mute(Author),
-    /// Let somebody write again
+    /// Allow a muted user to post again
     #[command(
         after_help = "Examples:\n  vsctl chat unmute Wedding ben\n  vsctl chat unmute 8f3c ben"
     )]
     Unmute(Author),
-    /// Choose who reads and writes
+    /// Set who can read and post
     #[command(
         after_help = "Examples:\n  vsctl chat mode Wedding off\n  vsctl chat mode 8f3c accounts"
     )]
@@ -80,17 +80,17 @@ pub(crate) enum ChatCommand {
 
 #[derive(Args, Debug)]
 pub(crate) struct VideoName {
-    /// Id, unique prefix of it, or exact title
+    /// Id, unique prefix or exact title
     #[arg(value_name = "ID")]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
-    video: String,
+    pub(crate) video: String,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Author {
     #[command(flatten)]
-    video: VideoName,
-    /// As `vsctl chat ls` shows it
+    pub(crate) video: VideoName,
+    /// As shown by `vsctl chat ls`
     author: String,
 }
 
@@ -137,7 +137,7 @@ async fn ls(video: &str, app: &App) -> anyhow::Result<()> {
     )?;
 
     if chat.mode() == ChatMode::Off {
-        app.ui.message("! messages are turned off");
+        app.ui.message("! chat is disabled");
     }
     if !chat.muted.is_empty() {
         app.ui.message(&sanitize(&format!("muted: {}", chat.muted.join(", "))));
@@ -151,7 +151,7 @@ async fn moderate(VideoName { video }: VideoName, action: Action, app: &App) -> 
         Action::Delete(number) => ("delete", format!("message {number}")),
         Action::Mute(author) => ("mute", sanitize(author)),
         Action::Unmute(author) => ("unmute", sanitize(author)),
-        Action::Mode(_) => ("change", "who may write".to_owned()),
+        Action::Mode(_) => ("change", "the chat mode".to_owned()),
     };
 
     let chat = change_chat(app.resolve_video(&video).await?, action, app).await?;

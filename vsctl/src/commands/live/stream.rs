@@ -44,7 +44,7 @@ Examples:
   vsctl live create \"Lecture 3\" --folder Lectures --private
   vsctl live create Fractions --channel \"Room 12\" --at \"2027-01-08 09:00\"
 
-The key is shown only this once. The stream is a video from the start, so
+The key is shown only once. The stream is a video from the start, so
 `vsctl share` and `vsctl rename` work on it.";
 
 const SET_AFTER_HELP: &str = "\
@@ -56,43 +56,43 @@ Examples:
   vsctl live break Wedding
   vsctl live break Wedding --for 15m
 
-The break ends when the publisher connects again, or with `vsctl live resume`.
-What is sent during a break is still shown and recorded.";
+The break ends when the publisher reconnects, or with `vsctl live resume`.
+Anything sent during a break is still shown and recorded.";
 
 /// Stream from OBS, ffmpeg or a browser into the library
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl live create Wedding\n  vsctl live end Wedding")]
 pub(crate) enum LiveCommand {
-    /// Schedule a stream, and print where to send and where to watch
+    /// Schedule a stream and print its publish and watch URLs
     #[command(alias = "add", after_help = CREATE_AFTER_HELP)]
     Create(CreateArgs),
     /// List the streams
     #[command(alias = "list")]
     #[command(after_help = "Examples:\n  vsctl live ls\n  vsctl live ls -o json")]
     Ls,
-    /// Show its state and addresses, and why a publisher was disconnected
+    /// Show a stream's state, URLs and last disconnect reason
     #[command(aliases = ["get", "describe"])]
     #[command(after_help = "Examples:\n  vsctl live show Wedding\n  vsctl live show 8f3c -o json")]
     Show(StreamName),
-    /// Change its start, or how long it waits for its publisher
+    /// Change a stream's start time or grace period
     #[command(after_help = SET_AFTER_HELP)]
     Set(SetArgs),
-    /// Tell its viewers of a break, and keep it open through that
+    /// Announce a break to viewers and keep the stream open
     #[command(alias = "pause", after_help = BREAK_AFTER_HELP)]
     Break(BreakArgs),
     /// End a break
     #[command(after_help = "Examples:\n  vsctl live resume Wedding\n  vsctl live resume 8f3c")]
     Resume(StreamName),
-    /// End it now, which makes its video ready
+    /// End a stream now and finalize its video
     #[command(alias = "stop")]
     #[command(after_help = "Examples:\n  vsctl live end Wedding\n  vsctl live end 8f3c --dry-run")]
     End(StreamName),
-    /// Give it a new key, and disconnect its publisher
+    /// Replace the key and disconnect the publisher
     #[command(
         after_help = "Examples:\n  vsctl live rotate-key Wedding\n  vsctl live rotate-key 8f3c"
     )]
     RotateKey(StreamName),
-    /// Remove it; a recording stays. Asks first if it is live
+    /// Remove a stream but keep its recording; asks first if live
     #[command(aliases = ["delete", "remove"])]
     #[command(after_help = "Examples:\n  vsctl live rm Wedding\n  vsctl live rm 8f3c --yes")]
     Rm(StreamName),
@@ -104,20 +104,20 @@ pub(crate) enum LiveCommand {
 pub(crate) struct CreateArgs {
     /// The title of the stream and its recording
     title: String,
-    /// Shown below the picture
+    /// Shown below the video
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
     /// Put it into this folder
     #[arg(long, value_name = "PATH")]
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     folder: Option<String>,
-    /// Only for its owner, operators, and whoever gets a link
+    /// Restrict to the owner, operators and anyone with a link
     #[arg(long)]
     private: bool,
     /// Start time, as in 09:00, "2027-01-08 09:00" or +10m
     #[arg(long, value_name = "TIME", value_parser = times::start_ms)]
     at: Option<u64>,
-    /// End it after so long without a publisher
+    /// End it after this long without a publisher
     #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
     /// Publish with the key of this channel
@@ -132,7 +132,7 @@ pub(crate) struct SetArgs {
     /// Start time, as in 09:00 or +10m, or none
     #[arg(long, value_name = "TIME", value_parser = times::start_ms, required_unless_present = "grace")]
     at: Option<u64>,
-    /// End it after so long without a publisher, or default
+    /// End it after this long without a publisher, or default
     #[arg(long, value_name = "TIME", value_parser = times::grace_ms)]
     grace: Option<u64>,
 }
@@ -186,7 +186,7 @@ pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit>
             let stream = control(request, app).await?;
             let title = sanitize(&stream.title);
             app.report_change(
-                &format!("give {title} a new key"),
+                &format!("rotate the key of {title}"),
                 &format!("{title} has a new key, which is shown once"),
             );
             print_with_key(&stream, &key, app)?;
@@ -233,7 +233,7 @@ pub(crate) async fn fetch_streams(app: &App) -> Result<Vec<v1::Stream>, Failure>
 
 async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
     if args.at.is_some() || args.grace.is_some() || args.channel.is_some() {
-        app.require(Feature::Channels, "channels and times of streams").await?;
+        app.require(Feature::Channels, "channels and stream schedules").await?;
     }
 
     let has_own_key = args.channel.as_ref().is_none_or(String::is_empty);
@@ -258,7 +258,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
         _ => String::new(),
     };
     let sending =
-        if has_own_key { "its key is shown once" } else { "send it with the key of its channel" };
+        if has_own_key { "its key is shown once" } else { "publish it with the channel's key" };
     app.report_change(
         &format!("schedule {title}{start}"),
         &format!("scheduled {title} ({id}){start}; {sending}"),
@@ -272,7 +272,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
 }
 
 async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow::Result<()> {
-    app.require(Feature::Channels, "times of streams").await?;
+    app.require(Feature::Channels, "stream schedules").await?;
     let plain = request_for(&stream.find(app).await?, StreamAction::SetTimes, app);
     let stream =
         control(v1::ControlStreamRequest { starts_at_ms: at, grace_ms: grace, ..plain }, app)
@@ -280,11 +280,11 @@ async fn set_times(SetArgs { stream, at, grace }: SetArgs, app: &App) -> anyhow:
 
     let title = sanitize(&stream.title);
     let start = match stream.starts_at_ms {
-        0 => "has no start".to_owned(),
+        0 => "has no start time".to_owned(),
         at_ms => format!("starts {}", show_moment(at_ms, &app.style)),
     };
     let done = format!("{title} {start}, and waits {}", show_grace(stream.grace_ms));
-    app.report_change(&format!("change the times of {title}"), &done);
+    app.report_change(&format!("change the schedule of {title}"), &done);
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
 }
 
@@ -300,13 +300,13 @@ async fn call_break(BreakArgs { stream, length }: BreakArgs, app: &App) -> anyho
         sanitize(&stream.title)
     );
     app.report_change(
-        &format!("call {what}"),
-        &format!("called {what}; it ends when the publisher connects again"),
+        &format!("start {what}"),
+        &format!("started {what}; it ends when the publisher reconnects"),
     );
     if !stream.reconnecting && !app.dry_run {
         let id = short_id(&stream.video);
         app.ui.message(&format!(
-            "! what is sent meanwhile is still shown and recorded: stop sending, or end the break with `vsctl live resume {id}`"
+            "! the stream is still being shown and recorded: stop sending, or end the break with `vsctl live resume {id}`"
         ));
     }
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
@@ -324,7 +324,7 @@ async fn resume(name: StreamName, app: &App) -> anyhow::Result<()> {
             &format!("ended the break in {title}"),
         );
     } else {
-        app.ui.message(&format!("{title} has no break"));
+        app.ui.message(&format!("{title} is not on a break"));
     }
     output::data(&app.style, &STREAMS, &StreamRow::new(&stream))
 }
@@ -347,7 +347,7 @@ async fn end(stream: v1::Stream, action: StreamAction, app: &App) -> anyhow::Res
             format!("nothing was recorded\n  remove it: vsctl live rm {id}")
         }
         0 => "nothing was recorded".to_owned(),
-        length_ms => format!("its recording of {} is video {id}", format_length(length_ms)),
+        length_ms => format!("its recording ({}) is video {id}", format_length(length_ms)),
     };
     let (plan, done) =
         if action == StreamAction::End { ("end", "ended") } else { ("remove", "removed") };

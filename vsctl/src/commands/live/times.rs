@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::{Timestamp, tz::TimeZone};
 use vs_client::cli::flags::positive_duration;
-use vs_core::unit::human_duration;
+use vs_core::unit::duration_in_words;
 use vs_json::live::parse_start;
 use vsctl_base::clock::{millis, now_ms};
 use vsctl_terminal::output::{human, style::Style};
@@ -39,5 +39,5 @@ pub(super) fn show_moment(at_ms: u64, style: &Style) -> String {
 }
 
 pub(super) fn show_grace(grace_ms: u64) -> String {
-    format!("{} for its publisher", human_duration(Duration::from_millis(grace_ms)))
+    format!("{} for its publisher", duration_in_words(Duration::from_millis(grace_ms)))
 }

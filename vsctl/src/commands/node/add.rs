@@ -1,17 +1,23 @@
-//! `vsctl node add`: waits for a node to join, sets its zone and weight, and waits until its share
-//! of the data is there.
+//! `vsctl node add`: prints the line that starts a new node, waits for it to join, sets its zone and
+//! weight, and waits until its share of the data is there.
 
-use std::{collections::HashMap, time::Instant};
+use std::{
+    collections::HashMap,
+    time::{Duration, Instant},
+};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::rpc;
+use vs_client::{
+    cli::flags::{is_host_port, not_host_port},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     state::NodeState,
-    text::{sanitize, shell_quote},
-    unit::human_duration,
+    text::sanitize,
+    unit::duration_in_words,
 };
 use vs_wire::{
     JobKind, WorkStatus,
@@ -22,10 +28,12 @@ use vsctl_terminal::app::App;
 
 use super::{
     drain::{REBALANCE_HINT, WaitArgs, move_summary, output_schema, write_result},
+    join_line::{Admission, TOKEN_FILE, check_reachable, join_line},
     set::parse_weight,
 };
 use crate::{
     commands::{
+        access::token::create_join_token,
         job::{self, POLL_INTERVAL, update_progress},
         move_plan::RebalancePlan,
         rebalance,
@@ -36,20 +44,26 @@ use crate::{
 
 const AFTER_HELP: &str = "\
 Examples:
-  vsctl node add 10.0.0.16:7400 --zone eu-2 --dry-run
+  vsctl node add
   vsctl node add 10.0.0.16:7400 --zone eu-2 --weight 2
 
-Start the node with `vsd serve --join`; this command waits up to --timeout for
-it to join. Interrupting the command does not stop the data move. --dry-run
-works before the node exists.";
+It prints the line to run on the new machine, and waits for the node to join:
+an hour in a terminal, and otherwise up to --timeout. Interrupting the command
+does not stop the data move. --dry-run works before the node exists.";
 
-/// Add a node: set its zone and weight, and wait until it holds its share
+/// How long a person has to paste the line, and so how long its token is valid.
+const JOIN_TIME: Duration = Duration::from_hours(1);
+/// A node that has joined and is not up after this long is probably unreachable.
+const UNREACHABLE_AFTER: Duration = Duration::from_secs(15);
+
+/// Add a node, and wait until it holds its share of the data
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct AddArgs {
-    /// The address that the node advertises
+    /// The address at which other nodes reach it [default: its own, port 7400]
     #[arg(value_name = "HOST:PORT", add = ArgValueCompleter::new(completion::addresses))]
-    addr: String,
+    #[arg(value_parser = host_port)]
+    addr: Option<String>,
     /// Failure domain of the node, such as eu-2
     #[arg(long, value_name = "Z")]
     zone: Option<String>,
@@ -58,6 +72,10 @@ pub(crate) struct AddArgs {
     weight: Option<u32>,
     #[command(flatten)]
     pub(crate) wait: WaitArgs,
+}
+
+fn host_port(text: &str) -> Result<String, String> {
+    if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
 }
 
 impl AddArgs {
@@ -74,19 +92,28 @@ impl AddArgs {
 /// Runs `vsctl node add`.
 pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
+    let nodes = fetch_nodes(app).await?;
+    let addr = args.addr.as_deref();
+    let known = addr.and_then(|addr| find_by_addr(&nodes, addr));
     if app.dry_run {
         // The id 0 stands for a node that has not joined yet.
-        let node = find_by_addr(&fetch_nodes(app).await?, &args.addr).map_or(0, |info| info.id);
+        let node = known.map_or(0, |info| info.id);
         RebalancePlan::for_new_node(args.change(node), app).await?.announce(app)?;
         return Ok(Exit::Ok);
     }
 
-    let info = wait_until_registered(&args.addr, app).await?;
+    let info = match known {
+        Some(info) => info.clone(),
+        None => {
+            print_join_line(addr, &nodes, app).await?;
+            wait_until_registered(addr, &nodes, app).await?
+        }
+    };
     let node = NodeId(info.id);
     if info.status() == NodeState::Draining {
         let failure = Failure::new(ErrorCode::Conflict, format!("{node} is draining"));
         return Err(failure
-            .hint(format!("let it take data again: `vsctl node undrain {node}`"))
+            .hint(format!("return it to service: `vsctl node undrain {node}`"))
             .into());
     }
 
@@ -97,14 +124,14 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     RebalancePlan::for_new_node(args.change(info.id), app).await?.announce(app)?;
     let (info, changed_at) = set(info, args, app).await?;
     if !args.wait.waits() {
-        let message = || format!("✓ {node} is added; its share of the data is moving to it\n");
+        let message = || format!("✓ {node} was added; data is moving to it in the background\n");
         write_result(&info, None, &MoveStats::default(), app, message)?;
         app.ui.message(REBALANCE_HINT);
         return Ok(Exit::Ok);
     }
 
     app.ui.set_interrupt_message(Some(
-        "interrupted; the move goes on: vsctl rebalance status".to_owned(),
+        "interrupted; the move continues in the background: vsctl rebalance status".to_owned(),
     ));
     let epoch = wait_until_in_layout(&info, changed_at, app).await?;
     wait_until_moved(node, epoch, app).await?;
@@ -116,7 +143,12 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     };
     let nodes = fetch_nodes(app).await?;
     let info = nodes.iter().find(|current| current.id == info.id).unwrap_or(&info);
-    write_result(info, None, &moved, app, || move_summary("added", node, &moved, app))
+    let exit = write_result(info, None, &moved, app, || move_summary("added", node, &moved, app))?;
+
+    if nodes.iter().filter(|node| !node.is_removed() && node.has_role("metadata")).count() == 2 {
+        app.ui.message("  failover needs 3 nodes; add another: vsctl node add");
+    }
+    Ok(exit)
 }
 
 /// The node with this address, which may have belonged to a removed one before.
@@ -124,49 +156,93 @@ fn find_by_addr<'a>(nodes: &'a [v1::NodeInfo], addr: &str) -> Option<&'a v1::Nod
     nodes.iter().find(|info| info.addr == addr && !info.is_removed())
 }
 
-/// Waits up to `--timeout` for a node to join with this address.
-async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Failure> {
-    let limit = app.connection.timeout.value;
-    let began = Instant::now();
-    let mut is_announced = false;
+/// Tells the user what to run on the new machine.
+async fn print_join_line(
+    addr: Option<&str>,
+    nodes: &[v1::NodeInfo],
+    app: &App,
+) -> Result<(), Failure> {
+    // A script that names an address may start its node in a way that is unknown here.
+    if addr.is_none() || app.is_interactive() {
+        check_reachable(addr, nodes)?;
+    }
 
+    let admission = choose_admission(app).await?;
+    let introduction = match admission {
+        Admission::Open => "Run this on the new machine:".to_owned(),
+        Admission::Token(_) => {
+            "Run this on the new machine. Its token is secret, and works once within an hour:"
+                .to_owned()
+        }
+        Admission::TokenFile => format!(
+            "As an admin, run `vsctl node token > {TOKEN_FILE}`. Copy that file to the new machine, and run this there:"
+        ),
+    };
+    app.ui.message(&format!("{introduction}\n\n  {}\n", join_line(addr, nodes, admission)));
+    Ok(())
+}
+
+/// Makes a token only for an admin in a terminal, so that none ends up in the log of a script.
+async fn choose_admission(app: &App) -> Result<Admission, Failure> {
+    if !app.connector().uses_tls() {
+        return Ok(Admission::Open);
+    }
+    if !app.is_interactive() {
+        return Ok(Admission::TokenFile);
+    }
+
+    match create_join_token(JOIN_TIME, app).await {
+        Ok(token) => Ok(Admission::Token(token)),
+        Err(failure) if failure.code == ErrorCode::Denied => Ok(Admission::TokenFile),
+        Err(failure) => Err(failure),
+    }
+}
+
+/// Waits for a node to join with this address, or without one for any node that is not among `before`.
+async fn wait_until_registered(
+    addr: Option<&str>,
+    before: &[v1::NodeInfo],
+    app: &App,
+) -> Result<v1::NodeInfo, Failure> {
+    let has_person = app.is_interactive() && app.deadline().is_none();
+    let limit = if has_person { JOIN_TIME } else { app.connection.timeout.value };
+    let began = Instant::now();
+    let is_new =
+        |info: &&v1::NodeInfo| !info.ephemeral && before.iter().all(|known| known.id != info.id);
+
+    app.ui.message(&format!("waiting for {} to join", sanitize(addr.unwrap_or("the node"))));
     loop {
         let nodes = fetch_nodes(app).await?;
-        if let Some(info) = find_by_addr(&nodes, addr) {
+        let joined = match addr {
+            Some(addr) => find_by_addr(&nodes, addr),
+            None => nodes.iter().find(is_new),
+        };
+        if let Some(info) = joined {
+            app.ui.message(&format!(
+                "{} has joined from {}",
+                NodeId(info.id),
+                sanitize(&info.addr)
+            ));
             return Ok(info.clone());
         }
-        if began.elapsed() + POLL_INTERVAL >= limit {
-            return Err(not_joined(addr, &nodes, app));
-        }
 
-        if !is_announced {
-            app.ui.message(&format!("waiting for {} to join", sanitize(addr)));
-            is_announced = true;
+        if began.elapsed() + POLL_INTERVAL >= limit {
+            return Err(not_joined(addr, &nodes, limit));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// The failure for a node that did not join in time. It lists the nodes that there are.
-fn not_joined(addr: &str, nodes: &[v1::NodeInfo], app: &App) -> Failure {
-    let limit = human_duration(app.connection.timeout.value);
-    let what = format!("no node joined as {} within {limit}", sanitize(addr));
+fn not_joined(addr: Option<&str>, nodes: &[v1::NodeInfo], limit: Duration) -> Failure {
+    let as_addr = addr.map(|addr| format!(" as {}", sanitize(addr))).unwrap_or_default();
+    let what = format!("no node joined{as_addr} within {}", duration_in_words(limit));
+
     let mut failure = Failure::new(ErrorCode::Timeout, what);
     for info in nodes {
         failure.why.push(format!("{}  {}", NodeId(info.id), sanitize(&info.addr)));
     }
-
-    let member = app.cluster().addr();
-    let addr = shell_quote(addr);
-    let serve = format!("vsd serve --join {member} --advertise {addr}");
-    failure.hint(if app.connector().uses_tls() {
-        format!(
-            "as an admin run `vsctl node token > join.token`, then start it there: `{serve} \
-             --token-file join.token`"
-        )
-    } else {
-        format!("start it there: `{serve}`")
-    })
+    failure.hint("run this command again, and then run the line that it prints on the new machine")
 }
 
 /// Sets the zone and weight. Returns the node and, if something has changed, the epoch at that
@@ -201,12 +277,13 @@ async fn wait_until_in_layout(
     if !info.has_role("storage") {
         let failure = Failure::new(
             ErrorCode::Conflict,
-            format!("{node} takes no data: it does not have the storage role"),
+            format!("{node} cannot store data: it does not have the storage role"),
         );
-        return Err(failure.hint("start it with the storage role: `vsd serve --role storage`"));
+        return Err(failure.hint("add `storage` to its node.roles, and restart it"));
     }
 
-    let mut is_announced = false;
+    let began = Instant::now();
+    let mut has_warned = false;
     loop {
         let request = v1::GetLayoutRequest { consistency: app.consistency(), epoch: None };
         let answer = app.query(request, rpc!(admin.get_layout)).await?;
@@ -223,9 +300,12 @@ async fn wait_until_in_layout(
             return Ok(layout.epoch);
         }
 
-        if !is_announced {
-            app.ui.message(&format!("waiting for a layout with {node}"));
-            is_announced = true;
+        if !has_warned && began.elapsed() >= UNREACHABLE_AFTER {
+            app.ui.message(&format!(
+                "! {node} is not ready yet. Check `vsd status` on its machine, and that the other nodes can reach {}",
+                sanitize(&info.addr)
+            ));
+            has_warned = true;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }

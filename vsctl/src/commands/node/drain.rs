@@ -7,8 +7,8 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{JobId, NodeId},
-    text::{counted, sanitize},
-    unit::human_duration,
+    text::{counted, sanitize, shell_quote},
+    unit::duration_in_words,
 };
 use vs_wire::v1::{self, NodeWish};
 use vsctl_base::{calls::fetch_nodes, text::short_id};
@@ -21,6 +21,7 @@ use vsctl_terminal::{
     },
 };
 
+use super::find::{NodeArgs, NodeConnection};
 use crate::{
     commands::{
         job::{exit_code, move_stats, wait_for_job},
@@ -38,8 +39,9 @@ Examples:
   vsctl node drain n5 --dry-run
   vsctl node drain n5
 
-Its data moves to the other nodes; it gets no new data until it is undrained.
-Interrupting the command does not stop that. Exits 11 if the others are full.";
+Its data moves to the other nodes, and it gets no new data until you undrain it.
+It asks first if videos would lose a replica or have to be converted. Ctrl-C
+does not stop the move. Exits 11 if the data does not fit on the others.";
 const UNDRAIN_AFTER_HELP: &str = "\
 Examples:
   vsctl node undrain n5 --dry-run
@@ -52,8 +54,8 @@ Examples:
   vsctl node rm n5 --yes
 
 It is drained first. Its id is never used again, and it stays listed as out.
-With --lost what it held is rebuilt from the other nodes; videos that they
-cannot rebuild are listed first. `vsd rejoin` takes a removed node back.";
+With --lost, its data is rebuilt from the other nodes, and videos that cannot
+be rebuilt are listed first. `vsd rejoin` brings a removed node back.";
 
 /// Move everything off a node
 #[derive(Args, Debug)]
@@ -73,16 +75,16 @@ pub(crate) struct UndrainArgs {
     node: WhichArgs,
 }
 
-/// Remove a node for good; asks first
+/// Remove a node permanently; asks first
 #[derive(Args, Debug)]
 #[command(after_help = RM_AFTER_HELP)]
 pub(crate) struct RmArgs {
     #[command(flatten)]
     node: WhichArgs,
-    /// The node is down for good; remove it without draining
+    /// Remove a dead node without draining it
     #[arg(long)]
     lost: bool,
-    /// Also if it has the last copies of videos, which are then lost
+    /// Continue even if videos lose their last copy
     #[arg(long, requires = "lost")]
     accept_loss: bool,
     #[command(flatten)]
@@ -91,7 +93,7 @@ pub(crate) struct RmArgs {
 
 #[derive(Args, Debug)]
 struct WhichArgs {
-    /// Which node
+    /// The node's id, such as n2
     #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
     node: NodeId,
 }
@@ -125,21 +127,28 @@ pub(crate) async fn drain(args: &DrainArgs, app: &App) -> anyhow::Result<Exit> {
 
     let plan = RebalancePlan::for_node(node, NodeWish::Draining, app).await?;
     plan.announce(app)?;
-    let answer = match ask_to_drain(node, false, app).await {
+    let preview = v1::DrainNodeRequest { node: node.0, undrain: false, dry_run: true };
+    let warnings = match app.query_long_running(preview, rpc!(admin.drain_node)).await {
         // The leader plans again, and a disk may have filled since. The plan that was printed decides.
         Err(failure)
             if app.dry_run
                 && failure.code == ErrorCode::NoSpace
                 && plan.check_capacity().is_ok() =>
         {
-            return Ok(Exit::Ok);
+            Vec::new()
         }
-        answer => answer?,
+        answer => answer?.warnings,
     };
+
+    print_warnings(&warnings);
     if app.dry_run {
         return Ok(Exit::Ok);
     }
+    if !warnings.is_empty() {
+        app.ui.confirm(&format!("drain {node}?")).await?;
+    }
 
+    let answer = ask_to_drain(node, false, app).await?;
     let info = answer.node.unwrap_or_default();
     wait_and_report(&info, answer.job, "drained", !args.wait.waits(), app).await
 }
@@ -170,7 +179,7 @@ pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exi
     if !answer.changed {
         return write_unmoved(&info, format!("{node} is not draining: nothing to change\n"), app);
     }
-    write_unmoved(&info, format!("✓ {node} takes data again\n"), app)?;
+    write_unmoved(&info, format!("✓ {node} is back in service\n"), app)?;
     app.ui.message(REBALANCE_HINT);
     Ok(Exit::Ok)
 }
@@ -191,7 +200,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
             if !answer.changed && answer.node.as_ref().is_some_and(v1::NodeInfo::is_removed) =>
         {
             let info = answer.node.unwrap_or_default();
-            return write_unmoved(&info, format!("{node} is removed already\n"), app);
+            return write_unmoved(&info, format!("{node} is already removed\n"), app);
         }
         expected => expected,
     };
@@ -208,36 +217,61 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
 
     let info = expected.node.unwrap_or_default();
     let named = format!("{node} ({})", sanitize(&info.addr));
-    app.ui.confirm(&format!("remove {named} for good?")).await?;
+    app.ui.confirm(&format!("permanently remove {named}?")).await?;
 
     // The node may be the only endpoint, and answers no more once it is removed.
-    let others = fetch_nodes(app).await?.into_iter().filter(|other| !other.is_removed());
-    app.cluster().add_endpoints(others.map(|other| other.addr));
+    let is_only_endpoint = is_only_endpoint(node, app).await;
+    let mut others = fetch_nodes(app).await?;
+    others.retain(|other| !other.is_removed() && other.id != node.0);
+    let other_addrs: Vec<_> = others.into_iter().map(|other| other.addr).collect();
+    app.cluster().add_endpoints(other_addrs.iter().cloned());
+    if is_only_endpoint {
+        let context = shell_quote(app.connection.context_name().unwrap_or("home"));
+        let switch =
+            format!("vsctl context add {context} {} --use", shell_quote(&other_addrs.join(",")));
+        output::warn(&sanitize(&format!(
+            "! vsctl connects only to {node}; to use the other nodes, run: {switch}"
+        )));
+    }
 
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
     let answer = app.mutate_long_running(request, call).await?;
     let info = answer.node.unwrap_or_default();
-    if answer.job.is_some() {
-        return wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await;
-    }
 
     // Without a job, the node was removed at once.
-    write_unmoved(&info, format!("✓ removed {named}\n"), app)?;
+    let exit = match answer.job {
+        Some(_) => wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await?,
+        None => write_unmoved(&info, format!("✓ removed {named}\n"), app)?,
+    };
     if lost {
         app.ui.message("  watch the repair: vsctl repair status");
         app.ui.message(
-            "  if its disks turn up, take it back with its chunks: run `vsd rejoin` on that \
-             machine",
+            "  if its disks turn up, run `vsd rejoin` on that machine to recover its chunks",
         );
+    } else if exit == Exit::Ok && (args.wait.waits() || answer.job.is_none()) {
+        app.ui.message("  you can now run `vsd stop` on its machine");
     }
-    Ok(Exit::Ok)
+    Ok(exit)
 }
 
-/// Prints the warnings and the videos that would be lost, in every format and also with `--quiet`.
-fn print_losses(node: NodeId, answer: &v1::RemoveNodeResponse) {
-    for warning in &answer.warnings {
+/// Whether this user reaches the cluster only through this node. False if that is not known.
+async fn is_only_endpoint(node: NodeId, app: &App) -> bool {
+    app.connection.endpoints.value.len() == 1
+        && NodeConnection::open(&NodeArgs { node: None }, app)
+            .await
+            .is_ok_and(|connected| connected.node == node)
+}
+
+/// Prints warnings in every format, and also with `--quiet`.
+fn print_warnings(warnings: &[String]) {
+    for warning in warnings {
         output::warn(&format!("! {}", sanitize(warning)));
     }
+}
+
+/// Prints the warnings and the videos that would be lost.
+fn print_losses(node: NodeId, answer: &v1::RemoveNodeResponse) {
+    print_warnings(&answer.warnings);
     if answer.lost_videos_total > 0 {
         let videos = counted(answer.lost_videos_total, "video");
         output::warn(&format!(
@@ -259,11 +293,11 @@ async fn wait_and_report(
 ) -> anyhow::Result<Exit> {
     let node = NodeId(info.id);
     let Some(job) = job.map(JobId) else {
-        return write_unmoved(info, format!("✓ {node} is {done} already\n"), app);
+        return write_unmoved(info, format!("✓ {node} is already {done}\n"), app);
     };
     if no_wait {
         write_result(info, Some(job), &MoveStats::default(), app, || {
-            format!("✓ {node} will be {done} by {job}\n")
+            format!("✓ {node} will be {done} by job {job}\n")
         })?;
         app.ui.message(&format!("  watch it: vsctl job watch {job}"));
         return Ok(Exit::Ok);
@@ -281,13 +315,13 @@ async fn wait_and_report(
     }
 }
 
-/// A line such as `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s`.
+/// A line such as `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1 minute 12 seconds`.
 pub(crate) fn move_summary(done: &str, node: NodeId, moved: &MoveStats, app: &App) -> String {
     let failed =
         moved.reads_failed.map_or_else(String::new, |failed| format!(", {failed} failed reads"));
     let chunks = group_digits(moved.chunks);
     let size = human::bytes(&app.style, moved.bytes);
-    let took = human_duration(std::time::Duration::from_millis(moved.took_ms));
+    let took = duration_in_words(std::time::Duration::from_millis(moved.took_ms));
     format!("✓ {done} {node}: {chunks} chunks ({size}) moved{failed}, {took}\n")
 }
 

@@ -38,7 +38,7 @@ pub(crate) async fn rows_with_latency(nodes: &[v1::NodeInfo], app: &App) -> Vec<
 /// The node to ask, for commands that ask one only.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct NodeArgs {
-    /// Ask this node [default: the one that answers]
+    /// Query this node [default: the connected node]
     #[arg(long, value_name = "N", add = ArgValueCompleter::new(completion::nodes))]
     pub(crate) node: Option<NodeId>,
 }
@@ -87,7 +87,7 @@ impl NodeConnection {
 /// The node with this id, or a failure that lists all nodes.
 pub(crate) fn find_node(nodes: &[v1::NodeInfo], node: NodeId) -> Result<&v1::NodeInfo, Failure> {
     nodes.iter().find(|info| info.id == node.0).ok_or_else(|| {
-        let mut failure = Failure::new(ErrorCode::NotFound, format!("no node {node}"));
+        let mut failure = Failure::new(ErrorCode::NotFound, format!("node {node} not found"));
         failure.why.extend(nodes.iter().map(|info| format!("{}  {}", NodeId(info.id), info.addr)));
         failure.hint("list them: `vsctl node ls`")
     })

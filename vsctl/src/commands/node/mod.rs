@@ -3,6 +3,7 @@
 pub(crate) mod add;
 pub(crate) mod drain;
 pub(crate) mod find;
+mod join_line;
 pub(crate) mod set;
 pub(crate) mod show;
 
@@ -46,10 +47,10 @@ pub(crate) enum NodeCommand {
     Undrain(drain::UndrainArgs),
     Set(set::SetArgs),
     Token(token::JoinTokenArgs),
-    /// Leave a removed node out of lists
+    /// Hide a removed node from lists
     #[command(after_help = "Examples:\n  vsctl node hide n5\n  vsctl node hide n5 --dry-run")]
     Hide {
-        /// Which node
+        /// The node's id, such as n2
         #[arg(value_name = "NODE")]
         #[arg(add = ArgValueCompleter::new(completion::nodes))]
         node: NodeId,
@@ -72,7 +73,7 @@ impl NodeCommand {
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// Also hidden nodes
+    /// Include hidden nodes
     #[arg(long)]
     all: bool,
 }

@@ -42,7 +42,7 @@ pub(crate) struct SetArgs {
     /// Failure domain of the node, such as eu-2
     #[arg(long, value_name = "Z")]
     zone: Option<String>,
-    /// Share of the data, 1 for an ordinary node
+    /// Share of the data, 1 for a typical node
     #[arg(long, value_name = "W", value_parser = parse_weight)]
     weight: Option<u32>,
 }
@@ -54,8 +54,11 @@ pub(crate) struct SetArgs {
     reason = "checked to be in range"
 )]
 pub(crate) fn parse_weight(text: &str) -> Result<u32, String> {
-    let invalid =
-        || format!("a weight is 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5");
+    let invalid = || {
+        format!(
+            "expected a weight from 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5"
+        )
+    };
     let weight: f64 = text.parse().map_err(|_| invalid())?;
     if !(0.0..=WEIGHT_MAX).contains(&weight) {
         return Err(invalid());
@@ -74,7 +77,7 @@ pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
     schema.check(&app.style)?;
     if args.zone.is_none() && args.weight.is_none() {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
-            .hint(format!("say what to change: `vsctl node set {} --weight 0.5`", args.node))
+            .hint(format!("specify what to change: `vsctl node set {} --weight 0.5`", args.node))
             .into());
     }
 

@@ -10,7 +10,7 @@ use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
-    unit::human_duration,
+    unit::duration_in_words,
 };
 use vs_json::cluster::MemberRow;
 use vs_wire::v1;
@@ -41,8 +41,8 @@ Examples:
   vsctl node ping
   vsctl node ping n2 n3 -o json
 
-Pings take the same path as chunk transfers. Exits 9 when some get no answer, 7
-when none does.";
+Pings take the same path as chunk transfers. Exits 9 if some pings fail, and 7
+if all do.";
 
 /// Pings sent to each node.
 const PINGS_EACH: usize = 5;
@@ -85,7 +85,7 @@ pub(crate) async fn show(args: &ShowArgs, app: &App) -> anyhow::Result<Exit> {
 fn render_text(node: &Value, style: &Style) -> String {
     let heard = node["heard_ms"].as_u64().map(Duration::from_millis);
     let heard =
-        heard.map_or_else(|| "never".to_owned(), |ago| format!("{} ago", human_duration(ago)));
+        heard.map_or_else(|| "never".to_owned(), |ago| format!("{} ago", duration_in_words(ago)));
 
     let mut lines = vec![
         format!("{}  {}  {}", text(node, "id"), text(node, "addr"), text(node, "state")),

@@ -26,17 +26,17 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(8);
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl search-index status\n  vsctl search-index rebuild")]
 pub(crate) enum IndexCommand {
-    /// Show the index that each node searches
+    /// Show the search index of each node
     #[command(
         after_help = "Examples:\n  vsctl search-index status\n  vsctl search-index status -o json"
     )]
     Status,
-    /// Build a new index, while searches go on with the old one
+    /// Rebuild the index; searches use the old one until then
     #[command(
         after_help = "Examples:\n  vsctl search-index rebuild\n  vsctl search-index rebuild --wait"
     )]
     Rebuild {
-        /// Wait until all nodes that are up search the new one
+        /// Wait until all running nodes use the new index
         #[arg(long)]
         wait: bool,
     },
@@ -57,7 +57,7 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
         } else {
             "building the search index\n  watch it: vsctl search-index status"
         };
-        app.report_change("build the search index again", done);
+        app.report_change("rebuild the search index", done);
         if app.style.is_for_people() {
             return Ok(Exit::Ok);
         }
@@ -89,7 +89,7 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
                 let what = format!("{} cannot build the search index now", NodeId(index.node));
                 return Err(Failure::new(ErrorCode::OtherServer, what)
                     .because(&index.error)
-                    .hint("it goes on trying: `vsctl search-index status`"));
+                    .hint("it will keep retrying: `vsctl search-index status`"));
             }
         }
         tokio::time::sleep(POLL_INTERVAL).await;

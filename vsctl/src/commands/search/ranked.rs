@@ -25,8 +25,8 @@ Examples:
   vsctl search coast episode 10
   vsctl search '\"happy birthday\"' --folder Family
 
-It forgives case, accents and a typo in a title. With -q, --watch or
-status=trashed it lists only what `vsctl find` does.";
+Ignores case and accents, and tolerates a typo in a title. With -q, --watch or
+status=trashed, it lists the same videos as `vsctl find`.";
 
 /// Runs `vsctl search`.
 pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
@@ -98,7 +98,7 @@ async fn fetch(
 
 fn print_advice(found: &v1::BrowseResponse, app: &App) {
     let Some(first) = found.videos().next() else {
-        return app.ui.message("no video matches; try fewer words, no quotes, or no filter");
+        return app.ui.message("no matches; try fewer words, no quotes, or no filter");
     };
     // The table may have cut the excerpt short.
     if let Some(moment) = &first.best_moment {

@@ -39,7 +39,7 @@ Examples:
   vsctl tier add cold s3://films/tier --credentials-file keys --encrypt
   vsctl tier add nas s3://films/tier --url http://nas.lan:9000
 
-The AWS_* variables are those of each node. A new key is written to NAME.key.";
+Each node reads its own AWS_* variables. A new key is written to NAME.key.";
 
 /// Keep videos in a bucket of S3
 #[derive(Debug, Subcommand)]
@@ -49,16 +49,16 @@ The AWS_* variables are those of each node. A new key is written to NAME.key.";
 pub(crate) enum TierCommand {
     #[command(alias = "create")]
     Add(AddArgs),
-    /// List the tiers, and what lies in them
+    /// List tiers and their usage
     #[command(alias = "list", after_help = "Examples:\n  vsctl tier ls\n  vsctl tier ls -o wide")]
     Ls,
     Check(CheckArgs),
     Set(SetArgs),
     Snapshot(SnapshotArgs),
-    /// Let a recovered library write and delete there; asks first
+    /// Give a recovered library write and delete access; asks first
     #[command(after_help = "Examples:\n  vsctl tier claim cold --dry-run\n  vsctl tier claim cold")]
     Claim(TierName),
-    /// Mark the videos of a store that is gone as damaged; asks first
+    /// Mark the videos of a lost tier as damaged; asks first
     #[command(
         after_help = "Examples:\n  vsctl tier give-up cold --dry-run\n  vsctl tier give-up cold"
     )]
@@ -73,7 +73,7 @@ pub(crate) enum TierCommand {
 #[derive(Args, Debug)]
 #[command(after_help = ADD_AFTER_HELP)]
 pub(crate) struct AddArgs {
-    /// What to call it
+    /// The tier's name
     name: String,
     /// s3://BUCKET/PREFIX; the bucket must exist
     place: String,
@@ -82,7 +82,7 @@ pub(crate) struct AddArgs {
     /// tier.auto sends videos here [default: the first]
     #[arg(long)]
     default: bool,
-    /// Take the prefix from another library; asks first
+    /// Take over another library's prefix; asks first
     #[arg(long)]
     claim: bool,
 }
@@ -113,7 +113,7 @@ pub(crate) struct SetArgs {
     tier: TierName,
     #[command(flatten)]
     store: StoreOptions,
-    /// The key that `tier add` has written
+    /// The key file written by `tier add`
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
     /// tier.auto sends videos here from now on
@@ -157,7 +157,7 @@ fn print_warnings(tier: &v1::Tier, app: &App) {
     if !tier.error.is_empty() {
         warn(&tier.error);
     } else if !tier.scrub_error.is_empty() {
-        warn(&format!("its scrub does not get on: {}", tier.scrub_error));
+        warn(&format!("scrub is stalled: {}", tier.scrub_error));
     }
     if tier.keeps_versions {
         warn(&format!("its bucket {KEEPS_VERSIONS}; {EXPIRE_VERSIONS}"));
@@ -261,20 +261,20 @@ async fn claim(name: String, app: &App) -> Result<v1::Tier, Failure> {
 async fn confirm_claim(planned: &v1::Tier, app: &App) -> Result<(), Failure> {
     let v1::TierAmount { objects, bytes, .. } = planned.unneeded.unwrap_or_default();
     let mut what = format!(
-        "take the prefix from any other library, and delete {} ({}) that this one does not know",
+        "take over the prefix from any other library, and delete {} ({}) unknown to this one",
         counted(objects, "object"),
         human::bytes(&app.style, bytes)
     );
     if objects > 0 && planned.damaged_videos > 0 {
         let videos = counted(planned.damaged_videos, "damaged video");
-        what += &format!(", although they may be the only intact bytes of its {videos}");
+        what += &format!(", although they may be the only intact data of its {videos}");
     }
 
     if app.dry_run {
         app.ui.plan(&format!("plan: {what}"));
         return Ok(());
     }
-    app.ui.confirm(&format!("{what}, for good?")).await
+    app.ui.confirm(&format!("{what}? This cannot be undone")).await
 }
 
 async fn give_up(name: String, app: &App) -> Result<v1::Tier, Failure> {
@@ -299,7 +299,7 @@ async fn remove(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let tier = app.mutate_long_running(request, rpc!(tiers.remove_tier)).await?;
     print_done("remove", "removed", &tier, app);
     if !tier.error.is_empty() {
-        app.ui.message(&sanitize(&format!("! its objects stay in the bucket: {}", tier.error)));
+        app.ui.message(&sanitize(&format!("! its objects remain in the bucket: {}", tier.error)));
     }
     Ok(tier)
 }

@@ -32,13 +32,13 @@ pub(crate) struct NewBucketOptions {
     /// Encrypt [default: if the nodes encrypt at rest]
     #[arg(long)]
     encrypt: bool,
-    /// Encrypt with this key, which is made if missing
+    /// Encrypt with this key file; created if missing
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
-    /// Do not encrypt, although the nodes do at rest
+    /// Do not encrypt, even if the nodes do at rest
     #[arg(long, conflicts_with_all = ["encrypt", "key_file"])]
     no_encrypt: bool,
-    /// Ask the store to encrypt with its keys (SSE-S3)
+    /// Use server-side encryption (SSE-S3)
     #[arg(long)]
     sse: bool,
 }

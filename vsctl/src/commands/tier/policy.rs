@@ -34,7 +34,7 @@ pub(crate) async fn effect_of(
         format!("{} ({})", counted(of.videos, "video"), human::bytes(&app.style, of.bytes))
     };
     Ok(Some(format!(
-        "{} sends {} to tier {} and brings {} back, by {}",
+        "{} sends {} to tier {} and brings {} back, in {}",
         if plan.is_on { "this" } else { "once tier.auto is on, this" },
         amount(sent),
         sanitize(&plan.tier),

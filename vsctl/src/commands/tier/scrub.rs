@@ -96,7 +96,7 @@ pub(crate) async fn await_end(tiers: &[v1::Tier], app: &App) -> Result<Vec<v1::T
         else {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                format!("somebody has stopped the scrub of tier {}", before.name),
+                format!("the scrub of tier {} was stopped", before.name),
             ));
         };
         ended.push(v1::Tier { unneeded: before.unneeded, ..after });
@@ -107,10 +107,10 @@ pub(crate) async fn await_end(tiers: &[v1::Tier], app: &App) -> Result<Vec<v1::T
 pub(crate) fn check_undamaged(tiers: &[v1::Tier]) -> Result<(), Failure> {
     let Some(tier) = tiers.iter().find(|tier| tier.damaged_videos > 0) else { return Ok(()) };
     let what = format!(
-        "objects of {} are missing from tier {}, or changed or unreadable",
+        "missing, modified or unreadable objects for {} in tier {}",
         counted(tier.damaged_videos, "video"),
         tier.name
     );
     Err(Failure::new(ErrorCode::Integrity, what)
-        .hint("`vsctl status` names the videos; restore them from a backup, or upload them again"))
+        .hint("`vsctl status` lists the videos; restore them from a backup, or upload them again"))
 }

@@ -20,8 +20,8 @@ Examples:
   vsctl tier snapshot cold
   vsctl tier snapshot nas --key-file nas.key
 
-The leader writes snapshots by itself once the tier has a key. A tier that is
-not encrypted gets one here, which is written to NAME.key.";
+The leader writes snapshots automatically once the tier has a key. For an
+unencrypted tier, this command creates a key and writes it to NAME.key.";
 
 /// Write the metadata to a tier, so that it survives a fire
 #[derive(Args, Debug)]
@@ -29,7 +29,7 @@ not encrypted gets one here, which is written to NAME.key.";
 pub(crate) struct SnapshotArgs {
     /// The tier's name in `vsctl tier ls`
     name: String,
-    /// Encrypt with this key; a missing file gets a new one
+    /// Encrypt with this key file; created if missing
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
 }
@@ -51,10 +51,11 @@ pub(super) async fn run(args: SnapshotArgs, app: &App) -> Result<v1::Tier, Failu
     let mut tier = app.query(trial.clone(), rpc!(tiers.snapshot_tier)).await?;
     if let Some(key) = key {
         if !key_id.is_empty() && key.key().id().to_string() != key_id && !app.dry_run {
-            app.ui.confirm(&sanitize(&format!(
-                "this is not the key {key_id}; use it instead, so that the old one opens no new snapshot?"
-            )))
-            .await?;
+            app.ui
+                .confirm(&sanitize(&format!(
+                    "replace key {key_id} with this one? The old key will not decrypt new snapshots"
+                )))
+                .await?;
         }
         key.save(&format!("{}/snapshots", bucket.place), app)?;
     }
@@ -89,7 +90,7 @@ fn recovery_command(bucket: &v1::BucketInfo) -> String {
 
 async fn await_written(name: &str, app: &App) -> Result<v1::Tier, Failure> {
     app.ui.set_interrupt_message(Some(
-        "interrupted; the leader still writes the snapshot".to_owned(),
+        "interrupted; the leader is still writing the snapshot".to_owned(),
     ));
     loop {
         let tier = find(name, app).await?;
@@ -98,7 +99,7 @@ async fn await_written(name: &str, app: &App) -> Result<v1::Tier, Failure> {
             return Ok(tier);
         }
         if !snapshots.error.is_empty() {
-            let what = "the snapshot was not written, and the leader will try again";
+            let what = "cannot write the snapshot; the leader will retry";
             let failure = Failure::new(ErrorCode::OtherServer, what).because(snapshots.error);
             return Err(failure.hint(format!("vsctl tier check {name}")));
         }
@@ -109,6 +110,6 @@ async fn await_written(name: &str, app: &App) -> Result<v1::Tier, Failure> {
 async fn find(name: &str, app: &App) -> Result<v1::Tier, Failure> {
     let found = fetch_tiers(app).await?.into_iter().find(|tier| tier.name == name);
     found.ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no tier `{name}`")).hint("vsctl tier ls")
+        Failure::new(ErrorCode::NotFound, format!("tier `{name}` not found")).hint("vsctl tier ls")
     })
 }

@@ -72,7 +72,7 @@ impl Connection {
         let found = self.addrs().into_iter().find(|(member, _)| *member == node);
         found
             .map(|(_, addr)| addr)
-            .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node {node}")))
+            .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("node {node} not found")))
     }
 
     /// Returns a client that asks only the node at this address.

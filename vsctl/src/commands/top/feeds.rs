@@ -34,7 +34,7 @@ const ROWS_MAX: u32 = 200;
 /// The nodes of a large cluster take turns in being probed, so many in each interval.
 const PROBES_MAX: usize = 10;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
-const FOR_OPERATORS: &str = "only operators see this";
+const FOR_OPERATORS: &str = "only for operators";
 
 /// Everything that the console polls.
 #[derive(Debug)]

@@ -34,7 +34,7 @@ Examples:
   vsctl top
   vsctl top --once
 
-Arrows or the mouse select, Enter shows details, and ? names all keys.
+Select with the arrow keys or mouse. Enter shows details, and ? lists all keys.
 Each action first shows its dry run and its command.";
 
 /// A rate needs two heartbeats, which are this far apart.
@@ -49,7 +49,7 @@ pub(crate) struct TopArgs {
     /// Print one frame
     #[arg(long)]
     pub(crate) once: bool,
-    /// Turn all actions off
+    /// Disable all actions
     #[arg(long)]
     read_only: bool,
 }
@@ -58,8 +58,8 @@ pub(crate) struct TopArgs {
 pub(crate) async fn run(args: TopArgs, app: &App) -> anyhow::Result<Exit> {
     let can_draw = app.style.is_for_people() && (args.once || io::stdout().is_terminal());
     if !can_draw {
-        return Err(Failure::new(ErrorCode::Invalid, "`top` draws on a terminal")
-            .hint("`vsctl top --once` prints a frame, `vsctl status --json` data")
+        return Err(Failure::new(ErrorCode::Invalid, "`top` requires a terminal")
+            .hint("use `vsctl top --once` for one frame, or `vsctl status --json` for data")
             .into());
     }
 

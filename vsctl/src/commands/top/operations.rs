@@ -40,7 +40,7 @@ pub(super) async fn run(
     command.arg(if is_dry_run { "--dry-run" } else { "--yes" }).args(operation.arguments());
 
     let (status, text) =
-        output_of(command, app).await.map_err(|error| format!("vsctl cannot be run: {error}"))?;
+        output_of(command, app).await.map_err(|error| format!("cannot run vsctl: {error}"))?;
     if status.success() { Ok(text) } else { Err(text) }
 }
 
@@ -69,7 +69,7 @@ async fn output_of(
 pub(super) async fn play(video: String, connection: &Connection, app: &App) -> Answer<()> {
     let mut player = vsplay::command(&connection.endpoints(), app);
     player.env(EXPECTED_CLUSTER_VAR, &connection.cluster_id);
-    let cannot_run = |error| format!("vsplay cannot be run: {error}");
+    let cannot_run = |error| format!("cannot run vsplay: {error}");
 
     let started = player.arg(video).stderr(Stdio::piped()).spawn().map_err(cannot_run)?;
     let ended = started.wait_with_output().await.map_err(cannot_run)?;

@@ -51,8 +51,8 @@ pub(super) struct Playground<'a> {
 pub(super) fn plan(fault: Fault) -> String {
     let until = format!("for {} minutes, or until U revives it", FAULT_DURATION.as_secs() / 60);
     match fault {
-        Fault::Kill(node) => format!("The process of {node} is killed. It stays down {until}."),
-        Fault::Revive(node) => format!("{node} is started if it is not running, and its other faults end."),
+        Fault::Kill(node) => format!("Kills {node}. It stays down {until}."),
+        Fault::Revive(node) => format!("Starts {node} if it is not running, and clears its other faults."),
         Fault::SlowDown(node) => {
             format!("Each disk access of {node} takes {DISK_DELAY_MS} ms longer, and each message {LINK_DELAY_MS} ms, {until}.")
         }
@@ -60,7 +60,7 @@ pub(super) fn plan(fault: Fault) -> String {
         Fault::AddNode => "Another node starts on the next port, joins, and gets its share of the chunks.".to_owned(),
         Fault::DamageChunk { .. } => {
             "One bit of a random chunk is flipped on the disk, and the node then verifies that chunk. \
-             Without another copy, that part of the video is lost for good."
+             Without another copy, that part of the video is permanently lost."
                 .to_owned()
         }
     }
@@ -93,14 +93,14 @@ impl<'a> Playground<'a> {
                     for_ms: millis(FAULT_DURATION),
                 };
                 call(TIMEOUT, self.connect().await?.supervisor().strike(request)).await?;
-                Ok(format!("✓ {node} is killed"))
+                Ok(format!("✓ killed {node}"))
             }
             Fault::Revive(node) => {
                 let request = v1::ReviveRequest { addr: self.advertised_addr(node)? };
                 call(TIMEOUT, self.connect().await?.supervisor().revive(request)).await?;
                 // A node that is only starting does not answer, and has no faults.
                 drop(self.impair(node, None).await);
-                Ok(format!("✓ {node} is revived"))
+                Ok(format!("✓ revived {node}"))
             }
             Fault::SlowDown(node) => {
                 self.impair(node, Some(Impairment::Slow)).await?;
@@ -187,9 +187,9 @@ impl<'a> Playground<'a> {
                     .await?;
             // The node reads the chunk only while its result is awaited.
             drop(tokio::time::timeout(TIMEOUT, results.message()).await);
-            return Ok(format!("✓ a chunk on {node} is damaged"));
+            return Ok(format!("✓ damaged a chunk on {node}"));
         }
-        Err(Failure::new(ErrorCode::NotFound, "no node that answers has a chunk to damage"))
+        Err(Failure::new(ErrorCode::NotFound, "no reachable node has a chunk to damage"))
     }
 }
 

@@ -144,7 +144,7 @@ async fn perform(
         (Action::Fault(fault), Some(playground)) => {
             Box::pin(playground.inject(*fault)).await.map_err(|failure| failure.to_string())
         }
-        (Action::Fault(_), None) => Err("only a cluster of `vsd dev` takes faults".to_owned()),
+        (Action::Fault(_), None) => Err("faults require a `vsd dev` cluster".to_owned()),
     };
     Outcome { action, is_dry_run, output }
 }

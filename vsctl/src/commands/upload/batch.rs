@@ -216,7 +216,7 @@ impl Batch {
         }
         if result.guessed_dates > 0 && result.done > 0 {
             app.ui.message(&format!(
-                "note: guessed {} of recording; to correct a date: vsctl video date --help",
+                "note: guessed {}; to correct a recording date: vsctl video date --help",
                 counted(result.guessed_dates, "date")
             ));
         }
@@ -270,7 +270,7 @@ impl Batch {
             if self.transfer.resumable {
                 return Err(Failure::new(
                     ErrorCode::OtherCluster,
-                    "another library answers than the one that this upload began in",
+                    "cannot resume: this upload was started on a different cluster",
                 )
                 .because(format!(
                     "it began in cluster {cluster}; was the node started with an empty data \
@@ -353,7 +353,7 @@ impl Batch {
         {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
             app.ui.message(&format!(
-                "! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"
+                "! {DUPLICATE}; redundancy is unchanged. To change it for all videos that share the file: {change}"
             ));
         }
 
@@ -395,12 +395,10 @@ impl Batch {
         );
         let skipped = total - result.done - result.failed;
         if skipped > 0 {
-            failure =
-                failure.because(format!("{} failed, {skipped} were not tried", result.failed));
+            failure = failure.because(format!("{} failed, {skipped} not attempted", result.failed));
         }
         if !self.continue_on_error {
-            failure =
-                failure.hint("to go on with other files when one fails, add `--continue-on-error`");
+            failure = failure.hint("to continue when a file fails, add `--continue-on-error`");
         }
         Err(failure.into())
     }
@@ -442,7 +440,7 @@ impl BatchResult {
 
     /// Fails if another run could keep the albums, so that a script does not delete their folders before that.
     async fn keep_albums(&self, app: &App) -> Result<(), Failure> {
-        const NOT_KEPT: &str = "folders that repeat clips were not kept as playlists";
+        const NOT_KEPT: &str = "cannot create playlists for folders with duplicate clips";
 
         let kept = match self.folders.keep_albums(app).await {
             Ok(kept) => kept,
@@ -459,7 +457,7 @@ impl BatchResult {
         for v1::Playlist { name, videos, .. } in kept.items {
             let videos = counted(videos, "video");
             app.ui.message(&sanitize(&format!(
-                "note: {name} repeats clips of other folders, and is a playlist of {videos}"
+                "note: {name} duplicates clips from other folders, so it became a playlist of {videos}"
             )));
         }
         for warning in kept.warnings {

@@ -10,10 +10,10 @@ use crate::commands::choices::one_of;
 /// How to send a file, and how long to wait.
 #[derive(Args, Debug)]
 pub(crate) struct TransferArgs {
-    /// Send at most this fast, as in 5MiB/s
+    /// Limit the upload rate, as in 5MiB/s
     #[arg(long, value_name = "RATE", value_parser = parse_limit)]
     pub(crate) bwlimit: Option<u64>,
-    /// Until stored, ready or none
+    /// Wait for stored, ready or none
     #[arg(long, value_name = "UNTIL", value_parser = wait_parser(), default_value = "ready")]
     #[arg(hide_possible_values = true)]
     pub(crate) wait: WaitUntil,

@@ -234,15 +234,14 @@ pub(super) async fn print(
     let additions = sampled.fold(Additions::default(), Additions::plus).scaled_to(file_bytes);
 
     let target = timeout(LIBRARY_TIMEOUT, Target::ask(app)).await.ok().flatten();
-    app.ui.plan(&format!(
-        "forecast, if the library has none of these {}:",
-        counted(files.len(), "file")
-    ));
+    app.ui.plan(&format!("forecast for {}, assuming no duplicates:", counted(files.len(), "file")));
     if target.is_none() {
-        app.ui.plan("  the library does not answer, so this is for one with the default settings");
+        app.ui.plan("  the cluster is unreachable, so this assumes the default settings");
     }
     if additions.is_none() {
-        app.ui.plan("  renditions are not counted, because ffprobe is missing or has read no file");
+        app.ui.plan(
+            "  renditions are not counted, because ffprobe is missing or could not read any file",
+        );
     }
 
     let additions = additions.unwrap_or(Additions { file_bytes, ..Additions::default() });
@@ -277,7 +276,7 @@ fn lines(
     }
     if automatic > 0 && target.makes_renditions {
         lines.push(format!(
-            "renditions  up to {} more, so that browsers play them",
+            "renditions  up to {} more, for playback in browsers",
             human_bytes(automatic)
         ));
         lines.push("            to make only what is watched: vsctl settings set renditions.background off".to_owned());
@@ -291,13 +290,13 @@ fn lines(
     let in_background = if target.makes_renditions { automatic } else { 0 };
     let total = stored.saturating_add(other).saturating_add(in_background);
     let room = target.free_bytes.map(|free| match free >= total {
-        true => format!(" of {} that are free", human_bytes(free)),
+        true => format!(" of {} free", human_bytes(free)),
         false => format!(", but only {} are free", human_bytes(free)),
     });
     lines.push(format!("space       {}{}", human_bytes(total), room.unwrap_or_default()));
 
     let sending = human::length(file_bytes.div_ceil(bytes_per_s).saturating_mul(1_000));
-    lines.push(format!("time        {sending} to send them at {}/s", human_bytes(bytes_per_s)));
+    lines.push(format!("time        {sending} to upload at {}/s", human_bytes(bytes_per_s)));
     if encoded_s > 0 && (target.makes_renditions || other > 0) {
         let encoding = human::length(encoded_s.saturating_mul(1_000));
         lines.push(format!(

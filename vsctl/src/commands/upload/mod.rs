@@ -61,7 +61,7 @@ pub(crate) struct UploadArgs {
     /// The video's title [default: from the file's path]
     #[arg(long)]
     title: Option<String>,
-    /// What the video is about
+    /// The video's description
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
     /// A tag; may be repeated
@@ -81,49 +81,49 @@ pub(crate) struct UploadArgs {
     #[arg(long, value_name = "BOOL", default_value_t = true)]
     #[arg(action = ArgAction::Set, hide_possible_values = true)]
     keep_original: bool,
-    /// Store files that cannot be played, too
+    /// Also store files that cannot be played
     #[arg(long)]
     keep_unplayable: bool,
     /// auto, replicate[:N] or erasure
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
-    /// Other accounts do not see it
+    /// Hide it from other accounts
     #[arg(long)]
     private: bool,
     /// Upload the videos in folders
     #[arg(short, long)]
     recursive: bool,
-    /// Keep uploading what is added to them
+    /// Watch the folders and upload new files
     #[arg(long, requires = "recursive")]
     #[arg(conflicts_with_all = ["title", "files_from", "jobs", "on_duplicate", "wait"])]
     watch: bool,
-    /// Only such files in folders; may be repeated
+    /// Only matching files in folders; repeatable
     #[arg(long, value_name = "GLOB", value_parser = FilePattern::parse)]
     include: Vec<FilePattern>,
-    /// No such files in folders; may be repeated
+    /// Skip matching files in folders; repeatable
     #[arg(long, value_name = "GLOB", value_parser = FilePattern::parse)]
     exclude: Vec<FilePattern>,
     /// Upload the paths in this list; - for stdin
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     files_from: Option<PathBuf>,
-    /// Independent, unordered uploads
+    /// Parallel uploads, in any order
     #[arg(short, long, value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=i64::from(JOBS_MAX)))]
     jobs: u16,
     /// Start over; by default the same command resumes
     #[arg(long)]
     no_resume: bool,
-    /// Known bytes: skip, new or error
+    /// Duplicates: skip, new or error
     #[arg(long, value_name = "WHAT", value_parser = flags::on_duplicate_parser(), default_value = "skip")]
     #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
-    /// Trashed ones: restore or skip; a terminal asks
+    /// If in the trash: restore or skip [default: ask]
     #[arg(long, value_name = "WHAT", hide_possible_values = true, conflicts_with = "watch")]
     on_trashed: Option<OnTrashed>,
-    /// Read known bytes now; replace them if that fails
+    /// Verify stored duplicates; replace damaged ones
     #[arg(long, conflicts_with_all = ["on_duplicate", "watch"])]
     verify: bool,
-    /// Go on after a failure; exits 9 if only some fail
+    /// Continue on failure; exits 9 if only some fail
     #[arg(long)]
     continue_on_error: bool,
     #[command(flatten)]
@@ -160,9 +160,9 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     if options.title.is_some() && inputs.len() > 1 {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("one title for {} files", inputs.len()),
+            format!("cannot use one title for {} files", inputs.len()),
         )
-        .hint("leave `--title` out, and change titles later: `vsctl video edit ID --title TITLE`")
+        .hint("omit `--title`, and change titles later: `vsctl video edit ID --title TITLE`")
         .into());
     }
 
@@ -202,7 +202,7 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
     }
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.ui.message(
-            "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the \
+            "! --redundancy only applies to new data: a duplicate shares the chunks and the scheme of the \
              first video",
         );
     }
@@ -263,22 +263,21 @@ impl UploadArgs {
         if self.folder.is_some()
             && self.tag.iter().any(|tag| vs_wire::parse_tag(tag).key == FOLDER_TAG)
         {
-            return Err(
-                invalid("--folder and the tag `folder` say the same").hint("leave the tag out")
-            );
+            return Err(invalid("--folder conflicts with the `folder` tag").hint("omit the tag"));
         }
 
         if self.keep_unplayable && !self.keep_original {
-            return Err(invalid("a file that cannot be played is stored only as an original")
-                .hint("leave `--keep-original` out"));
+            return Err(invalid("--keep-unplayable requires keeping the original")
+                .hint("omit `--keep-original`"));
         }
         if self.watch && is_written_at_the_end(app) {
-            return Err(invalid("this format is printed at the end, and --watch has none")
-                .hint("use `-o jsonl`"));
+            return Err(
+                invalid("this output format does not support --watch").hint("use `-o jsonl`")
+            );
         }
         match self.paths.iter().find(|path| self.watch && !path.is_dir()) {
             Some(path) => Err(invalid(&format!("{} is not a folder", path.display()))
-                .hint("--watch takes folders that exist")),
+                .hint("--watch requires existing folders")),
             None => Ok(()),
         }
     }

@@ -18,7 +18,9 @@ pub(crate) fn summary(outcome: &UploadOutcome, style: &Style) -> String {
         return format!("✓ {title}  sent as session {id}  {}", human::bytes(style, outcome.bytes));
     };
 
-    let mut words = vec![format!("✓ {title}"), video];
+    // The whole id would take half a line of a terminal.
+    let id = if style.width.is_some() { short_id(&video) } else { video };
+    let mut words = vec![format!("✓ {title}"), id];
     if session.duration_ms > 0 {
         words.push(human::length(session.duration_ms));
     }

@@ -60,7 +60,7 @@ pub(crate) enum SessionCommand {
 #[derive(Args, Debug)]
 #[command(after_help = LS_AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// Include those that have finished
+    /// Include finished sessions
     #[arg(short, long)]
     all: bool,
 }
@@ -104,7 +104,7 @@ async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     let rows: Vec<_> = join_all(sessions).await.iter().map(SessionRow::new).collect();
     output::list(&app.style, &SESSIONS, &rows, None)?;
     if rows.is_empty() && app.style.format == OutputFormat::Table {
-        app.ui.message("no uploads in flight");
+        app.ui.message("no uploads in progress");
     }
     Ok(Exit::Ok)
 }
@@ -188,7 +188,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
 async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
     let invalid = || Failure::new(ErrorCode::Invalid, format!("`{prefix}` is not a session id"));
     if prefix.len() < ID_PREFIX_MIN || !prefix.chars().all(|c| c.is_ascii_hexdigit() || c == '-') {
-        let why = format!("it takes at least {ID_PREFIX_MIN} hexadecimal digits");
+        let why = format!("expected at least {ID_PREFIX_MIN} hexadecimal digits");
         return Err(invalid().because(why).hint("list them: `vsctl session ls`"));
     }
 
@@ -196,7 +196,7 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
     let mut found: Vec<_> = fetch_sessions(false, app).await?;
     found.retain(|session| session.upload.starts_with(&prefix));
     match found.len() {
-        0 => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{prefix}` in flight"))
+        0 => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{prefix}` in progress"))
             .hint("list them: `vsctl session ls --all`")),
         1 => Ok(found.remove(0)),
         _ => {
@@ -205,7 +205,7 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
             failure.why.extend(
                 found.iter().map(|session| format!("{}  {}", session.upload, session.file_name)),
             );
-            Err(failure.hint("type more of the id"))
+            Err(failure.hint("use a longer prefix"))
         }
     }
 }

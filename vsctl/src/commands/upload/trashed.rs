@@ -34,14 +34,14 @@ pub(super) async fn settle(
     let what = counted(videos.len(), "video");
     let restores = match choice {
         Some(OnTrashed::Ask) => {
-            agrees(&format!("{what} of this upload had been trashed or trimmed; restore?"), app)
+            agrees(&format!("restore {what} in this upload that had been trashed or trimmed?"), app)
                 .await?
         }
         Some(OnTrashed::Restore) => true,
         Some(OnTrashed::Skip) | None => false,
     };
     if !restores {
-        app.ui.message(&format!("! the trash will delete {what} of this upload for good; to keep all: --on-trashed restore"));
+        app.ui.message(&format!("! {what} in this upload will be purged from the trash; to keep all, use `--on-trashed restore`"));
         return Ok(());
     }
 

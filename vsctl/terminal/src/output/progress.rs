@@ -12,14 +12,16 @@ use std::{
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
-use vs_client::cli::ProgressWhen;
+use vs_client::cli::{ProgressWhen, wrap::terminal_columns};
 use vs_core::{text::sanitize, unit::human_bytes};
 use vsctl_base::ui::{ProgressDisplay, ProgressTask, TaskDisplay};
 
 const PLAIN_INTERVAL: Duration = Duration::from_secs(5);
 const JSON_INTERVAL: Duration = Duration::from_secs(1);
-/// Terminal columns of a bar's label.
-const LABEL_COLUMNS: usize = 22;
+/// A terminal of this width has room for long labels and bars.
+const WIDE_COLUMNS: usize = 110;
+/// The columns of a bar's line that are indentation and gaps, and the last one, which stays empty.
+const SPACING_COLUMNS: usize = 5;
 
 /// Shows the progress of several tasks.
 #[derive(Debug)]
@@ -31,10 +33,27 @@ pub(crate) struct TerminalProgress {
 
 #[derive(Clone, Debug)]
 enum Mode {
-    Bars { all: MultiProgress, color: bool },
+    Bars { all: MultiProgress, color: bool, widths: BarWidths },
     Plain,
     Json,
     Silent,
+}
+
+/// How the columns of the terminal are shared among the parts of a bar's line.
+#[derive(Clone, Copy, Debug)]
+struct BarWidths {
+    line: usize,
+    label: usize,
+    bar: usize,
+}
+
+impl BarWidths {
+    fn for_terminal(columns: Option<usize>) -> Self {
+        match columns.unwrap_or(usize::MAX) {
+            line if line >= WIDE_COLUMNS => Self { line, label: 22, bar: 20 },
+            line => Self { line, label: 14, bar: 10 },
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -59,9 +78,11 @@ impl TerminalProgress {
             ProgressWhen::Plain => Mode::Plain,
             ProgressWhen::Json => Mode::Json,
             ProgressWhen::Auto if !is_capable => Mode::Plain,
-            ProgressWhen::Auto | ProgressWhen::Bar => {
-                Mode::Bars { all: MultiProgress::new(), color }
-            }
+            ProgressWhen::Auto | ProgressWhen::Bar => Mode::Bars {
+                all: MultiProgress::new(),
+                color,
+                widths: BarWidths::for_terminal(terminal_columns(io::stderr())),
+            },
         };
 
         let tasks = Arc::new(Mutex::new(Vec::new()));
@@ -150,8 +171,10 @@ impl TerminalTask {
     fn change(&self, change: impl FnOnce(&mut TaskState)) {
         let Ok(mut state) = self.state.lock() else { return };
         change(&mut state);
-        if let Some(bar) = self.bar.lock().ok().as_deref().and_then(Option::as_ref) {
-            state.draw(bar);
+        if let Mode::Bars { widths, .. } = self.mode
+            && let Some(bar) = self.bar.lock().ok().as_deref().and_then(Option::as_ref)
+        {
+            state.draw(bar, widths);
         }
     }
 }
@@ -185,13 +208,13 @@ impl TaskDisplay for TerminalTask {
         if matches!(self.mode, Mode::Json) {
             write_line(&self.mode, &state);
         }
-        if let (Mode::Bars { all, color }, Ok(mut bar)) = (&self.mode, self.bar.lock()) {
+        if let (Mode::Bars { all, color, widths }, Ok(mut bar)) = (&self.mode, self.bar.lock()) {
             if let Some(ended) = bar.take() {
-                ended.abandon();
+                finish(&ended);
             }
             let next = all.add(ProgressBar::new(total.max(1)));
-            next.set_style(style(*color));
-            state.draw(&next);
+            next.set_style(style(*color, *widths));
+            state.draw(&next, *widths);
             *bar = Some(next);
         }
     }
@@ -232,26 +255,42 @@ impl Drop for TerminalTask {
             write_line(&self.mode, &state);
         }
         if let Some(bar) = self.bar.lock().ok().and_then(|mut bar| bar.take()) {
-            bar.abandon();
+            finish(&bar);
         }
     }
 }
 
-fn style(color: bool) -> ProgressStyle {
-    let template =
-        if color { "  {prefix}  {bar:20.cyan} {msg}" } else { "  {prefix}  {bar:20} {msg}" };
+/// Leaves the line of a bar on the screen, unless it has never counted anything.
+fn finish(bar: &ProgressBar) {
+    if bar.position() == 0 { bar.finish_and_clear() } else { bar.abandon() }
+}
+
+fn style(color: bool, widths: BarWidths) -> ProgressStyle {
+    let color = if color { ".cyan" } else { "" };
+    let template = format!("  {{prefix}} {{bar:{}{color}}} {{msg}}", widths.bar);
     let style =
-        ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
+        ProgressStyle::with_template(&template).unwrap_or_else(|_| ProgressStyle::default_bar());
     style.progress_chars("━╸ ")
 }
 
 impl TaskState {
-    fn draw(&self, bar: &ProgressBar) {
+    fn draw(&self, bar: &ProgressBar, widths: BarWidths) {
+        let (prefix, message) = self.bar_texts(widths);
         bar.set_length(self.total.max(1));
         bar.set_position(self.done.min(self.total));
-        let label: String = fit(&self.label);
-        bar.set_prefix(format!("{:<10}  {label}", self.stage));
-        bar.set_message(format!("{}  {}   {}", self.percent(), self.amount(), self.rate_or_note()));
+        bar.set_prefix(prefix);
+        bar.set_message(message);
+    }
+
+    /// Returns the texts before and after the bar. A line that wrapped could not be redrawn.
+    fn bar_texts(&self, widths: BarWidths) -> (String, String) {
+        let label = shorten(&self.label, widths.label);
+        let padding = " ".repeat(widths.label - label.width());
+        let prefix = format!("{:<9} {label}{padding}", self.stage);
+
+        let message = format!("{} {}  {}", self.percent(), self.amount(), self.rate_or_note());
+        let room = widths.line.saturating_sub(prefix.width() + widths.bar + SPACING_COLUMNS);
+        (prefix, shorten(message.trim_end(), room))
     }
 
     fn percent(&self) -> String {
@@ -313,17 +352,15 @@ impl TaskState {
     }
 }
 
-/// Cuts or pads a label to [`LABEL_COLUMNS`].
-fn fit(label: &str) -> String {
-    let mut kept = String::new();
-    for char in label.chars() {
-        if format!("{kept}{char}").width() > LABEL_COLUMNS {
-            break;
-        }
-        kept.push(char);
+/// Cuts a text to so many columns, and marks the cut.
+fn shorten(text: &str, columns: usize) -> String {
+    if text.width() <= columns {
+        return text.to_owned();
     }
-    let pad = " ".repeat(LABEL_COLUMNS.saturating_sub(kept.width()));
-    kept + &pad
+
+    let mut kept = text.to_owned();
+    while kept.width() >= columns && kept.pop().is_some() {}
+    if columns > 0 { kept + "…" } else { kept }
 }
 
 #[cfg(test)]
@@ -361,10 +398,39 @@ mod tests {
 
     #[test]
     fn labels_have_equal_width() {
-        for label in
-            ["", "short", "名前名前名前名前名前名前名前名前", "a label that is far too long"]
+        let widths = BarWidths::for_terminal(Some(80));
+        let prefix_width = |label: &str| {
+            TaskState { label: label.to_owned(), ..state() }.bar_texts(widths).0.width()
+        };
+
+        for label in ["short", "名前名前名前名前名前名前名前名前", "a label that is far too long"]
         {
-            assert_eq!(fit(label).width(), LABEL_COLUMNS, "{label}");
+            assert_eq!(prefix_width(label), prefix_width(""), "{label}");
         }
+    }
+
+    #[test]
+    fn a_bar_fits_its_terminal() {
+        for columns in [60, 80, WIDE_COLUMNS] {
+            let widths = BarWidths::for_terminal(Some(columns));
+            let (prefix, message) =
+                TaskState { note: "waiting ".repeat(20), ..state() }.bar_texts(widths);
+
+            let line = format!("  {prefix} {} {message}", "━".repeat(widths.bar));
+            assert!(line.width() < columns, "{line}");
+        }
+    }
+
+    #[test]
+    fn eighty_columns_show_the_longest_numbers_whole() {
+        let busy = TaskState {
+            done: 498 << 20,
+            total: 999 << 20,
+            note: "111.5 MiB/s".to_owned(),
+            ..state()
+        };
+
+        let (_, message) = busy.bar_texts(BarWidths::for_terminal(Some(80)));
+        assert_eq!(message, " 49% 498.0 MiB of 999.0 MiB  111.5 MiB/s");
     }
 }

@@ -30,9 +30,9 @@ impl Schema {
         let keys = (self.keys)();
         let is_unknown = |name: &&String| !keys.contains(name) && self.column(name).is_none();
         match style.columns.iter().find(is_unknown) {
-            Some(name) => Err(Failure::new(ErrorCode::Invalid, format!("no column `{name}`"))
+            Some(name) => Err(Failure::new(ErrorCode::Invalid, format!("unknown column `{name}`"))
                 .because(format!("the columns are {}", keys.join(", ")))
-                .hint(format!("choose some: `--columns {}`", keys[..keys.len().min(3)].join(",")))),
+                .hint(format!("for example: `--columns {}`", keys[..keys.len().min(3)].join(",")))),
             None => Ok(()),
         }
     }

@@ -56,7 +56,10 @@ pub(super) fn write_bytes(bytes: &[u8]) -> anyhow::Result<()> {
         OutputKind::Listing => Err(ReaderGone.into()),
         OutputKind::Secret => {
             let lost = Failure::new(ErrorCode::LocalFile, "the new secret could not be printed");
-            Err(lost.because(ReaderGone).hint("it cannot be shown again, so make another").into())
+            Err(lost
+                .because(ReaderGone)
+                .hint("it cannot be shown again, so create a new one")
+                .into())
         }
     }
 }

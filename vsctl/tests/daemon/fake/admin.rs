@@ -184,11 +184,17 @@ impl admin_server::Admin for FakeDaemon {
                 node: Some(node),
                 changed,
                 job: None,
+                warnings: Vec::new(),
             }));
         }
 
         self.put(&node);
-        Ok(Response::new(v1::DrainNodeResponse { node: Some(node), changed, job }))
+        Ok(Response::new(v1::DrainNodeResponse {
+            node: Some(node),
+            changed,
+            job,
+            warnings: Vec::new(),
+        }))
     }
 
     async fn plan_layout(

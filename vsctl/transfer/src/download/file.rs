@@ -58,9 +58,9 @@ pub async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
 }
 
 fn exists(dest: &Path) -> Failure {
-    Failure::new(ErrorCode::Conflict, format!("{} exists", dest.display())).hint(
-        "keep both with `--to FOLDER`, which names files by title; `--force` destroys the one \
-         that exists",
+    Failure::new(ErrorCode::Conflict, format!("{} already exists", dest.display())).hint(
+        "keep both with `--to FOLDER`, which names files by title; `--force` overwrites the \
+         existing file",
     )
 }
 
@@ -116,7 +116,7 @@ pub async fn to_file(
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
         return Err(Failure::new(
             ErrorCode::Conflict,
-            format!("another download writes {}", part.display()),
+            format!("another download is writing to {}", part.display()),
         )
         .into());
     }
@@ -211,7 +211,7 @@ impl TrackSource<'_> {
                 ErrorCode::Integrity,
                 format!("track {} is corrupt", self.track.name),
             )
-            .because(format!("{done} of {} bytes, with another SHA-256", self.track.bytes))
+            .because(format!("{done} of {} bytes received; SHA-256 mismatch", self.track.bytes))
             .into());
         }
         Ok(())

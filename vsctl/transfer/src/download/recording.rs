@@ -107,7 +107,9 @@ async fn join(folder: &Path, tracks: &[&Track]) -> Result<(), Failure> {
     let files: Vec<_> = tracks.iter().map(file_of).collect();
 
     let joined = join_tracks(&files, &folder.join(JOINED)).await;
-    joined.map_err(|failure| failure.hint("`apt-get install ffmpeg`, or download it from its page"))
+    joined.map_err(|failure| {
+        failure.hint("run `apt-get install ffmpeg`, or download it from its web page")
+    })
 }
 
 fn read_through(

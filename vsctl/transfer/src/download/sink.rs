@@ -156,7 +156,7 @@ pub(crate) fn write_to_stdout(bytes: &[u8]) -> anyhow::Result<()> {
     match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => {
             let failure = Failure::new(ErrorCode::LocalFile, "the download is incomplete");
-            Err(failure.because("the reader of standard output has closed the pipe").into())
+            Err(failure.because("standard output was closed (broken pipe)").into())
         }
         written => Ok(written?),
     }

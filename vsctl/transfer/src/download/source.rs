@@ -96,7 +96,7 @@ pub fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Tra
     let mut failure = if name == ORIGINAL_TRACK {
         Failure::new(ErrorCode::NotFound, "the original of this video was not kept")
     } else {
-        Failure::new(ErrorCode::NotFound, format!("no track `{name}`"))
+        Failure::new(ErrorCode::NotFound, format!("track `{name}` not found"))
     };
     failure
         .why
@@ -105,5 +105,5 @@ pub fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Tra
     let id = short_id(&manifest.id.to_string());
     let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
     let other = other.map_or("v0", |track| track.name.as_str());
-    Err(failure.hint(format!("get a track: `vsctl download {id} --track {other}`")))
+    Err(failure.hint(format!("download a track instead: `vsctl download {id} --track {other}`")))
 }

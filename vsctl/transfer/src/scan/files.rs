@@ -118,8 +118,10 @@ pub fn collect_inputs(
     let found = find_inputs(paths, files_from, options)?;
     if found.inputs.is_empty() {
         let skipped = found.skipped.summary(&HashSet::new()).map(|it| format!("; {it}"));
-        let mut failure = Failure::new(ErrorCode::NotFound, "no file to upload")
-            .because(format!("no folder or list has a video{}", skipped.unwrap_or_default()));
+        let mut failure = Failure::new(ErrorCode::NotFound, "no files to upload").because(format!(
+            "no videos found in the given folders or lists{}",
+            skipped.unwrap_or_default()
+        ));
         failure.why.extend(found.unfinished_warnings(Duration::ZERO).chain(found.warnings.clone()));
         return Err(failure);
     }
@@ -153,7 +155,7 @@ pub fn find_inputs(
     }
 
     if found.inputs.iter().filter(|found| matches!(found, Ok(Input::Stdin))).count() > 1 {
-        return Err(Failure::new(ErrorCode::Invalid, "standard input can be uploaded once only"));
+        return Err(Failure::new(ErrorCode::Invalid, "standard input can only be uploaded once"));
     }
 
     let mut finder = SidecarFinder::default();
@@ -176,7 +178,7 @@ pub fn find_inputs(
 
     for path in found.subtitles.iter().filter(|path| !taken.contains(*path)) {
         found.warnings.push(sanitize(&format!(
-            "{} belongs to no video; to add it to one: vsctl track add ID {}",
+            "{} does not match any video; to add it to one: vsctl track add ID {}",
             path.display(),
             shell_quote_path(path)
         )));
@@ -235,7 +237,7 @@ impl FoundFiles {
         let is_old = move |path: &&PathBuf| age(path).unwrap_or_default() >= age_min;
         self.skipped.of_kind(SkippedKind::Unfinished).filter(is_old).map(|path| {
             sanitize(&format!(
-                "{} is left out: its name says that it is unfinished; to upload it all the same: \
+                "skipped {}: its name suggests that it is incomplete; to upload it anyway: \
                  vsctl upload {}",
                 path.display(),
                 shell_quote_path(path)
@@ -248,7 +250,7 @@ impl FoundFiles {
     }
 
     fn warn_left_out(&mut self, path: &Path, why: &str) {
-        self.warnings.push(sanitize(&format!("{} is left out: {why}", path.display())));
+        self.warnings.push(sanitize(&format!("skipped {}: {why}", path.display())));
     }
 
     fn add_unlistable(&mut self, folder: &Path, error: io::Error) {
@@ -273,16 +275,16 @@ impl FoundFiles {
 
         self.add(path.to_owned());
         if let Some(part) = dvd.missing_part() {
-            self.warnings.push(sanitize(&format!("{shown} has no {part}")));
+            self.warnings.push(sanitize(&format!("{shown} is missing {part}")));
         }
         if dvd.is_cut_off() {
             self.warnings.push(sanitize(&format!(
-                "{shown} is cut off: its video files end before their index does"
+                "{shown} is truncated: its video files are shorter than their index says"
             )));
         }
         for parts in &dvd.other_titles {
             self.warnings.push(sanitize(&format!(
-                "a shorter title of the DVD is left out; to keep it: {} | vsctl upload -",
+                "skipped a shorter DVD title; to keep it: {} | vsctl upload -",
                 command_to_print(parts)
             )));
         }
@@ -302,7 +304,7 @@ impl FoundFiles {
         if !others.is_empty() {
             let names: Vec<_> = others.iter().map(|clip| shell_quote_path(clip)).collect();
             self.warnings.push(sanitize(&format!(
-                "the shorter clips of the Blu-ray are left out; to keep them: vsctl upload {}",
+                "skipped the shorter Blu-ray clips; to keep them: vsctl upload {}",
                 names.join(" ")
             )));
         }
@@ -390,7 +392,7 @@ impl FoundFiles {
         } else if BITMAP_SUBTITLE_EXTENSIONS.contains(&lowercase_extension(&file).as_str()) {
             let file = file.display();
             self.warnings.push(sanitize(&format!(
-                "{file} is not stored: only files with text subtitles are"
+                "{file} was not stored: only text subtitles are supported"
             )));
         }
         self.skipped.add(file, kind);
@@ -407,7 +409,7 @@ fn reason_to_skip(
     let target = match path.canonicalize() {
         Ok(target) => target,
         Err(error) if path.is_symlink() => {
-            return Some(format!("the link cannot be followed: {error}"));
+            return Some(format!("cannot follow the symlink: {error}"));
         }
         // Reading it fails too, and reports that.
         Err(_) => return None,
@@ -415,9 +417,9 @@ fn reason_to_skip(
 
     let root = root.and_then(|root| root.canonicalize().ok());
     if root.is_some_and(|root| root.starts_with(&target)) {
-        Some("the link leads back to the folder that is uploaded, or above it".to_owned())
+        Some("the symlink points to the folder being uploaded or one of its parents".to_owned())
     } else if !visited.insert(target) {
-        Some("it was found under another name".to_owned())
+        Some("it was already found under another name".to_owned())
     } else {
         None
     }

@@ -88,7 +88,7 @@ mod tests {
         }
         assert_eq!(
             skipped.summary(&[&"poster.jpg".to_owned()].into()).as_deref(),
-            Some("4 other files skipped (1 unfinished, 2 pictures, 1 of another kind)")
+            Some("4 other files skipped (1 unfinished, 2 pictures, 1 of other types)")
         );
     }
 }

@@ -206,7 +206,7 @@ impl Watchdog {
             return Ok(());
         }
 
-        let waited = vs_core::unit::human_duration(STALL_TIMEOUT);
+        let waited = vs_core::unit::duration_in_words(STALL_TIMEOUT);
         Err(Failure::new(
             ErrorCode::Unreachable,
             format!("the server accepted no data for {waited}"),

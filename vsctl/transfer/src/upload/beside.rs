@@ -76,7 +76,7 @@ pub async fn base_folder(
         counted(known.videos.len(), "file"),
         known.base,
         counted(new.len(), "new file"),
-        if is_wider { ", and would be seen by more people" } else { "" },
+        if is_wider { ", and would be visible to more people" } else { "" },
     ));
     let flag = sanitize(&format!("--folder={}", shell_quote(known.base.as_str())));
 
@@ -87,15 +87,17 @@ pub async fn base_folder(
         }
         // Pressing Enter must not be what opens a video to more people.
         if is_wider {
-            context.ui.confirm("upload them for more people to see?").await?;
+            context.ui.confirm("upload them and make them visible to more people?").await?;
         }
     } else {
         if is_wider && context.ui.confirm(&what).await.is_err() {
             return Err(Failure::new(ErrorCode::NotConfirmed, what)
                 .because("nothing was uploaded")
-                .hint(format!("add `{flag}` to put them beside the others, or `--yes` to go on")));
+                .hint(format!(
+                    "add `{flag}` to put them with the others, or `--yes` to continue"
+                )));
         }
-        context.ui.message(&format!("! {what}; `{flag}` puts new files beside the others"));
+        context.ui.message(&format!("! {what}; `{flag}` puts new files with the others"));
     }
     Ok(top)
 }

@@ -72,7 +72,7 @@ pub(super) async fn ensure_stored(
     match plan {
         SidecarPlan::Nothing => return Ok(notices),
         SidecarPlan::ReportMissing => {
-            return Err("a node may run an older vsd: `vsctl status`".into());
+            return Err("a node may be running an older vsd: `vsctl status`".into());
         }
         SidecarPlan::Add | SidecarPlan::Describe => {}
     }

@@ -116,7 +116,7 @@ impl VideoOptions {
             self.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.to_string() });
         }
         (folder != whole).then(|| {
-            format!("it is put into `{folder}`, as its own folder's path is too long or not valid")
+            format!("placed in `{folder}` because its own folder path is too long or invalid")
         })
     }
 

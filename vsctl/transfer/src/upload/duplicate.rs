@@ -13,11 +13,11 @@ pub(crate) fn age_of_proof(session: &v1::Session, context: &Context) -> Option<S
     }
 
     let when = match session.verified_at_ms {
-        0 => "it is not known when it was last verified".to_owned(),
+        0 => "its last verification time is unknown".to_owned(),
         at_ms => format!("was last verified {}", context.ui.format_time(at_ms)),
     };
     Some(format!(
-        "the library's copy is in tier {}, and {when}; `--verify` reads it now",
+        "the library's copy is in tier {}, and {when}; use `--verify` to check it now",
         session.tier
     ))
 }
@@ -30,7 +30,7 @@ pub(crate) async fn read_stored_copy(
     let request = v1::SessionRef { upload: session.upload.clone(), dry_run: false };
     let verdict = context.query_long_running(request, rpc!(upload.verify_stored)).await;
     let verdict = verdict.map_err(|failure| {
-        failure.because("the library has these bytes, but they were not verified; keep your file")
+        failure.because("the library has a copy, but it was not verified; keep your file")
     })?;
     Ok(Some(verdict.failure).filter(|why| !why.is_empty()))
 }
@@ -39,5 +39,5 @@ pub(crate) async fn read_stored_copy(
 pub(crate) fn not_replaced(why: &str) -> Failure {
     Failure::new(ErrorCode::Integrity, "the library cannot read its copy of this file")
         .because(why)
-        .hint("keep your file, and upload it again when `vsctl status` has no warning")
+        .hint("keep your file, and upload it again when `vsctl status` shows no warnings")
 }

@@ -48,7 +48,7 @@ impl ExportedUpload {
         context: &Context,
     ) -> Result<Option<(Self, TransferOptions)>, Failure> {
         let Some(mut video) = ExportedVideo::beside(path)? else { return Ok(None) };
-        context.require(Feature::RecordedDates, "the videos of an export").await?;
+        context.require(Feature::RecordedDates, "uploading exports").await?;
         if given.options.private {
             video.viewers = Some(Vec::new());
             video.own_viewers = Some(Vec::new());
@@ -61,7 +61,7 @@ impl ExportedUpload {
                 ErrorCode::Conflict,
                 "this video is private, and the library has no accounts",
             )
-            .hint("run `vsctl cluster secure` first; `--continue-on-error` uploads only the other videos"));
+            .hint("run `vsctl cluster secure` first; `--continue-on-error` skips this video"));
         }
         let is_operator = token.as_ref().is_none_or(|token| {
             token.scopes.iter().any(|scope| matches!(scope.as_str(), "operate" | "admin"))
@@ -72,7 +72,7 @@ impl ExportedUpload {
         }) {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                "the library has this video already, with another file or without an original",
+                "the library already has this video, with a different file or without an original",
             )
             .hint("`--continue-on-error` uploads the other videos"));
         }
@@ -123,7 +123,7 @@ impl ExportedUpload {
         let is_of_another = owner != self.account.as_deref().unwrap_or_default();
         let is_overlooked = is_of_another && (!self.is_operator || self.video.viewers.is_some());
         if is_overlooked || self.video.is_duplicate {
-            let what = "way to recognise this exported video";
+            let what = "recognising exported videos";
             context.require(Feature::ExportedIds, what).await?;
         }
         Ok(ExportedIdentity::Present(id))
@@ -160,9 +160,9 @@ impl ExportedUpload {
         if !self.is_unfinished(&stored, is_new) {
             let is_other_video = id != self.video.id.to_string();
             if self.video.is_duplicate && !self.is_operator && !is_new && is_other_video {
-                outcome.warnings.push(
-                    "only an operator gets a second video with the same bytes back".to_owned(),
-                );
+                outcome
+                    .warnings
+                    .push("restoring a duplicate video requires the operator role".to_owned());
             }
             return Ok(());
         }
@@ -212,12 +212,12 @@ impl ExportedUpload {
             if outcome.sha256.as_ref().is_some_and(|sent| *sent != self.video.sha256) {
                 (
                     "the file was stored, but has changed since the export",
-                    "`sha256sum -c SHA256SUMS` in the export names all such files",
+                    "run `sha256sum -c SHA256SUMS` in the export to list all changed files",
                 )
             } else if self.has_lost_sidecar {
                 (
                     "the video was stored, but not all of its subtitles and pictures",
-                    "only `vsctl track add` adds them now",
+                    "add them with `vsctl track add`",
                 )
             } else {
                 return Ok(());

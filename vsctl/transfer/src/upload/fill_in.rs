@@ -81,7 +81,7 @@ pub async fn fill_in(
     if !added.is_empty() {
         context.mutate(edit, rpc!(meta.edit_video)).await.map_err(|failure| {
             match failure.code {
-                ErrorCode::NotConfirmed => failure.because("`vsctl mv` moves it all the same"),
+                ErrorCode::NotConfirmed => failure.because("use `vsctl mv` to move it anyway"),
                 _ => failure,
             }
         })?;

@@ -180,15 +180,15 @@ async fn upload_verified(
         outcome.notices.extend(age_of_proof(&session, context).map(|age| format!("{name}: {age}")));
         if session.deduplicated && transfer.options.purpose.present_video() == Some(&session.video)
         {
-            outcome
-                .notices
-                .push("its copy in the library was not read; `--verify` does that".into());
+            outcome.notices.push(
+                "its copy in the library was not verified; use `--verify` to check it".into(),
+            );
         }
         return Ok(session);
     }
 
     let Some(why) = read_stored_copy(&session, context).await? else {
-        outcome.notices.push(format!("{name}: the library has read all of its copy just now"));
+        outcome.notices.push(format!("{name}: verified the library's copy"));
         return Ok(session);
     };
     if matches!(input, Input::Stdin) {

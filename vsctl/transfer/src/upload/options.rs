@@ -77,13 +77,15 @@ impl FromStr for Redundancy {
             ("replicate", None) => Ok(Self::Replicate(REPLICAS)),
             ("replicate", Some(n)) => match n.parse() {
                 Ok(n @ 1..=REPLICAS_MAX) => Ok(Self::Replicate(n)),
-                _ => Err(format!("the number of replicas is 1 to {REPLICAS_MAX}")),
+                _ => Err(format!("the number of replicas must be from 1 to {REPLICAS_MAX}")),
             },
             ("erasure", None) => Ok(Self::Erasure),
             ("erasure", Some(members)) if members == erasure => Ok(Self::Erasure),
-            ("erasure", Some(_)) => Err(format!("stripes are {erasure}")),
+            ("erasure", Some(_)) => Err(format!("only erasure:{erasure} is supported")),
             ("tier", Some(name)) if !name.is_empty() => Ok(Self::Tier(name.to_owned())),
-            _ => Err(format!("choose auto, replicate:{REPLICAS}, erasure:{erasure} or tier:NAME")),
+            _ => {
+                Err(format!("expected auto, replicate:{REPLICAS}, erasure:{erasure} or tier:NAME"))
+            }
         }
     }
 }
@@ -166,7 +168,7 @@ impl VideoOptions {
             ));
         }
         if self.tags.len() > TAGS_MAX {
-            return invalid(format!("more than {TAGS_MAX} tags"));
+            return invalid(format!("too many tags: the maximum is {TAGS_MAX}"));
         }
 
         let is_invalid = |tag: &&v1::Tag| {
@@ -176,7 +178,7 @@ impl VideoOptions {
         };
         if let Some(tag) = self.tags.iter().find(is_invalid) {
             return invalid(format!(
-                "tag `{}`: key and value have 1 to {TAG_CHARS_MAX} characters",
+                "invalid tag `{}`: key and value must be 1 to {TAG_CHARS_MAX} characters",
                 tag.key
             ));
         }

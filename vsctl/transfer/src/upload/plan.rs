@@ -28,7 +28,9 @@ pub(crate) fn keep_hidden(
 ) -> String {
     let reason = hiding.reason();
     if !has_accounts {
-        return format!("{reason}, but this library has no accounts to hide it from");
+        return format!(
+            "{reason}, but it cannot be made private because this library has no accounts"
+        );
     }
 
     // A repeated upload must not close a video that its owner has opened since.
@@ -36,7 +38,7 @@ pub(crate) fn keep_hidden(
     if matches!(options.on_duplicate, OnDuplicate::Skip | OnDuplicate::Show) {
         options.on_duplicate = OnDuplicate::Leave;
     }
-    format!("{reason}, so it is private unless the library had it already")
+    format!("{reason}, so it is private unless it was already in the library")
 }
 
 /// Returns what to do with a duplicate. Only a person at a terminal is answered with the video of
@@ -77,13 +79,13 @@ impl Conclusion {
 
         let is_expected = options.purpose.present_video() == Some(session.video.as_str());
         let notice = if session.is_of_another && !session.is_trashed && !is_expected {
-            let notice = "that video is of another account, and nothing was added; for one of your \
-                          own: `--on-duplicate new`";
+            let notice = "that video belongs to another account, so nothing was added; for your own \
+                          copy, use `--on-duplicate new`";
             Some(notice.to_owned())
         } else if may_change_video && session.deduplicated && options.private && !is_new_video {
             let id = short_id(&session.video);
             Some(format!(
-                "video {id} is private now; to change that: `vsctl video viewers {id} --everyone`"
+                "video {id} is now private; to change that: `vsctl video viewers {id} --everyone`"
             ))
         } else {
             None
@@ -210,7 +212,7 @@ mod tests {
             &VideoOptions::default(),
         );
         assert!(!conclusion.may_change_video);
-        assert!(conclusion.notice.unwrap().contains("of another account"));
+        assert!(conclusion.notice.unwrap().contains("belongs to another account"));
     }
 
     #[test]
@@ -223,7 +225,7 @@ mod tests {
     #[test]
     fn a_duplicate_that_has_become_private_is_announced() {
         let private = VideoOptions { private: true, ..VideoOptions::default() };
-        assert!(Conclusion::of(&duplicate(), &private).notice.unwrap().contains("is private now"));
+        assert!(Conclusion::of(&duplicate(), &private).notice.unwrap().contains("is now private"));
 
         let added = v1::Session { is_added: true, ..duplicate() };
         assert_eq!(Conclusion::of(&added, &private).notice, None);

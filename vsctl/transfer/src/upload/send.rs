@@ -228,7 +228,7 @@ impl Driver<'_> {
 
     fn show(&mut self, display: Display) {
         const ALL_SENT: &str =
-            "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`";
+            "interrupted; all data was sent, and processing continues: `vsctl session ls`";
 
         let ui = &self.context.ui;
         match display {

@@ -310,7 +310,7 @@ impl FileSource {
     }
 
     fn changed(&self) -> Failure {
-        self.refusal("changed while it was read")
+        self.refusal("changed while it was being read")
     }
 
     fn refusal(&self, what: &str) -> Failure {

@@ -19,7 +19,7 @@ use super::{
     options::{VideoOptions, WaitUntil},
 };
 
-pub const DUPLICATE: &str = "the library had the same bytes already";
+pub const DUPLICATE: &str = "the library already has this content";
 
 /// Options that all files of a command share.
 #[derive(Clone, Debug)]
@@ -114,7 +114,7 @@ impl UploadOutcome {
         let session = self.session.as_ref()?;
         if self.was_stored_earlier {
             return Some(format!(
-                "an earlier run has uploaded it, as \"{}\"",
+                "already uploaded by an earlier run as \"{}\"",
                 sanitize(&session.title)
             ));
         }

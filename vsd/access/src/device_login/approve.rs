@@ -62,16 +62,17 @@ impl AccessService {
         let found = self.device_showing(code).await.transpose();
         let Some(found) = found else {
             devices.wrong.fetch_add(1, Relaxed);
-            return Err(Failure::new(ErrorCode::Conflict, "no device shows this code")
-                .because("it is mistyped, has expired, or was confirmed already")
-                .hint("compare it with the screen of the TV, or get a new code there"));
+            return Err(Failure::new(ErrorCode::Conflict, "no device is waiting with this code")
+                .because("it is mistyped, has expired, or was already confirmed")
+                .hint("check the code on the TV screen, or get a new one there"));
         };
         devices.give_guess_back(approver.id);
         let (hash, device) = found?;
 
         if !request.pin.is_empty() && device.is_app {
-            return Err(Failure::new(ErrorCode::Invalid, "an app cannot ask for a PIN")
-                .hint("leave the PIN out"));
+            return Err(
+                Failure::new(ErrorCode::Invalid, "apps do not support a PIN").hint("omit the PIN")
+            );
         }
 
         // A household has several devices of one kind, and these tokens last.
@@ -154,9 +155,9 @@ impl AccessService {
 /// may also make tokens.
 fn approver_of(caller: &Caller) -> Result<&AccountRecord, Failure> {
     let holder = caller.holder().ok_or(Rejection::from(Reason::NotSecured))?;
-    check_not_from_provider(caller, "log a device in")?;
+    check_not_from_provider(caller, "log in a device")?;
     if !manages_tokens(caller) {
-        return Err(Failure::new(ErrorCode::Denied, "this token cannot log a device in")
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot log in a device")
             .hint("use your password: `vsctl login --user NAME`"));
     }
     Ok(&holder.account)
@@ -180,7 +181,7 @@ fn checked_rights(
 ) -> Result<DeviceRights, Failure> {
     // The rights of a later release must not be taken for all rights.
     let rights = DeviceRights::try_from(request.rights)
-        .map_err(|_| Failure::new(ErrorCode::Invalid, "these rights of a device are unknown"))?;
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "unknown device permissions"))?;
     if rights != DeviceRights::All {
         view.upgrade()?.require(Feature::SharedScreens)?;
     }
@@ -189,9 +190,9 @@ fn checked_rights(
     let what = if pin.is_empty() {
         return Ok(rights);
     } else if rights == DeviceRights::All {
-        "a PIN is only for a TV that only watches".to_owned()
+        "a PIN can only be set for a watch-only TV".to_owned()
     } else if !PIN_DIGITS.contains(&pin.len()) || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
-        format!("a PIN has {} to {} digits", PIN_DIGITS.start(), PIN_DIGITS.end())
+        format!("the PIN must be {} to {} digits", PIN_DIGITS.start(), PIN_DIGITS.end())
     } else {
         return Ok(rights);
     };

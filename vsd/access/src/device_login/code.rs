@@ -33,9 +33,9 @@ impl Code {
         let code = characters.filter(|all| all.iter().all(|it| ALPHABET.contains(it)));
 
         code.map(Self).ok_or_else(|| {
-            Failure::new(ErrorCode::Invalid, "that is not a code")
-                .because("a code has six letters and digits, and no vowels")
-                .hint("compare it with the screen of the TV")
+            Failure::new(ErrorCode::Invalid, "invalid code")
+                .because("a code is six letters or digits, with no vowels")
+                .hint("check the code on the TV screen")
         })
     }
 }

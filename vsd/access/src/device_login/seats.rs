@@ -119,7 +119,7 @@ impl AccessService {
             self.count_pin(token, is_right).await?;
             if !is_right {
                 self.logins.devices.wrong.fetch_add(1, Relaxed);
-                return Err(Failure::new(ErrorCode::Denied, "the PIN is wrong").hint("try again"));
+                return Err(Failure::new(ErrorCode::Denied, "incorrect PIN").hint("try again"));
             }
         }
         Ok(Secret(xor_with_pad(&self.meta, token, encrypted)?))

@@ -129,7 +129,7 @@ impl DeviceLogins {
 
         let from = call.from.map(address_group);
         let taken = lock(&self.new_codes).try_take(&from, self.began.elapsed());
-        taken.map_err(|wait| self.refusal("too many codes were asked for", wait))?;
+        taken.map_err(|wait| self.refusal("too many codes requested", wait))?;
 
         self.issued.fetch_add(1, Relaxed);
         let ticket = DeviceTicket {
@@ -179,8 +179,8 @@ impl DeviceLogins {
 
         waiting.retain(|_, device| !has_expired(device.asked_at_ms, now_ms));
         if waiting.len() >= WAITING_MAX {
-            return Err(Failure::new(ErrorCode::Limited, "too many devices wait to be logged in")
-                .hint("log in with a password, or try again in ten minutes"));
+            return Err(Failure::new(ErrorCode::Limited, "too many devices are waiting to log in")
+                .hint("log in with a password, or try again in 10 minutes"));
         }
 
         let device = v1::WaitingDevice {
@@ -238,7 +238,7 @@ impl DeviceLogins {
         to.by(
             "outcome",
             "login_codes_total",
-            "Codes that devices have asked for, and attempts at a code or a PIN.",
+            "Login codes requested by devices, and code or PIN attempts.",
             counts.map(|(name, count)| (name, count.load(Relaxed))),
         );
     }

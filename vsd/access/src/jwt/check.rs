@@ -20,13 +20,13 @@ opaque_debug!(Unverified<'_>);
 impl<'a> Unverified<'a> {
     pub fn parse(text: &'a str) -> Result<Self, Failure> {
         if text.len() > JWT_BYTES_MAX {
-            return Err(refused(format!("it has more than {JWT_BYTES_MAX} bytes")));
+            return Err(refused(format!("it exceeds the maximum of {JWT_BYTES_MAX} bytes")));
         }
 
         let header =
             jsonwebtoken::decode_header(text).map_err(|_| refused("it is not a signed JWT"))?;
         if AlgorithmFamily::Hmac.algorithms().contains(&header.alg) {
-            return Err(refused("it is signed with a shared secret, and not with a key pair"));
+            return Err(refused("it is signed with a shared secret instead of a key pair"));
         }
         Ok(Self { text, key_id: header.kid })
     }
@@ -49,15 +49,15 @@ impl<'a> Unverified<'a> {
             jsonwebtoken::decode(self.text, key, &rules).map_err(|error| match error.kind() {
                 ErrorKind::ExpiredSignature => expired(),
                 ErrorKind::ImmatureSignature => {
-                    refused("it is not valid yet, by the clock of the server")
+                    refused("it is not valid yet according to the server's clock")
                 }
                 ErrorKind::InvalidIssuer => refused(format!("its issuer is not {issuer}")),
                 ErrorKind::InvalidAudience => refused(format!("its audience is not {audience}")),
                 ErrorKind::MissingRequiredClaim(name) => {
-                    refused(format!("it has no claim `{name}`"))
+                    refused(format!("the `{name}` claim is missing"))
                 }
                 ErrorKind::InvalidSignature | ErrorKind::InvalidAlgorithm => {
-                    refused("its signature is wrong")
+                    refused("its signature is invalid")
                 }
                 _ => refused("it is malformed"),
             })?;

@@ -128,7 +128,7 @@ impl ClusterKey {
     pub fn verify(&self, token: &Unverified<'_>) -> Result<AccessToken, Failure> {
         let claims: Claims =
             token.verify(&DecodingKey::from_ed_der(&self.public), &self.issuer, AUDIENCE)?;
-        let session = claims.sid.parse().map_err(|_| refused("it names no session"))?;
+        let session = claims.sid.parse().map_err(|_| refused("it has no valid session id"))?;
         Ok(AccessToken { session, expires_ms: claims.exp.saturating_mul(1_000) })
     }
 }

@@ -67,7 +67,7 @@ impl Query<'_> {
             ExchangeError::Send(failure) => failed(failure),
             ExchangeError::Body(why) => failed(why),
             ExchangeError::TimedOut => {
-                failed(format!("{url} has not answered in {} s", TIMEOUT.as_secs()))
+                failed(format!("{url} timed out after {} s", TIMEOUT.as_secs()))
             }
         })?;
 
@@ -98,7 +98,7 @@ impl Answer {
     pub(super) fn summary(&self) -> String {
         let Self { url, status, .. } = self;
         let Refusal { error, error_description } = self.refusal();
-        format!("{url} has answered {status} {error} {error_description}").trim_end().to_owned()
+        format!("{url} returned {status} {error} {error_description}").trim_end().to_owned()
     }
 
     pub(super) fn parse<T: DeserializeOwned>(&self) -> Result<T, Failure> {
@@ -107,7 +107,7 @@ impl Answer {
             return Err(failed(self.summary()));
         }
         serde_json::from_slice(body)
-            .map_err(|error| failed(format!("the answer of {url} is not valid: {error}")))
+            .map_err(|error| failed(format!("invalid response from {url}: {error}")))
     }
 }
 
@@ -132,17 +132,17 @@ pub(super) async fn fetch_document<T: DeserializeOwned>(
             return Err(failed(format!("{} redirects to a URL without TLS", answer.url)));
         }
     }
-    Err(failed(format!("it redirects more than {REDIRECTS_MAX} times, last to {url}")))
+    Err(failed(format!("more than {REDIRECTS_MAX} redirects, the last to {url}")))
 }
 
 pub(super) fn checked_url(url: &str) -> Result<Uri, Failure> {
     url.parse()
         .ok()
         .filter(is_safe_url)
-        .ok_or_else(|| failed(format!("it names `{url}`, which is no URL with TLS")))
+        .ok_or_else(|| failed(format!("it returned `{url}`, which is not an HTTPS URL")))
 }
 
 pub(super) fn failed(why: impl ToString) -> Failure {
     let why: String = why.to_string().chars().take(ERROR_CHARS_MAX).collect();
-    Failure::new(ErrorCode::OtherServer, "the provider of oidc.issuer has failed").because(why)
+    Failure::new(ErrorCode::OtherServer, "request to the oidc.issuer provider failed").because(why)
 }

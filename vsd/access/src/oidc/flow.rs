@@ -98,7 +98,7 @@ impl Attempt {
             || {
                 Failure::new(
                     ErrorCode::Unauthenticated,
-                    "the log-in took too long, or was begun in another window",
+                    "the login timed out or was started in another window",
                 )
                 .hint("try again")
             },
@@ -150,13 +150,9 @@ impl Provider {
             // Anybody can write the description into a link, so the page does not show it.
             let description: String =
                 callback.error_description.chars().take(DESCRIPTION_CHARS_MAX).collect();
-            tracing::warn!(
-                ?error,
-                ?description,
-                "the provider of oidc.issuer has refused a log-in"
-            );
-            return Err(Failure::new(ErrorCode::Denied, "the provider has not logged you in")
-                .because(format!("it says `{error}`")));
+            tracing::warn!(?error, ?description, "the OIDC provider refused a login");
+            return Err(Failure::new(ErrorCode::Denied, "the provider refused the login")
+                .because(format!("it returned `{error}`")));
         }
 
         let discovery = &self.published(None).await?.discovery;
@@ -167,7 +163,7 @@ impl Provider {
         let mut claims = self.verify(&Unverified::parse(&tokens.id_token)?, client_id).await?;
         let is_for_other_client = claims.azp.as_ref().is_some_and(|client| client != client_id);
         if is_for_other_client || claims.nonce.as_ref() != Some(&attempt.nonce) {
-            return Err(refused("it was made for another log-in"));
+            return Err(refused("it was issued for a different login"));
         }
 
         // Providers that follow the standard closely keep names and groups out of the ID token.
@@ -179,7 +175,7 @@ impl Provider {
                 .send_and_parse(&self.authorities_pem)
                 .await?;
             if more.sub != claims.sub {
-                return Err(failed("its user information is about somebody else"));
+                return Err(failed("it returned user info for a different user"));
             }
             claims.fill_in(more);
         }
@@ -202,7 +198,7 @@ impl Provider {
                  client_secret_basic and the redirect URI {}",
                 self.redirect_uri()
             );
-            return Err(Failure::new(ErrorCode::OtherServer, "the provider refuses this library")
+            return Err(Failure::new(ErrorCode::OtherServer, "the provider rejected this library")
                 .because(format!("{}; {causes}", answer.summary())));
         }
         if !answer.is_oauth_error() {

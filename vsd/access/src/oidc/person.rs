@@ -70,12 +70,12 @@ impl Claims {
                 Some(_) if self.is_unverified(claim) => {
                     "the provider has not verified the e-mail address".to_owned()
                 }
-                Some(_) => format!("the claim `{claim}` names no group that has one"),
-                None => format!("the provider has sent no claim `{claim}`"),
+                Some(_) => format!("no group in the `{claim}` claim has a role"),
+                None => format!("the provider did not send the `{claim}` claim"),
             };
             let groups: Vec<_> = self.values(claim).into_iter().take(LOGGED_GROUPS_MAX).collect();
-            tracing::warn!(name, why, ?groups, "a person of oidc.issuer has no role");
-            Failure::new(ErrorCode::Denied, "this person has no role in the library")
+            tracing::warn!(name, why, ?groups, "an OIDC user has no role");
+            Failure::new(ErrorCode::Denied, "this user has no role in the library")
                 .because(why)
                 .hint("ask the person who runs this library")
         })?;

@@ -94,7 +94,7 @@ impl Provider {
             client_secret: has_secret
                 .then(|| read_secret(client_secret_file))
                 .transpose()
-                .map_err(|failure| failure.because("it is oidc.client_secret_file"))?,
+                .map_err(|failure| failure.because("the path is set by oidc.client_secret_file"))?,
             authorities_pem: if ca_file.as_os_str().is_empty() {
                 String::new()
             } else {
@@ -110,7 +110,7 @@ impl Provider {
         let published = self.published(key_id).await?;
         let key = published.key(key_id).and_then(|key| DecodingKey::from_jwk(key).ok());
         let key = key.ok_or_else(|| {
-            refused("neither this library nor its provider has the key that it names")
+            refused("its signing key is unknown to this library and its provider")
         })?;
         token.verify(&key, &self.config.issuer, audience)
     }
@@ -146,7 +146,7 @@ impl Provider {
         // This stays if the caller hangs up, so that the pause holds then too.
         *last = Some(Fetch {
             ended_at: Instant::now(),
-            result: Err(failed("it has not answered yet")),
+            result: Err(failed("it has not responded yet")),
         });
         let result = Box::pin(self.fetch()).await.map(Arc::new);
         match &result {
@@ -164,7 +164,7 @@ impl Provider {
         let discovery: Discovery = fetch_document(url, &self.authorities_pem).await?;
         if discovery.issuer != *issuer {
             return Err(failed(format!(
-                "it calls itself `{}`, and oidc.issuer is `{issuer}`",
+                "it reports the issuer `{}`, but oidc.issuer is `{issuer}`",
                 discovery.issuer
             )));
         }
@@ -175,7 +175,7 @@ impl Provider {
             raw.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect();
         keys.retain(|key| key.common.public_key_use != Some(PublicKeyUse::Encryption));
         if keys.is_empty() {
-            return Err(failed("it publishes no key for signatures"));
+            return Err(failed("it publishes no signing keys"));
         }
         Ok(ProviderMetadata { discovery, keys, fetched_at: Instant::now() })
     }

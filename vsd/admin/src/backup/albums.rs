@@ -49,7 +49,7 @@ pub(super) fn restore(view: &View<'_>, json: &str, ids: &IdsByName) -> Result<Al
     }
     view.upgrade()?.require(Feature::Albums)?;
     let saved: SavedAlbum = serde_json::from_str(json).map_err(|error| {
-        Failure::new(ErrorCode::Invalid, "a saved playlist is not valid").because(error)
+        Failure::new(ErrorCode::Invalid, "invalid playlist in the backup").because(error)
     })?;
 
     // What a missing account has added must not count as the owner's, which the link would play.

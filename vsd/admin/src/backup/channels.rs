@@ -56,7 +56,9 @@ pub(crate) async fn restore(
     request: v1::RestoreChannelsRequest,
 ) -> Result<v1::RestoreChannelsResponse, Failure> {
     if request.items.len() > PAGE_ITEMS_MAX as usize {
-        return Err(invalid(format!("one call restores at most {PAGE_ITEMS_MAX} channels")));
+        return Err(invalid(format!(
+            "cannot restore more than {PAGE_ITEMS_MAX} channels per request"
+        )));
     }
     let state = meta.read().await?;
     state.view().upgrade()?.require(Feature::Channels)?;
@@ -64,7 +66,7 @@ pub(crate) async fn restore(
 
     let mut answer = v1::RestoreChannelsResponse::default();
     for saved in request.items {
-        let id = saved.id.parse().map_err(|_| invalid("a channel has no id"))?;
+        let id = saved.id.parse().map_err(|_| invalid("invalid channel id"))?;
         if state.view().has_had_channel(id)? {
             let present = state.view().channel(id)?;
             let rekeyed = present.filter(|channel| channel.key.0[..] != saved.key_sha256);
@@ -83,7 +85,7 @@ pub(crate) async fn restore(
         match added.await {
             Ok(_) => answer.added.push(name),
             Err(failure) if failure.code.is_retryable() => return Err(failure),
-            Err(why) => answer.warnings.push(format!("channel {name} is not restored: {why}")),
+            Err(why) => answer.warnings.push(format!("cannot restore channel {name}: {why}")),
         }
     }
     Ok(answer)
@@ -91,18 +93,18 @@ pub(crate) async fn restore(
 
 /// After a recovery, the key that the library has may be one that was replaced since.
 fn other_key_warning(name: &str) -> String {
-    let remedy = "if that is an old one: `vsctl live channel rotate-key NAME`";
-    format!("channel {name} keeps another key than the backup has; {remedy}")
+    let remedy = "if it is outdated, run `vsctl live channel rotate-key NAME`";
+    format!("channel {name} keeps its current key, which differs from the backup; {remedy}")
 }
 
 fn record_of(saved: v1::SavedChannel, ids: &IdsByName) -> Result<ChannelRecord, Failure> {
     let owner = ids.account(&saved.owner);
     if owner.is_none() && !saved.owner.is_empty() {
-        return Err(invalid(format!("this library has no account {}", saved.owner)));
+        return Err(invalid(format!("account {} not found", saved.owner)));
     }
 
     Ok(ChannelRecord {
-        id: saved.id.parse().map_err(|_| invalid("it has no id"))?,
+        id: saved.id.parse().map_err(|_| invalid("invalid channel id"))?,
         name: saved.name,
         description: saved.description,
         folder: FolderPath::parse(&saved.folder)?,

@@ -160,21 +160,21 @@ impl Comparison<'_> {
                 plan.close(what, AccessCommand::TokenRevoke { hash: token.hash });
             } else if is_proved || token.grant.is_link() {
                 plan.name_conflict(format!(
-                    "{what} is not in the backup, and still works: `vsctl {command} revoke {id}`"
+                    "{what} is not in the backup but is still valid; run `vsctl {command} revoke {id}`"
                 ));
             }
         }
 
         if all_open.is_none() {
             plan.name_conflict(
-                "this backup proves no removal of a playlist, channel or token: `vsctl token ls`"
+                "this backup does not record deleted playlists, channels or tokens; check `vsctl token ls`"
                     .to_owned(),
             );
         }
         if !lost_links.is_empty() {
             let lost = counted(lost_links.len(), "link");
             plan.name_conflict(format!(
-                "the recovery has lost {lost}; make new ones with `vsctl share`"
+                "the recovery lost {lost}; create new ones with `vsctl share`"
             ));
         }
         Ok(())
@@ -208,7 +208,7 @@ impl Comparison<'_> {
             viewers.retain(|viewer| ids.has(*viewer));
             if viewers != saved_viewers {
                 plan.name_conflict(format!(
-                    "the folder {} has other viewers in the backup; `--folder` restores those",
+                    "the folder {} has different viewers in the backup; use `--folder` to restore them",
                     rule.folder
                 ));
             }
@@ -233,7 +233,7 @@ impl Comparison<'_> {
                 plan.close(what, Command::playlist(playlist.id, PlaylistCommand::Delete));
             } else {
                 plan.name_conflict(format!(
-                    "{what} had been deleted, but was changed since: `vsctl playlist delete {}`",
+                    "{what} was deleted but has been modified since; to delete it, run `vsctl playlist delete {}`",
                     playlist.id
                 ));
             }
@@ -263,7 +263,7 @@ impl Comparison<'_> {
                 plan.close(what, Command::channel(channel.id, ChannelCommand::Remove));
             } else {
                 plan.name_conflict(format!(
-                    "{what} is not in the backup; unless it is in use: `vsctl live channel rm {}`",
+                    "{what} is not in the backup; if it is unused, run `vsctl live channel rm {}`",
                     channel.id
                 ));
             }
@@ -284,7 +284,7 @@ impl Comparison<'_> {
 
             if edited.contains(&format!("{GROUP_PREFIX}{name}")) {
                 plan.name_conflict(format!(
-                    "the removed group {name} was changed since: `vsctl group rm {name}`"
+                    "the group {name} was removed but has been modified since; to remove it, run `vsctl group rm {name}`"
                 ));
             } else {
                 plan.close(
@@ -319,7 +319,7 @@ impl Comparison<'_> {
             let saved = self.saved_account(account);
             if saved.is_some_and(|saved| saved.password_hash != account.password_hash) {
                 plan.name_conflict(format!(
-                    "{name} keeps another password than the backup has; if that is an old one: \
+                    "{name} keeps their current password, which differs from the backup; if it is outdated, run \
                      `vsctl user set {name} --password`"
                 ));
             }
@@ -345,7 +345,7 @@ impl Comparison<'_> {
 
             let is_admin = account.role == AccountRole::Admin;
             let why = if self.caller.account() == Some(account.id) {
-                "it runs this restore"
+                "it is running this restore"
             } else if is_admin && admins == 1 {
                 "it is the last admin"
             } else if edited.contains(name)
@@ -358,7 +358,7 @@ impl Comparison<'_> {
                 continue;
             };
             plan.name_conflict(format!(
-                "{what} is not in the backup, and stays because {why}: `vsctl user {remedy}`"
+                "{what} is not in the backup but was kept because {why}; run `vsctl user {remedy}`"
             ));
         }
         Ok(())

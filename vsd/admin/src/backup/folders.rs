@@ -87,7 +87,7 @@ pub(crate) async fn replace(
         let names = viewer_names(&view, &added)?.names.join(", ");
         return Err(Failure::new(
             ErrorCode::NotConfirmed,
-            format!("{names} would see {folder} again"),
+            format!("{names} would regain access to {folder}"),
         ));
     }
 

@@ -139,11 +139,13 @@ impl BackupService {
             > PAGE_ITEMS_MAX as usize
         {
             return Err(invalid(format!(
-                "one call restores at most {PAGE_ITEMS_MAX} each of accounts, links and folders"
+                "cannot restore more than {PAGE_ITEMS_MAX} accounts, links or folders per request"
             )));
         }
-        let source: ClusterId =
-            request.cluster_id.parse().map_err(|_| invalid("the backup names no cluster"))?;
+        let source: ClusterId = request
+            .cluster_id
+            .parse()
+            .map_err(|_| invalid("the backup has no valid cluster id"))?;
 
         let state = self.meta.read().await?;
         state.view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
@@ -301,17 +303,17 @@ fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord,
 
     let may_download = saved.download;
     let grant = if !saved.channel.is_empty() {
-        let channel = saved.channel.parse().map_err(|_| invalid("a link names no channel's id"))?;
+        let channel = saved.channel.parse().map_err(|_| invalid("invalid channel id in a link"))?;
         Grant::ChannelLink { channel, may_download }
     } else if !saved.playlist.is_empty() {
         let playlist =
-            saved.playlist.parse().map_err(|_| invalid("a link names no playlist's id"))?;
+            saved.playlist.parse().map_err(|_| invalid("invalid playlist id in a link"))?;
         Grant::PlaylistLink { playlist, may_download }
     } else if saved.folder.is_empty() {
         let video = saved
             .video
             .parse()
-            .map_err(|_| invalid(format!("`{}` is not a video's id", saved.video)))?;
+            .map_err(|_| invalid(format!("invalid video id `{}`", saved.video)))?;
         Grant::Link { video, may_download }
     } else {
         Grant::FolderLink { folder: FolderPath::parse(&saved.folder)?, may_download }

@@ -79,7 +79,7 @@ impl BackupScheduler {
         if minute_of_day >= MINUTES_PER_DAY {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("a day has {MINUTES_PER_DAY} minutes"),
+                format!("invalid time of day: must be less than {MINUTES_PER_DAY} minutes"),
             ));
         }
 
@@ -134,8 +134,8 @@ impl BackupScheduler {
     fn check_folder(&self, node: u64, path: String) -> Result<NodeFolder, Failure> {
         self.meta.local().view().upgrade()?.require(Feature::Recovery)?;
         if !Path::new(&path).is_absolute() || path.contains(char::is_control) {
-            return Err(Failure::new(ErrorCode::Invalid, "the folder needs an absolute path")
-                .hint("write it as that node sees it, like /media/usb/films"));
+            return Err(Failure::new(ErrorCode::Invalid, "the folder must be an absolute path")
+                .hint("use the path on that node, such as /media/usb/films"));
         }
         Ok(NodeFolder { node: NodeId(node), path })
     }
@@ -230,7 +230,7 @@ impl BackupScheduler {
             None => format!("{failure} [{}]", failure.code),
         });
         match &failure {
-            Some(failure) => tracing::warn!(failure, "the nightly backup has failed"),
+            Some(failure) => tracing::warn!(failure, "the nightly backup failed"),
             None => tracing::info!(place = schedule.place(), "the nightly backup is complete"),
         }
 

@@ -76,9 +76,9 @@ pub(crate) async fn run_child(
 
     Err(decode_failure(&output.stdout).unwrap_or_else(|| {
         let said = String::from_utf8_lossy(&output.stderr);
-        tracing::warn!(%said, "{PROGRAM} has reported no failure");
-        Failure::new(ErrorCode::Partial, format!("{PROGRAM} has ended with {}", output.status))
-            .hint(format!("see what it said in the log of {}", tiers.meta.node()))
+        tracing::warn!(%said, "{PROGRAM} failed without reporting an error");
+        Failure::new(ErrorCode::Partial, format!("{PROGRAM} failed with {}", output.status))
+            .hint(format!("see its output in the log of {}", tiers.meta.node()))
     }))
 }
 
@@ -124,6 +124,6 @@ fn pass_in_memory(command: &mut Command, secrets: Vec<SecretFile>) -> io::Result
 }
 
 fn not_started(error: &io::Error) -> Failure {
-    let what = format!("cannot start {PROGRAM}, which has to be installed beside each vsd");
+    let what = format!("cannot start {PROGRAM}, which must be installed next to vsd on every node");
     Failure::new(ErrorCode::Config, what).because(error)
 }

@@ -228,7 +228,7 @@ fn restore_groups(
     answer: &mut v1::RestoreAccessResponse,
 ) -> Result<Vec<AccessCommand>, Failure> {
     if groups.len() > 2 * GROUPS_MAX {
-        let what = format!("one call restores at most {} groups", 2 * GROUPS_MAX);
+        let what = format!("cannot restore more than {} groups per request", 2 * GROUPS_MAX);
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
 
@@ -336,9 +336,9 @@ fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Res
     };
 
     let what =
-        format!("the account `{}` does not match `{}` of the backup", other.name, saved.name);
+        format!("the account `{}` does not match `{}` in the backup", other.name, saved.name);
     Err(Failure::new(ErrorCode::Conflict, what)
-        .because("single sign-on has made it for another person, or under another name")
+        .because("single sign-on created it for a different person or under a different name")
         .hint(format!("remove it with `vsctl user rm {}`, and restore again", other.name)))
 }
 
@@ -346,7 +346,7 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
     if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("the password of `{}` is not a hash", saved.name),
+            format!("invalid password hash for `{}`", saved.name),
         ));
     }
 

@@ -89,7 +89,7 @@ pub(crate) async fn restore(
     let videos = saved
         .videos
         .iter()
-        .map(|id| id.parse().map_err(|_| invalid(format!("`{id:.40}` is not a video's id"))));
+        .map(|id| id.parse().map_err(|_| invalid(format!("invalid video id `{id:.40}`"))));
     let mut videos: Vec<VideoId> = videos.collect::<Result<_, _>>()?;
     let mut playlist = record_of(&view, saved)?;
 
@@ -125,7 +125,7 @@ fn record_of(view: &View<'_>, saved: v1::SavedPlaylist) -> Result<PlaylistRecord
         v1::PlaylistKind::Named => {
             let ids = IdsByName::of(view)?;
             PlaylistRecord {
-                id: saved.id.parse().map_err(|_| invalid("a playlist has no id"))?,
+                id: saved.id.parse().map_err(|_| invalid("invalid playlist id"))?,
                 kind: PlaylistKind::Named,
                 name: saved.name,
                 owner,

@@ -76,7 +76,7 @@ pub(crate) async fn save(
     let cursor = match request.page_token.as_str() {
         "" => Cursor::SentNames(None),
         token => serde_json::from_str(token)
-            .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))?,
+            .map_err(|_| Failure::new(ErrorCode::Invalid, "invalid page token"))?,
     };
     let state = meta.read().await?;
     let view = state.view();

@@ -56,9 +56,9 @@ pub(crate) async fn restore(
 
     let mut reports = Vec::new();
     for v1::SavedPosition { video, position_ms, watched, at_ms } in saved.positions {
-        let video = video.parse().map_err(|_| {
-            Failure::new(ErrorCode::Invalid, format!("`{video}` is not a video's id"))
-        })?;
+        let video = video
+            .parse()
+            .map_err(|_| Failure::new(ErrorCode::Invalid, format!("invalid video id `{video}`")))?;
         reports.push((viewer, video, Progress { position_ms, is_watched: watched, at_ms }));
     }
     call.audit(&saved.account);

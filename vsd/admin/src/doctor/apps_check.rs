@@ -14,7 +14,7 @@ pub(super) fn run(config: &Config, node: &Node, call: &Call) -> Option<Check> {
         |detail: &str, remedy: &str| Some(Check::new("apps", detail).warn_if(true, remedy));
 
     if node.meta.tls().authority().is_none() {
-        return warning("Jellyfin's apps need a library with accounts", "vsctl cluster secure");
+        return warning("Jellyfin apps require a library with accounts", "vsctl cluster secure");
     }
     if node
         .meta
@@ -23,13 +23,13 @@ pub(super) fn run(config: &Config, node: &Node, call: &Call) -> Option<Check> {
         .upgrade()
         .is_ok_and(|upgrade| upgrade.require(Feature::Apps).is_err())
     {
-        let detail = "Jellyfin's apps cannot log in before the upgrade is finished";
-        return warning(detail, "`vsctl cluster upgrade finish`, after which you cannot go back");
+        let detail = "Jellyfin apps cannot log in until the upgrade is finished";
+        return warning(detail, "run `vsctl cluster upgrade finish` (this cannot be undone)");
     }
     if port.ip().is_loopback() && config.gateway.jellyfin_url.is_empty() {
         let remedy =
             "set gateway.jellyfin_listen to 0.0.0.0:8096, or gateway.jellyfin_url to your proxy";
-        return warning(&format!("only Jellyfin apps on this machine reach {address}"), remedy);
+        return warning(&format!("only Jellyfin apps on this machine can reach {address}"), remedy);
     }
     Some(Check::new("apps", format!("type {address} into a Jellyfin app")))
 }

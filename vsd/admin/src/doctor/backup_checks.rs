@@ -50,9 +50,11 @@ fn backup_files(backups: &[&KnownBackup], now_ms: u64) -> Option<Check> {
 fn state_of_files(backup: &KnownBackup, now_ms: u64) -> String {
     let place = &backup.place;
     match (backup.damaged_videos, backup.all_read_ms) {
-        (0, Some(at_ms)) => format!("all files of {place} were last read {}", ago(at_ms, now_ms)),
-        (0, None) => format!("not all files of {place} have been read yet"),
-        (videos, _) => format!("files of {} are damaged in {place}", counted(videos, "video")),
+        (0, Some(at_ms)) => {
+            format!("all files in {place} were last verified {}", ago(at_ms, now_ms))
+        }
+        (0, None) => format!("not all files in {place} have been verified yet"),
+        (videos, _) => format!("{place} has damaged files for {}", counted(videos, "video")),
     }
 }
 
@@ -67,8 +69,10 @@ fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Opti
             tier.snapshots.clone().unwrap_or_default();
         if uncovered_videos == 0 && error.is_empty() {
             details.push(match taken_at_ms {
-                0 => format!("tier {name} needs none yet"),
-                at_ms => format!("the last in tier {name} was taken {}", ago(at_ms, now_ms)),
+                0 => format!("tier {name} does not need a snapshot yet"),
+                at_ms => {
+                    format!("the last snapshot in tier {name} was taken {}", ago(at_ms, now_ms))
+                }
             });
             continue;
         }
@@ -78,14 +82,14 @@ fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Opti
         } else if !tier.is_claimed {
             ("it is not claimed", format!("vsctl tier claim {name}"))
         } else if key_id.is_empty() {
-            ("it has no key for snapshots", format!("vsctl tier snapshot {name}"))
+            ("it has no snapshot key", format!("vsctl tier snapshot {name}"))
         } else if error.is_empty() {
             ("the next one is due soon", format!("vsctl tier snapshot {name}"))
         } else {
             (error.as_str(), format!("vsctl tier snapshot {name}"))
         };
         let videos = counted(uncovered_videos, "video");
-        details.push(format!("{videos} in tier {name} without a snapshot there: {why}"));
+        details.push(format!("{videos} in tier {name} not covered by a snapshot: {why}"));
         remedy.get_or_insert(command);
     }
 

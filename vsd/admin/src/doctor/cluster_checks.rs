@@ -7,7 +7,7 @@ use vs_core::{
     id::NodeId,
     state::NodeState,
     text::counted,
-    unit::{human_ago, human_duration},
+    unit::{duration_in_words, human_ago},
 };
 use vs_wire::{WorkStatus, v1};
 use vsd_base::{call::Call, system::wall_ms};
@@ -33,7 +33,7 @@ const LAG_MAX: u64 = 1_000;
 /// the library or costs videos.
 const REDUNDANT_COUNT: usize = 3;
 const NO_LEADER: &str =
-    "only a leader knows; `vsctl cluster status --stale` shows what this node sees";
+    "this check requires a leader; run `vsctl cluster status --stale` for this node's view";
 
 /// What should page an operator.
 pub fn problems(health: &Health) -> Vec<v1::Check> {
@@ -93,15 +93,15 @@ pub(crate) async fn run(health: &Health, node: &Node, call: &Call, fix: bool) ->
 fn tiers(health: &Health) -> Option<Check> {
     let count = health.status.tiers.len();
     (count > 0)
-        .then(|| health.check(Subject::Tiers, format!("{} can be used", counted(count, "tier"))))
+        .then(|| health.check(Subject::Tiers, format!("{} available", counted(count, "tier"))))
 }
 
 fn nightly_backup(health: &Health) -> Option<Check> {
     let v1::BackupSchedule { bucket, last_run_ms, .. } = &health.nightly_backup;
     let place = &bucket.as_ref()?.place;
     let detail = match last_run_ms {
-        0 => format!("the first to {place} has not ended yet"),
-        _ => format!("the last to {place} was completed {}", ago(*last_run_ms, wall_ms())),
+        0 => format!("the first backup to {place} has not finished yet"),
+        _ => format!("the last backup to {place} finished {}", ago(*last_run_ms, wall_ms())),
     };
     Some(health.check(Subject::NightlyBackup, detail))
 }
@@ -111,11 +111,11 @@ fn precautions(health: &Health) -> [Check; 3] {
     let notifiers: Vec<_> =
         health.sinks.notifiers.iter().map(|notifier| notifier.name.clone()).collect();
     [
-        health.check(Subject::Scattered, "no video with one copy needs several disks"),
+        health.check(Subject::Scattered, "no single-copy video spans multiple disks"),
         health.check(Subject::BackupDisk, "the library does not rely on a backup on its own disks"),
         health.check(
             Subject::Notifiers,
-            list_or(&notifiers, "there are none; `vsctl notify add URL` sends problems to you"),
+            list_or(&notifiers, "none configured; run `vsctl notify add URL` to get alerts"),
         ),
     ]
 }
@@ -132,20 +132,23 @@ fn availability(health: &Health) -> [Check; 3] {
     [
         health.check(
             Subject::Quorum,
-            format!("{leads} leads; {quorum} of {} are needed", counted(voters, "voter")),
+            format!(
+                "{leads} is the leader; a quorum requires {quorum} of {}",
+                counted(voters, "voter")
+            ),
         ),
         health
             .check(Subject::Nodes, list_or(&unknown, "no node is down"))
             .warn_if(!unknown.is_empty(), NO_LEADER),
         Check::new(
             "raft-lag",
-            leader.map_or("not known".to_owned(), |_| {
+            leader.map_or("unknown".to_owned(), |_| {
                 format!("the slowest member is {lag} entries behind")
             }),
         )
         .warn_if(
             lag > LAG_MAX,
-            "see which in `vsctl cluster status`, and look at its disk and its line",
+            "find the node in `vsctl cluster status`, and check its disk and network",
         )
         .warn_if(leader.is_none(), NO_LEADER),
     ]
@@ -155,20 +158,20 @@ fn availability(health: &Health) -> [Check; 3] {
 fn data(health: &Health) -> [Check; 9] {
     let chunks = match health.moves {
         Some(_) => health.check(Subject::Redundancy, "every chunk has all its replicas"),
-        None => Check::new("redundancy", "not known: no leader answers")
+        None => Check::new("redundancy", "unknown: no leader is reachable")
             .fail_if(true, "vsctl cluster status --stale"),
     };
 
     let survival = health.status.survivable_losses.map_or_else(
-        || "no video on the nodes has been counted".to_owned(),
-        |losses| format!("the videos {}", vs_json::cluster::survival(losses.into(), 0)),
+        || "no videos counted on the nodes yet".to_owned(),
+        |losses| vs_json::cluster::survival(losses.into(), 0),
     );
 
     let is_below = |days: u32| health.disk_left.is_some_and(|left| left < DAY * days);
     let left =
         health.disk_left.map_or("nothing was uploaded in the last 30 days".to_owned(), |left| {
             format!(
-                "room for {} at the recent rate",
+                "enough space for {} at the recent upload rate",
                 counted(left.as_secs() / DAY.as_secs(), "day")
             )
         });
@@ -181,11 +184,11 @@ fn data(health: &Health) -> [Check; 9] {
         chunks,
         health.check(Subject::Survival, survival),
         health.check(Subject::Videos, "no video is damaged"),
-        health.check(Subject::Uploads, "none depends on a node that is down or removed"),
-        health.check(Subject::Disks, "all chunk directories take writes"),
+        health.check(Subject::Uploads, "no upload depends on a node that is down or removed"),
+        health.check(Subject::Disks, "all chunk directories are writable"),
         health.check(Subject::Mirror, mirror),
-        health.check(Subject::Metadata, "no replica is known to differ, and no journal fails"),
-        health.check(Subject::Encryption, "it is the same on all nodes"),
+        health.check(Subject::Metadata, "no replica mismatches or journal errors detected"),
+        health.check(Subject::Encryption, "same setting on all nodes"),
         Check::new("disk-days", left)
             .fail_if(is_below(DISK_DAYS_FAIL), more_room)
             .warn_if(is_below(DISK_DAYS_WARN), more_room),
@@ -201,14 +204,16 @@ fn repair(health: &Health) -> Check {
 
 /// Whether saved snapshots still describe the chunks that the nodes have.
 fn snapshot(health: &Health) -> Check {
-    let detail =
-        health.shrunk_ms.map_or("no original has shrunk since the last one".to_owned(), |at_ms| {
+    let detail = health.shrunk_ms.map_or(
+        "no original has shrunk since the last snapshot".to_owned(),
+        |at_ms| {
             let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
             format!(
-                "an original has shrunk, tracks were replaced or a video has changed its tier \
-                 {ago}, and earlier snapshots name chunks that are gone"
+                "an original has shrunk, tracks were replaced or a video changed tiers \
+                 {ago}, so earlier snapshots refer to deleted chunks"
             )
-        });
+        },
+    );
     Check::new("snapshot", detail)
         .warn_if(health.shrunk_ms.is_some(), "vsctl cluster snapshot --save FILE")
 }
@@ -220,7 +225,7 @@ fn production(health: &Health) -> [Check; 6] {
     let zones: BTreeSet<_> = storing.iter().map(|node| &node.zone).collect();
     let versions: BTreeSet<_> = nodes
         .iter()
-        .map(|node| format!("{} with commands {}", node.version, node.command_version))
+        .map(|node| format!("{} (command version {})", node.version, node.command_version))
         .collect();
 
     let age = health.backup_ms.map(|at_ms| Duration::from_millis(wall_ms().saturating_sub(at_ms)));
@@ -237,7 +242,7 @@ fn production(health: &Health) -> [Check; 6] {
     [
         health.check(Subject::Voters, counted(health.cluster.voters, "voter")).warn_if(
             is_cluster && (health.cluster.voters as usize) < REDUNDANT_COUNT,
-            format!("three go on when one fails; {add}"),
+            format!("tolerating one failure requires three voters; {add}"),
         ),
         health
             .check(
@@ -250,7 +255,7 @@ fn production(health: &Health) -> [Check; 6] {
             )
             .warn_if(
                 zones.len() == 2,
-                "with two zones, one holds two of three copies: `vsctl node set NODE --zone Z`",
+                "with two zones, one zone holds two of the three copies; add a third with `vsctl node set NODE --zone Z`",
             )
             .warn_if(
                 is_cluster && storing.len() < REDUNDANT_COUNT,
@@ -266,19 +271,19 @@ fn production(health: &Health) -> [Check; 6] {
             .check(Subject::ClusterVersion, format!("{} of {COMMAND_VERSION}", health.version))
             .warn_if(
                 health.version < COMMAND_VERSION,
-                "new features wait for it: `vsctl cluster upgrade status`",
+                "new features are disabled until the upgrade is finished; see `vsctl cluster upgrade status`",
             ),
         health
             .check(
                 Subject::Backup,
-                age.map_or("none was made".to_owned(), |age| {
-                    format!("the last was completed {}", human_ago(age))
+                age.map_or("no backup yet".to_owned(), |age| {
+                    format!("the last backup finished {}", human_ago(age))
                 }),
             )
             .warn_if(age.is_none(), "vsctl backup create DIR"),
         Check::new(
             "jobs",
-            list_or(&failed, &format!("none failed within {}", human_duration(DAY))),
+            list_or(&failed, &format!("no failures in the last {}", duration_in_words(DAY))),
         )
         .warn_if(!failed.is_empty(), "`vsctl job logs JOB`, then `vsctl job retry JOB`"),
     ]

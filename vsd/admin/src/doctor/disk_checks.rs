@@ -10,7 +10,7 @@ use std::{
 
 use nix::sys::statvfs::statvfs;
 use vs_client::cli::block_device::{Mount, disks_of};
-use vs_core::unit::{human_bytes, human_duration};
+use vs_core::unit::{duration_in_words, human_bytes};
 use vsd_base::config::Config;
 
 use super::check::{Check, list_or};
@@ -49,38 +49,38 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
             .is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN)
     });
     let few_inodes: Vec<_> =
-        few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
+        few_inodes.map(|dir| format!("{} is running out of inodes", dir.display())).collect();
 
     let spins = disks_of(root).first().and_then(|disk| {
         Some(fs::read_to_string(format!("/sys/block/{disk}/queue/rotational")).ok()?.trim() == "1")
     });
     let (sync, is_slow) = sync_check(config);
     let kind = match spins {
-        Some(true) => "a hard disk, or a virtual one",
+        Some(true) => "a hard disk or virtual disk",
         Some(false) => "an SSD",
         None => "a disk of unknown type",
     };
 
     vec![
         space(config, &dirs),
-        Check::new("disk-inodes", list_or(&few_inodes, "there are enough"))
-            .fail_if(!few_inodes.is_empty(), "remove small files from that disk: `df -i`"),
+        Check::new("disk-inodes", list_or(&few_inodes, "enough free inodes"))
+            .fail_if(!few_inodes.is_empty(), "remove small files from that disk; see `df -i`"),
         Check::new("disk-type", format!("the metadata is on {kind}")).warn_if(
             spins == Some(true) && is_slow,
-            "put node.data_dir on an SSD, and the hard disks into storage.dirs",
+            "put node.data_dir on an SSD, and list the hard disks in storage.dirs",
         ),
         sync.warn_if(
             is_slow,
-            "elections may time out: give node.data_dir a faster disk, or one of its own",
+            "elections may time out: move node.data_dir to a faster or dedicated disk",
         ),
         smart(&dirs),
         Check::new("memory-file-system", list_or(&in_memory, "no directory is in memory")).fail_if(
             !in_memory.is_empty(),
-            "a reboot empties it: stop vsd, and move the directory to a disk",
+            "its contents are lost on reboot: stop vsd, and move the directory to a disk",
         ),
         Check::new("network-file-system", list_or(&remote, "all directories are local")).warn_if(
             !remote.is_empty(),
-            "its server may lose synced data and be shared by nodes: run vsd on the machine with \
+            "the file server may lose synced data or be shared by nodes: run vsd on the machine with \
              the disks",
         ),
     ]
@@ -91,7 +91,7 @@ fn sync_check(config: &Config) -> (Check, bool) {
     let root = &config.node.data_dir;
     match time_sync(root) {
         Ok(took) => {
-            let detail = format!("a sync of the metadata's disk takes {}", human_duration(took));
+            let detail = format!("syncing the metadata disk takes {}", duration_in_words(took));
             let is_slow = took > config.metadata.election_timeout.0 / SYNCS_PER_ELECTION_TIMEOUT;
             (Check::new("disk-sync", detail), is_slow)
         }
@@ -168,12 +168,12 @@ fn smart(dirs: &[&PathBuf]) -> Check {
     let lines: Vec<_> = known
         .iter()
         .map(|(device, passed)| {
-            format!("{} {}", device.display(), if *passed { "has passed" } else { "is failing" })
+            format!("{} {}", device.display(), if *passed { "passed" } else { "is failing" })
         })
         .collect();
     Check::new(
         "disk-smart",
-        list_or(&lines, "not checked: vsd cannot read SMART here; let smartd watch the disks"),
+        list_or(&lines, "not checked: vsd cannot read SMART data here; use smartd to monitor the disks"),
     )
     .fail_if(
         known.iter().any(|(_, passed)| !passed),

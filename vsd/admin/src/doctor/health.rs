@@ -142,14 +142,10 @@ impl Health {
         to.total("cluster_logical_bytes", "Bytes of all tracks.", self.status.logical_bytes);
         to.total(
             "cluster_physical_bytes",
-            "The same with copies and parity.",
+            "Bytes of all tracks, including replicas and parity.",
             self.status.physical_bytes,
         );
-        to.total(
-            "cluster_open_uploads",
-            "Uploads that have not ended.",
-            self.status.open_sessions.into(),
-        );
+        to.total("cluster_open_uploads", "Uploads in progress.", self.status.open_sessions.into());
 
         let videos = |name| (name, self.status.videos_by_status.get(name).copied().unwrap_or(0));
         to.by("status", "cluster_videos", "Videos.", vs_json::video::status_names().map(videos));
@@ -163,18 +159,23 @@ impl Health {
         let jobs = states.map(|(name, state)| {
             (name, self.jobs.iter().filter(|job| job.state == state).count() as u64)
         });
-        to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
+        to.by(
+            "state",
+            "cluster_jobs",
+            "Recent jobs by state: renditions, repairs and moves.",
+            jobs,
+        );
 
         let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
         to.push(
             "cluster_disk_left_seconds",
-            "Until the disks are full, at the recent rate.",
+            "Seconds until the disks are full, at the recent rate.",
             Vec::new(),
             left,
         );
         to.total(
             "cluster_backup_timestamp_seconds",
-            "When the last backup was completed; 0 if none was.",
+            "Time of the last completed backup; 0 if there is none.",
             self.backup_ms.unwrap_or(0) / 1_000,
         );
 
@@ -184,14 +185,14 @@ impl Health {
             self.backups.last().map_or(0, |backup| backup.damaged_videos),
         );
 
-        to.total("cluster_events_total", "Events of the stream.", self.events);
+        to.total("cluster_events_total", "Events in the event stream.", self.events);
         sinks::status::metrics(&self.sinks.items, to);
         sinks::status::metrics(&self.sinks.notifiers, to);
         disk_metrics(&self.status.nodes, to);
         tier::status::metrics(&self.status.tiers, to);
         to.total(
             "cluster_nightly_backup_late",
-            "1 if the nightly backup has failed, or none has ended for two days.",
+            "1 if the nightly backup has failed, or none has finished in two days.",
             of_nightly(&self.nightly_backup, wall_ms()).is_some().into(),
         );
 
@@ -201,19 +202,24 @@ impl Health {
                 ("degraded", repair.chunks_degraded),
                 ("missing", repair.chunks_missing),
             ];
-            to.by("state", "cluster_chunks", "Chunks, as repair found them last.", chunks);
+            to.by(
+                "state",
+                "cluster_chunks",
+                "Chunks by state, as of the last repair scan.",
+                chunks,
+            );
             if let Some(losses) = self.status.survivable_losses {
-                let about = "How many more storage nodes every video survives.";
+                let about = "Storage nodes that can fail without data loss.";
                 to.total("cluster_survivable_losses", about, losses.into());
             }
             to.total(
                 "cluster_videos_at_risk",
-                "Videos that survive fewer than their scheme promises.",
+                "Videos with less redundancy than their scheme requires.",
                 repair.videos_at_risk,
             );
             let paused = [("repair", repair.status()), ("rebalance", rebalance.status())]
                 .map(|(name, status)| (name, u64::from(status == WorkStatus::Paused)));
-            to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
+            to.by("work", "cluster_paused", "1 while paused by an operator.", paused);
         }
     }
 }
@@ -222,12 +228,12 @@ fn disk_metrics(nodes: &[v1::NodeInfo], to: &mut Metrics) {
     let reports = || nodes.iter().filter_map(|node| node.report.as_ref()?.disks.as_ref());
     to.total(
         "cluster_unmirrored_videos",
-        "Videos that a mirror has on only one disk.",
+        "Videos stored on only one disk of a mirror.",
         reports().filter(|disks| disks.copies == Some(2)).map(|disks| disks.degraded_videos).sum(),
     );
     to.total(
         "cluster_scattered_videos",
-        "Videos with one copy that need several disks.",
+        "Single-copy videos that span multiple disks.",
         reports().map(|disks| disks.scattered_videos).sum(),
     );
 }

@@ -18,17 +18,17 @@ fn journal(config: &Config, node: &Node) -> Check {
     if !node.meta.keeps_journal() {
         let is_needed = node.meta.is_only_voter();
         let detail =
-            if is_needed { "it is off" } else { "it is not needed, since other nodes vote" };
+            if is_needed { "disabled" } else { "not needed: the cluster has other voters" };
         return Check::new("journal", detail).warn_if(
             is_needed,
-            "without it the videos are lost with the data directory: remove metadata.journal from \
+            "without it, losing the data directory loses the videos: remove metadata.journal from \
              the configuration",
         );
     }
 
     let report = node.meta.journal_report().unwrap_or_default();
     if report.dirs.is_empty() {
-        return Check::new("journal", "it is not up to date").warn_if(true, "vsctl status");
+        return Check::new("journal", "out of date").warn_if(true, "vsctl status");
     }
 
     let mut detail = format!("{} in {}", human_bytes(report.bytes), report.dirs.join(" and "));
@@ -47,10 +47,10 @@ fn file_modes(node: &Node) -> Check {
         .map(|dir| format!("other users can read the files in {}", dir.path().display()))
         .collect();
 
-    Check::new("chunk-file-modes", list_or(&exposed, "only the user of vsd can read them")).warn_if(
+    Check::new("chunk-file-modes", list_or(&exposed, "only the vsd user can read them")).warn_if(
         !exposed.is_empty(),
         "they hold the videos and the library's keys: mount the disk with umask=077, or restart vsd \
-         if somebody has changed their modes",
+         if their permissions were changed",
     )
 }
 

@@ -48,13 +48,13 @@ impl KilledVideos {
 
     pub(crate) fn check(&self) -> Check {
         let Some((first, _)) = self.0.first() else {
-            return Check::new("processing", "no video has failed for lack of memory");
+            return Check::new("processing", "no out-of-memory failures");
         };
 
         let named = self.0.iter().take(NAMED_MAX);
         let named = named.map(|(id, title)| format!("{} {}", id.short(), sanitize(title)));
         let detail = format!(
-            "ffmpeg was killed for {}, probably for lack of memory: {}",
+            "ffmpeg was killed for {}, probably out of memory: {}",
             counted(self.0.len(), "video"),
             Vec::from_iter(named).join(", ")
         );

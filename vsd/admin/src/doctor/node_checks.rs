@@ -8,7 +8,7 @@ use nix::sys::resource::{Resource, getrlimit};
 use vs_core::{
     id::NodeId,
     text::{counted, shell_quote_path},
-    unit::{human_bytes, human_duration},
+    unit::{duration_in_words, human_bytes},
 };
 use vs_wire::v1;
 use vsd_access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE};
@@ -83,13 +83,13 @@ fn storage(config: &Config, node: &Node) -> [Check; 3] {
     let is_unknown = is_on && (!unusable.is_empty() || spooled.is_err());
     let encryption = match old_files {
         0 if !is_on => "off".to_owned(),
-        0 if is_unknown => "on; a directory that cannot be used may need an earlier key".to_owned(),
+        0 if is_unknown => "on; an unavailable directory may need an earlier key".to_owned(),
         0 => "on; no file needs an earlier key".to_owned(),
         files => format!("{} not written with the current key", counted(files, "file")),
     };
 
     [
-        Check::new("storage-dirs", list_or(&unusable, "all take writes"))
+        Check::new("storage-dirs", list_or(&unusable, "all writable"))
             .fail_if(!unusable.is_empty(), STORAGE_FAULT_REMEDY),
         Check::new(
             "damaged-copies",
@@ -113,9 +113,9 @@ async fn scrub(config: &Config, node: &Node, call: &Call, fix: bool) -> Check {
         .map(|last| Duration::from_millis(wall_ms().saturating_sub(last.ended_at_ms)))
         .max();
     let detail = match oldest {
-        _ if is_paused => "it is paused".to_owned(),
-        Some(age) => format!("the last pass ended {} ago", human_duration(age)),
-        None => "no pass has ended yet".to_owned(),
+        _ if is_paused => "paused".to_owned(),
+        Some(age) => format!("the last pass finished {} ago", duration_in_words(age)),
+        None => "no pass has finished yet".to_owned(),
     };
 
     let start = async {
@@ -149,18 +149,18 @@ fn machine(node: &Node) -> [Check; 3] {
     let user = nix::unistd::geteuid();
 
     [
-        Check::new("open-files", format!("the limit is {files}, and superblocks take {needed}"))
+        Check::new("open-files", format!("the limit is {files}, and superblocks need {needed}"))
             .warn_if(
                 files < needed + SPARE_FILES_MIN,
                 "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`",
             ),
-        Check::new("memory", memory.map_or("not known".to_owned(), human_bytes)).warn_if(
+        Check::new("memory", memory.map_or("unknown".to_owned(), human_bytes)).warn_if(
             memory.is_some_and(|bytes| bytes < MEMORY_BYTES_MIN),
-            "give it 1 GiB, or lower gateway.cache and upload.concurrency",
+            "provide at least 1 GiB, or lower gateway.cache and upload.concurrency",
         ),
         Check::new("user", format!("vsd runs as user {user}")).warn_if(
             user.is_root(),
-            "ffmpeg reads hostile files as root: use `vsd init --user vsd` and the systemd unit",
+            "ffmpeg processes untrusted files as root: use `vsd init --user vsd` and the systemd unit",
         ),
     ]
 }
@@ -197,13 +197,13 @@ async fn media(config: &Config) -> [Check; 3] {
     let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
 
     [
-        Check::new("ffmpeg", list_or(&programs, version.unwrap_or("it does not run")))
+        Check::new("ffmpeg", list_or(&programs, version.unwrap_or("cannot run ffmpeg")))
             .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
-        Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
+        Check::new("ffmpeg-codecs", list_or(&codecs, "all required codecs are available"))
             .fail_if(is_needed && !codecs.is_empty(), full_build),
         Check::new(
             "ffmpeg-limits",
-            list_or(&wrappers, "its memory, time and files can be limited"),
+            list_or(&wrappers, "memory, time and file limits are available"),
         )
         .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
     ]
@@ -215,10 +215,10 @@ fn encoder(trials: &[Trial]) -> Check {
     let passed_over = || trials.iter().take_while(|trial| trial.passed().is_none());
 
     let mut lines =
-        Vec::from_iter(used.map(|kind| format!("{kind} has passed its trial and is used")));
+        Vec::from_iter(used.map(|kind| format!("{kind} passed its test and is in use")));
     lines.extend(passed_over().filter_map(|Trial { kind, outcome }| match outcome {
         Outcome::NoDevice(device) => Some(format!("{kind} needs {device}")),
-        Outcome::Failed(why) => Some(format!("{kind} has failed ({why})")),
+        Outcome::Failed(why) => Some(format!("{kind} failed ({why})")),
         Outcome::Works(_) => None,
     }));
 
@@ -227,7 +227,7 @@ fn encoder(trials: &[Trial]) -> Check {
         .fail_if(used.is_none(), "install a full build: `apt-get install ffmpeg`")
         .warn_if(
             has_failed && used == Some(EncoderKind::X264),
-            "install the driver, let vsd open the device, and restart it; or set worker.encoder to x264",
+            "install the driver, give vsd access to the device and restart it; or set worker.encoder to x264",
         )
 }
 
@@ -254,12 +254,12 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
         Some(days) => format!("gateway.certificate is valid for {}", counted(days, "day")),
         None => match tls.browser_fingerprint() {
             Some(fingerprint) => {
-                format!("browsers get the one with the SHA-256 fingerprint {fingerprint}")
+                format!("the browser certificate has the SHA-256 fingerprint {fingerprint}")
             }
-            None => "there is none".to_owned(),
+            None => "none".to_owned(),
         },
     };
-    let renew = "renew it; the files are read again when they change";
+    let renew = "renew it; the files are reloaded when they change";
 
     let secrets = [
         root.join(TLS_FILE),
@@ -303,7 +303,11 @@ async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Chec
             .await,
         Check::new(
             "admin-token",
-            if token.exists() { "the first one is still in its file" } else { "none is on disk" },
+            if token.exists() {
+                "the initial admin token is still on disk"
+            } else {
+                "no admin token on disk"
+            },
         )
         .warn_if(
             token.exists(),
@@ -331,17 +335,17 @@ async fn election_timing(config: &Config, node: &Node) -> Check {
         .map(|member| time(NodeId(member.id)));
     let slowest = join_all(voters).await.into_iter().flatten().max();
 
-    let timeout = human_duration(node.meta.election_timeout());
+    let timeout = duration_in_words(node.meta.election_timeout());
     let round_trip_max = config.metadata.election_timeout.0 / ROUND_TRIPS_PER_ELECTION_TIMEOUT;
-    let detail = slowest.map_or("no other voter answers".to_owned(), |(took, node)| {
+    let detail = slowest.map_or("no other voter is reachable".to_owned(), |(took, node)| {
         format!(
             "a round trip to {node} takes {}; elections begin after {timeout}",
-            human_duration(took)
+            duration_in_words(took)
         )
     });
     Check::new("election-timing", detail).warn_if(
         slowest.is_some_and(|(took, _)| took > round_trip_max),
-        "raise metadata.election_timeout on all nodes, or take `metadata` out of node.roles on \
+        "raise metadata.election_timeout on all nodes, or remove `metadata` from node.roles on \
          distant machines",
     )
 }

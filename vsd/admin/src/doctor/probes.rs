@@ -70,14 +70,14 @@ pub fn routes() -> Vec<Route<Probes>> {
             .summary("Measures the round trip")
             .gives(TEXT),
         Route::new("GET /livez", Need::Nothing, async || "ok\n")
-            .summary("Whether the process runs")
+            .summary("Liveness check")
             .gives(TEXT),
         Route::new("GET /readyz", Need::Nothing, ready)
-            .summary("Whether the node can serve")
+            .summary("Readiness check")
             .gives(TEXT)
-            .answers(StatusCode::SERVICE_UNAVAILABLE, "It cannot"),
+            .answers(StatusCode::SERVICE_UNAVAILABLE, "The node is not ready"),
         Route::new("GET /healthz", monitor, health)
-            .summary("What should page an operator")
+            .summary("Problems that need an operator")
             .gives_json::<Alarms>()
             .answers_json::<Alarms>(StatusCode::SERVICE_UNAVAILABLE),
         Route::new("GET /metrics", monitor, metrics)
@@ -111,7 +111,7 @@ async fn metrics(State(probes): State<Probes>) -> Response {
 async fn health(State(probes): State<Probes>, call: Call, headers: HeaderMap) -> Reply {
     let has_empty_host = headers.get(header::HOST).is_some_and(HeaderValue::is_empty);
     if headers.contains_key(header::ORIGIN) || has_empty_host {
-        let what = "this route is for monitoring, not for web sites";
+        let what = "this monitoring endpoint cannot be called from a web page";
         return Err(Failure::new(ErrorCode::Denied, what).hint("vsctl doctor").into());
     }
 

@@ -31,10 +31,8 @@ pub(crate) async fn run(store: &ChunkStore) -> Check {
         }
     }
 
-    let all_well = format!(
-        "read {} from the devices, one for each directory with chunks",
-        counted(readable, "chunk")
-    );
+    let all_well =
+        format!("read {} from disk, one per non-empty directory", counted(readable, "chunk"));
     Check::new("disk-read", list_or(&failed, &all_well))
         .fail_if(!failed.is_empty(), "see `dmesg`, check its cable, and replace the disk")
 }

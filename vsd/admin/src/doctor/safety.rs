@@ -157,12 +157,12 @@ impl fmt::Display for Safety {
                 write!(to, "Copies of {} are missing", counted(videos, "video"))
             }
             Copies::Unknown => {
-                write!(to, "Too few machines answer to tell if your videos are safe")
+                write!(to, "Too few machines are reachable to tell if your videos are safe")
             }
             Copies::Incomplete => write!(to, "Some videos may not have all their copies right now"),
             Copies::Mirrored(survival) => write!(to, "Your videos {survival}"),
             Copies::OnOneMachine { nodes: 1 } => {
-                write!(to, "Your videos exist once, on one machine")
+                write!(to, "Your videos have only one copy, on one machine")
             }
             Copies::OnOneMachine { .. } => {
                 write!(to, "All copies of your videos are on one machine")
@@ -176,7 +176,7 @@ impl fmt::Display for Safety {
         if self.tiered > 0 {
             write!(
                 to,
-                " ({} in a bucket, which must not be lost either)",
+                " ({} in a bucket, which must also be kept safe)",
                 counted(self.tiered, "video")
             )?;
         }
@@ -184,7 +184,7 @@ impl fmt::Display for Safety {
         write!(to, ". The last backup was made {}", human_ago(backup.age))?;
         match backup.newer_videos {
             0 => write!(to, "."),
-            newer => write!(to, ", and does not have {}.", counted(newer, "newer video")),
+            newer => write!(to, " and does not include {}.", counted(newer, "newer video")),
         }
     }
 }

@@ -22,18 +22,20 @@ fn state_of(index: &v1::SearchIndex) -> Check {
     let check = |detail: &str| Check::new("search-index", detail);
     let status = "vsctl search-index status";
     match index.state() {
-        IndexState::Off => check("this node keeps none"),
-        IndexState::Building => check("it is being built"),
-        IndexState::AwaitsUpgrade => check("it is built once the upgrade is finished"),
-        IndexState::Failing => check(&index.error)
-            .warn_if(true, "titles are still found; look at the disk, or at search.url, its account and its ca_file"),
+        IndexState::Off => check("disabled on this node"),
+        IndexState::Building => check("being built"),
+        IndexState::AwaitsUpgrade => check("will be built once the upgrade is finished"),
+        IndexState::Failing => check(&index.error).warn_if(
+            true,
+            "title search still works; check the disk, or search.url, its account and its ca_file",
+        ),
         IndexState::Ready if index.incomplete > 0 => check(&format!(
             "the subtitles of {} could not be read yet",
             counted(index.incomplete, "video")
         ))
         .warn_if(true, "vsctl repair status"),
         IndexState::Ready if index.lag > LAG_MAX => {
-            check(&format!("it is {} events behind", index.lag)).warn_if(true, status)
+            check(&format!("{} events behind", index.lag)).warn_if(true, status)
         }
         IndexState::Ready => check(&format!(
             "{} has {} in {}",
@@ -62,7 +64,10 @@ fn privacy(config: &Config, node: &Node, index: &v1::SearchIndex) -> Check {
 
 fn transcripts(config: &Config, node: &Node) -> Check {
     let Some(missing) = Whisper::new(config).what_is_missing() else {
-        return Check::new("transcripts", format!("made with {}", config.speech.model.display()));
+        return Check::new(
+            "transcripts",
+            format!("generated with {}", config.speech.model.display()),
+        );
     };
 
     let is_automatic = node.meta.local().view().setting(SettingName::TranscriptsAuto) == Ok(1);
@@ -70,6 +75,9 @@ fn transcripts(config: &Config, node: &Node) -> Check {
     if is_needed || !config.speech.model.as_os_str().is_empty() {
         Check::new("transcripts", missing).warn_if(true, HOW_TO_GET_WHISPER)
     } else {
-        Check::new("transcripts", format!("not made here; to make them, {HOW_TO_GET_WHISPER}"))
+        Check::new(
+            "transcripts",
+            format!("not generated on this node; to enable them, {HOW_TO_GET_WHISPER}"),
+        )
     }
 }

@@ -19,7 +19,7 @@ pub(crate) async fn run(config: &Config, node: &Node) -> Option<Check> {
         let provider = provider?;
         let probed = provider.probe().await?;
         let mut detail = format!(
-            "the provider has {}; it has to allow the redirect URI {}",
+            "the provider has {}; it must allow the redirect URI {}",
             counted(probed.keys, "key"),
             provider.redirect_uri()
         );
@@ -33,14 +33,17 @@ pub(crate) async fn run(config: &Config, node: &Node) -> Option<Check> {
         Ok((detail, unknown_scopes)) => Check::new(NAME, detail)
             .warn_if(
                 !unknown_scopes.is_empty(),
-                "if log-ins fail, remove from oidc.scopes what the provider does not list",
+                "if logins fail, remove the unlisted scopes from oidc.scopes",
             )
             .warn_if(
                 node.meta.tls().is_open(),
-                "nobody is asked to log in until you run `vsctl cluster secure`",
+                "login is not required until you run `vsctl cluster secure`",
             ),
         Err(Failure { what, why, .. }) => Check::new(NAME, format!("{what}: {}", why.join("; ")))
-            .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
+            .fail_if(
+                true,
+                "check the [oidc] section of vsd.toml, and that the provider is running",
+            ),
     })
 }
 
@@ -69,6 +72,6 @@ fn missing_provider(config: &Config, node: &Node) -> Option<Check> {
     let detail = format!("this gateway has no oidc.issuer, so {locked_out} cannot log in here");
     Some(Check::new(NAME, detail).warn_if(
         true,
-        "copy the section [oidc] from another gateway, or give such accounts a password",
+        "copy the [oidc] section from another gateway, or give those accounts a password",
     ))
 }

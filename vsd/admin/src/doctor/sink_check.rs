@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use vs_core::{text::counted, unit::human_duration};
+use vs_core::{text::counted, unit::duration_in_words};
 use vs_wire::v1::{self, SinkState};
 
 use super::check::{Check, list_or};
@@ -14,7 +14,7 @@ const SKIP_MEMORY: Duration = Duration::from_secs(86_400);
 pub(crate) fn run(sinks: &[v1::Sink], now_ms: u64) -> Check {
     let problems: Vec<_> =
         sinks.iter().flat_map(|sink| problems_of(sink, now_ms)).flatten().collect();
-    let all_well = if sinks.is_empty() { "there are none" } else { "all keep up" };
+    let all_well = if sinks.is_empty() { "none configured" } else { "all up to date" };
     Check::new("sinks", list_or(&problems, all_well)).warn_if(!problems.is_empty(), "vsctl sink ls")
 }
 
@@ -25,9 +25,9 @@ fn problems_of(sink: &v1::Sink, now_ms: u64) -> [Option<String>; 2] {
     let of_state = match sink.state() {
         SinkState::Failing => Some(format!("{name} is failing, {behind}: {}", sink.error)),
         SinkState::Paused => Some(format!("{name} is paused, {behind}")),
-        SinkState::NeedsSecret => Some(format!("{name} needs its secret again")),
+        SinkState::NeedsSecret => Some(format!("{name} needs its secret re-entered")),
         SinkState::Ok if lag > LAG_MAX => {
-            Some(format!("{name} is {} and {behind}", human_duration(lag)))
+            Some(format!("{name} is {} and {behind}", duration_in_words(lag)))
         }
         SinkState::Ok => None,
     };
@@ -35,6 +35,6 @@ fn problems_of(sink: &v1::Sink, now_ms: u64) -> [Option<String>; 2] {
     let has_skipped_lately =
         Duration::from_millis(now_ms.saturating_sub(sink.skipped_at_ms)) < SKIP_MEMORY;
     let is_worth_saying = sink.skipped > 0 && (has_skipped_lately || of_state.is_some());
-    let skipped = format!("{name} has skipped {} in all", counted(sink.skipped, "event"));
+    let skipped = format!("{name} has skipped {} in total", counted(sink.skipped, "event"));
     [of_state, is_worth_saying.then_some(skipped)]
 }

@@ -83,11 +83,7 @@ impl AdminService {
     fn states_by_dir(&self, keys: &[ChunkKey]) -> Vec<v1::DirChunkStates> {
         let mut dirs = Vec::new();
         for dir in self.store.dirs() {
-            let state = |key| match ChunkStore::known_status_in(dir, key) {
-                ReplicaState::Stored if dir.is_gone() => ReplicaState::Unknown,
-                known => known,
-            };
-            let states = keys.iter().map(state).map(result_code);
+            let states = keys.iter().map(|key| result_code(ChunkStore::known_status_in(dir, key)));
             dirs.push(v1::DirChunkStates { dir: dir.id().0, states: states.collect() });
         }
         dirs
@@ -100,7 +96,9 @@ fn keys_of_asset(request: &v1::CheckChunksRequest) -> Result<Vec<ChunkKey>, Fail
         let bytes = request.hashes.len();
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("{bytes} bytes are not up to {HASHES_MAX} hashes of {HASH_BYTES} bytes"),
+            format!(
+                "invalid hash list ({bytes} bytes): expected up to {HASHES_MAX} hashes of {HASH_BYTES} bytes"
+            ),
         ));
     }
     Ok(hashes
@@ -288,7 +286,7 @@ impl HashPrefix {
         let is_digit = |digit: u8| digit.is_ascii_digit() || (b'a'..=b'f').contains(&digit);
         if text.len() > HASH_DIGITS || !text.bytes().all(is_digit) {
             return Err(invalid(
-                "the beginning of a hash is up to 64 digits from 0 to 9 and a to f",
+                "invalid hash prefix: expected up to 64 lowercase hexadecimal digits",
             ));
         }
         Ok(Self(text.to_owned()))

@@ -2,7 +2,7 @@
 //! chunk.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
 
@@ -11,21 +11,20 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
-    limit::{DEFAULT_WEIGHT_MILLI, PAGE_ITEMS_MAX, WEIGHT_MILLI_MAX},
-    state::NodeState,
+    limit::{DEFAULT_WEIGHT_MILLI, WEIGHT_MILLI_MAX},
+    text::counted,
+    unit::human_bytes,
 };
 use vs_wire::v1;
 use vsd_base::boxed;
-use vsd_core_cluster::{
-    layout::moves::{LayoutDiff, NodeTransfer, SpaceCheck},
-    repair::plan,
-};
+use vsd_core_cluster::layout::moves::{LayoutDiff, NodeTransfer, SpaceCheck};
 use vsd_core_state::meta::{
-    TableError, View,
-    table::{AssetState, NodeRecord, Role, SettingName},
+    View,
+    table::{NodeRecord, Role, SettingName},
 };
 use vsd_meta::service::{StateRead, cluster_view::disk_usage};
 
+use super::forecast::{MoveForecast, Obstacle, Unplaceable};
 use crate::service::AdminService;
 
 impl AdminService {
@@ -43,14 +42,11 @@ impl AdminService {
 
         let layout = self.meta.layouts().get(&view, asked)?.ok_or_else(|| {
             let kept: Vec<_> = epochs.iter().map(|(epoch, _)| epoch.0.to_string()).collect();
-            let kept = format!(
-                "the current one is {}; assets are placed by {}",
-                current.0,
-                kept.join(", ")
-            );
-            Failure::new(ErrorCode::NotFound, format!("no layout of epoch {}", asked.0))
+            let kept =
+                format!("the current epoch is {}; epochs in use: {}", current.0, kept.join(", "));
+            Failure::new(ErrorCode::NotFound, format!("no layout found for epoch {}", asked.0))
                 .because(kept)
-                .hint("see the current one: `vsctl layout show`")
+                .hint("run `vsctl layout show` to see the current layout")
         })?;
 
         let used = |(epoch, assets): (Epoch, u64)| v1::EpochUse { epoch: epoch.0, assets };
@@ -73,8 +69,9 @@ pub(crate) struct LayoutPlan {
     changed: bool,
     newcomers: Vec<NodeId>,
     diff: LayoutDiff,
-    /// How many assets the layout has too few nodes for, by scheme.
-    unplaceable: BTreeMap<String, u64>,
+    /// How many assets change from erasure coding to replicas.
+    converted: u64,
+    unplaceable: BTreeMap<Obstacle, Unplaceable>,
 }
 
 impl AdminService {
@@ -103,23 +100,29 @@ impl AdminService {
         })
     }
 
-    /// Refuses to drain or remove a node if the others have no room for its chunks.
-    pub(crate) async fn check_fits(&self, node: NodeId, wish: v1::NodeWish) -> Result<(), Failure> {
+    /// Refuses to drain or remove a node if the others have no room for its chunks. Returns a warning
+    /// if videos have to be converted first.
+    pub(crate) async fn check_fits(
+        &self,
+        node: NodeId,
+        wish: v1::NodeWish,
+    ) -> Result<Option<String>, Failure> {
         let state = self.meta.read().await?;
         let nodes = self.meta.node_infos(&state.view())?;
         let change =
             v1::NodeChange { node: node.0, wish: wish.into(), ..v1::NodeChange::default() };
-        let why = self.compute_plan(state, &[change]).await?.problems(&nodes);
+        let plan = self.compute_plan(state, &[change]).await?;
+        let why = plan.problems(&nodes);
         if why.is_empty() {
-            return Ok(());
+            return Ok(plan.conversion_warning());
         }
 
-        let mut failure = Failure::new(
-            ErrorCode::NoSpace,
-            format!("the other nodes cannot take what {node} holds"),
-        );
-        failure.why = why;
-        Err(failure.hint("vsctl node add HOST:PORT"))
+        let hint = match plan.unplaceable.first_key_value() {
+            Some((obstacle, unplaceable)) => obstacle.remedy(unplaceable),
+            None => "free some space, or add a node first: `vsctl node add`".to_owned(),
+        };
+        let what = format!("cannot move the data of {node} to the other nodes");
+        Err(Failure { why, ..Failure::new(ErrorCode::NoSpace, what) }.hint(hint))
     }
 
     async fn compute_plan(
@@ -128,7 +131,10 @@ impl AdminService {
         changes: &[v1::NodeChange],
     ) -> Result<LayoutPlan, Failure> {
         let _turn = PLANS.try_acquire().map_err(|_| {
-            Failure::new(ErrorCode::Busy, "this node computes other plans; try again in a moment")
+            Failure::new(
+                ErrorCode::Busy,
+                "this node is busy computing other plans; try again in a moment",
+            )
         })?;
 
         let current = self.meta.layouts().current(&state.view())?;
@@ -149,21 +155,12 @@ impl AdminService {
         // The walk reads every manifest, so it runs on a blocking thread.
         let layouts = self.meta.layouts().clone();
         let target = layout.clone();
-        let walk = move || {
-            let mut walk = AssetWalk {
-                target: &target,
-                diff: LayoutDiff::default(),
-                unplaceable: BTreeMap::new(),
-                rooms: HashMap::new(),
-            };
-            walk.all(&state.view(), |since| layouts.get(&state.view(), since))
-                .map(|()| (walk.diff, walk.unplaceable))
-        };
+        let walk = move || MoveForecast::of(&state.view(), &layouts, &target);
         let walked = tokio::task::spawn_blocking(walk).await;
         let walked =
             walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
-        let (diff, unplaceable) = walked?;
-        Ok(LayoutPlan { layout, changed, newcomers, diff, unplaceable })
+        let MoveForecast { diff, converted, unplaceable } = walked?;
+        Ok(LayoutPlan { layout, changed, newcomers, diff, converted, unplaceable })
     }
 
     /// The nodes of the changed layout, and which of them have not joined yet.
@@ -205,7 +202,7 @@ impl AdminService {
             check(change)?;
             let id = if change.node == 0 { NodeId(next) } else { NodeId(change.node) };
             if seen.contains(&id) {
-                return Err(Failure::new(ErrorCode::Invalid, format!("{id} is named twice")));
+                return Err(Failure::new(ErrorCode::Invalid, format!("{id} is specified twice")));
             }
             seen.push(id);
 
@@ -228,9 +225,8 @@ impl AdminService {
             } else if desired.iter().all(|node| node.id != id) {
                 let record =
                     records.iter().find(|record| record.id == id && record.has_role(Role::Storage));
-                let unknown = || {
-                    Failure::new(ErrorCode::NotFound, format!("no node {id} that stores chunks"))
-                };
+                let unknown =
+                    || Failure::new(ErrorCode::NotFound, format!("storage node {id} not found"));
                 desired.push(to_layout_node(record.ok_or_else(unknown)?));
             }
 
@@ -259,64 +255,13 @@ const DEFAULT_ZONE: &str = "default";
 
 fn check(change: &v1::NodeChange) -> Result<(), Failure> {
     if change.zone.as_ref().is_some_and(String::is_empty) {
-        return Err(Failure::new(ErrorCode::Invalid, "the zone is empty"));
+        return Err(Failure::new(ErrorCode::Invalid, "the zone must not be empty"));
     }
     if change.weight_milli.is_some_and(|weight| !(1..=WEIGHT_MILLI_MAX).contains(&weight)) {
-        let what = format!("the weight must lie between 1 and {WEIGHT_MILLI_MAX} thousandths");
+        let what = format!("the weight must be between 1 and {WEIGHT_MILLI_MAX} thousandths");
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
     Ok(())
-}
-
-/// Counts what moves, over all assets.
-struct AssetWalk<'a> {
-    target: &'a Layout,
-    diff: LayoutDiff,
-    unplaceable: BTreeMap<String, u64>,
-    /// Whether assets of a scheme and an epoch can move to the layout.
-    rooms: HashMap<(Scheme, Epoch), bool>,
-}
-
-impl AssetWalk<'_> {
-    /// Whether an asset would move to the layout. Stripes never lose members for a change.
-    fn has_room(&mut self, scheme: Scheme, since: &Layout) -> bool {
-        if let Some(known) = self.rooms.get(&(scheme, since.epoch)) {
-            return *known;
-        }
-
-        let layouts = [since.clone(), self.target.clone()];
-        let target = plan::target_layout(scheme, &layouts, |_| NodeState::Up);
-        let is_cut =
-            scheme.is_erasure_coded() && self.target.width() < scheme.width().min(since.width());
-        let has_room = !is_cut && target.is_some_and(|target| target.epoch == self.target.epoch);
-        self.rooms.insert((scheme, since.epoch), has_room);
-        has_room
-    }
-
-    fn all(
-        &mut self,
-        view: &View<'_>,
-        layout_of: impl Fn(Epoch) -> Result<Option<Arc<Layout>>, TableError>,
-    ) -> Result<(), TableError> {
-        let mut after = None;
-        loop {
-            let page = view.assets(after, PAGE_ITEMS_MAX)?;
-            let Some(last) = page.last() else { return Ok(()) };
-            after = Some(last.id);
-
-            for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
-                let Some(since) = layout_of(asset.placement_epoch)? else { continue };
-                if !self.has_room(asset.scheme, &since) {
-                    *self.unplaceable.entry(asset.scheme.to_string()).or_default() += 1;
-                    continue;
-                }
-                for part in view.parts_of(asset) {
-                    let groups: Vec<_> = part?.groups(asset.id, asset.scheme).collect();
-                    self.diff.add(&since, self.target, &groups);
-                }
-            }
-        }
-    }
 }
 
 impl LayoutPlan {
@@ -325,11 +270,25 @@ impl LayoutPlan {
         let forecast = self.diff.forecast(&disk_usage(nodes));
         let too_full =
             forecast.iter().filter(|forecast| forecast.check_space() == SpaceCheck::TooFull);
-        let room = self.layout.width();
-        let unplaceable = self.unplaceable.iter().map(|(scheme, assets)| {
-            format!("{room} nodes are too few for {assets} assets with the scheme {scheme}")
-        });
-        too_full.map(ToString::to_string).chain(unplaceable).collect()
+        let obstacles = self
+            .unplaceable
+            .iter()
+            .map(|(obstacle, unplaceable)| obstacle.describe(unplaceable, self.layout.width()));
+        too_full.map(ToString::to_string).chain(obstacles).collect()
+    }
+
+    fn conversion_warning(&self) -> Option<String> {
+        if self.converted == 0 {
+            return None;
+        }
+
+        let freed_bytes: u64 = self.diff.nodes.values().map(|node| node.outgoing.bytes).sum();
+        let growth = human_bytes(self.diff.total().bytes.saturating_sub(freed_bytes));
+        Some(format!(
+            "erasure coding needs {} nodes, so {} will be converted to replicas first, using {growth} more disk space",
+            Scheme::ERASURE_CODED.width(),
+            counted(self.converted, "video")
+        ))
     }
 
     /// Each node of the plan, with what it would receive and give away.

@@ -93,12 +93,12 @@ impl AdminService {
         }
 
         let names: Vec<_> = measured.undecided_nodes.iter().map(NodeId::to_string).collect();
-        Err(Failure::new(ErrorCode::Timeout, "it is not known whether videos would be lost")
+        Err(Failure::new(ErrorCode::Timeout, "cannot determine whether videos would be lost")
             .because(format!(
-                "{} may have their chunks, and did not answer in time; nothing was changed",
+                "{} may have their chunks but timed out; nothing was changed",
                 names.join(", ")
             ))
-            .hint("run the same command again once `vsctl doctor` finds the other nodes well"))
+            .hint("retry once `vsctl doctor` reports that the other nodes are healthy"))
     }
 
     /// What ends with a node besides its chunks.
@@ -118,7 +118,7 @@ impl AdminService {
                 let short = upload.id.short();
                 let name = &upload.file_name;
                 warnings.push(format!(
-                    "upload {short} of {name} is not stored, and ends with {id}: upload the file \
+                    "upload {short} of {name} is not stored yet and is lost with {id}: upload the file \
                      again"
                 ));
             }
@@ -129,14 +129,14 @@ impl AdminService {
         let gateway_url = node.report.as_ref().map_or("", |report| &report.gateway_url);
         if leads_to(gateway_url, &node.addr) {
             warnings.push(format!(
-                "gateway.url is {gateway_url}, which is the address of {id}, so links stop \
+                "gateway.url is {gateway_url}, which is the address of {id}, so links will stop \
                  working. Set it to another node or a proxy"
             ));
         } else if open_links > 0 && gateway_url.is_empty() {
             warnings.push(format!(
-                "gateway.url is not set, so links that were made through {id} begin with its \
-                 address and stop working. The library has {} (`vsctl share ls`); they go on \
-                 working if the address of another gateway replaces it",
+                "gateway.url is not set, so links created through {id} use its \
+                 address and will stop working. The library has {} (`vsctl share ls`); they keep \
+                 working if you replace the address with another gateway's",
                 counted(open_links, "open link")
             ));
         }

@@ -18,7 +18,6 @@ use vsd_core_state::meta::{
     table::{JobKind, Response, Role},
 };
 
-use super::size::shrink_warning;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -85,14 +84,21 @@ impl AdminService {
 
         if record.desired_state == desired_state || repeated {
             let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
-            return Ok(v1::DrainNodeResponse { node: Some(info), changed: repeated, job });
+            return Ok(v1::DrainNodeResponse {
+                node: Some(info),
+                changed: repeated,
+                job,
+                warnings: Vec::new(),
+            });
         }
         drop(state);
 
         let command = Command::NodeSetDesiredState { node, desired_state };
+        let mut warnings = Vec::new();
         if desired_state == DesiredState::Draining {
             self.meta.dry_run(command.clone()).await?.into_result()?;
-            self.check_fits(node, v1::NodeWish::Draining).await?;
+            warnings.extend(self.replica_warning(node)?);
+            warnings.extend(self.check_fits(node, v1::NodeWish::Draining).await?);
         }
 
         if request.dry_run {
@@ -104,7 +110,12 @@ impl AdminService {
             } else if preview.status() == NodeState::Draining {
                 preview.set_status(NodeState::Up);
             }
-            return Ok(v1::DrainNodeResponse { node: Some(preview), changed: true, job: None });
+            return Ok(v1::DrainNodeResponse {
+                node: Some(preview),
+                changed: true,
+                job: None,
+                warnings,
+            });
         }
 
         self.meta.propose_for(call, command).await?.into_result()?;
@@ -114,6 +125,7 @@ impl AdminService {
             node: Some(self.node_in(&state.view(), request.node)?),
             changed: true,
             job,
+            warnings,
         })
     }
 
@@ -148,7 +160,7 @@ impl AdminService {
                 format!("{node} is {}, not down", before.state),
             )
             .because("its chunks are not lost: without --lost they are moved first")
-            .hint("if it has just died, wait until `vsctl node ls` shows it as down"));
+            .hint("if it has just failed, wait until `vsctl node ls` shows it as down"));
         }
 
         // Once the loss is accepted, only a dry run still lists the videos.
@@ -165,9 +177,9 @@ impl AdminService {
         }
 
         let mut warnings = self.removal_warnings(&before).await?;
-        if record.has_role(Role::Storage) {
-            warnings.extend(shrink_warning(&self.meta.local().view())?);
-        }
+        warnings.extend(self.vote_warning(node)?);
+        warnings.extend(self.replica_warning(node)?);
+
         let layout = self.meta.layout_without(node).await?;
         let remove = Command::NodeRemove { node, layout, lost: request.lost, job: None };
         let at_once = self.meta.dry_run(remove.clone()).await?.into_result();
@@ -178,7 +190,7 @@ impl AdminService {
             Err(_) if before.status() == NodeState::Down => {
                 return Err(Failure::new(
                     ErrorCode::Conflict,
-                    format!("{node} is down, and it has chunks that are needed"),
+                    format!("{node} is down and holds chunks that are still needed"),
                 )
                 .because("it can be removed once they are repaired elsewhere, or the node is back")
                 .hint(format!("vsctl node rm {node} --lost")));
@@ -187,7 +199,7 @@ impl AdminService {
                 let desired_state =
                     Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
                 self.meta.dry_run(desired_state.clone()).await?.into_result()?;
-                self.check_fits(node, v1::NodeWish::Out).await?;
+                warnings.extend(self.check_fits(node, v1::NodeWish::Out).await?);
                 desired_state
             }
         };
@@ -219,8 +231,8 @@ impl AdminService {
         let heir = self.possible_voters()?.into_iter().find(|other| *other != node);
         let heir = heir.ok_or_else(|| {
             Failure::new(ErrorCode::Conflict, format!("{node} is the only voter"))
-                .because("no other node with the role `metadata` is up to take its vote")
-                .hint("start one, and see that it is up in `vsctl node ls`")
+                .because("no other node with the `metadata` role is up to replace it")
+                .hint("start one, and check that it is up with `vsctl node ls`")
         })?;
         if !dry_run {
             self.meta.transfer_leadership(Some(heir)).await?;
@@ -278,9 +290,9 @@ impl AdminService {
             if !member.voter && !can_take_vote {
                 return Err(Failure::new(
                     ErrorCode::Conflict,
-                    format!("{} does not vote", NodeId(to)),
+                    format!("{} is not a voter", NodeId(to)),
                 )
-                .because("only a sole voter can pass on its vote, to a running node with the role `metadata`")
+                .because("only a sole voter can transfer its vote, and only to a running node with the `metadata` role")
                 .hint("vsctl cluster members"));
             }
         }
@@ -300,8 +312,11 @@ impl AdminService {
 
         let began = Instant::now();
         let (from, to) = self.meta.transfer_leadership(request.to.map(NodeId)).await?;
-        // A read succeeds once a quorum follows the new leader.
-        self.meta.read().await?;
+
+        // A read succeeds once a quorum follows the new leader. The transfer is done even if it fails.
+        if let Err(failure) = self.meta.read().await {
+            tracing::debug!(%failure, "cannot read after a transfer of leadership");
+        }
         let took_ms = as_millis(began.elapsed());
         Ok(v1::TransferLeadershipResponse {
             from: from.0,
@@ -353,5 +368,6 @@ fn is_repeated(view: &View<'_>, call: &Call) -> Result<bool, Failure> {
 }
 
 fn unknown(id: u64) -> Failure {
-    Failure::new(ErrorCode::NotFound, format!("no node {}", NodeId(id))).hint("vsctl node ls")
+    Failure::new(ErrorCode::NotFound, format!("node {} not found", NodeId(id)))
+        .hint("vsctl node ls")
 }

@@ -3,6 +3,7 @@
 
 pub(crate) mod chunks;
 mod disk_videos;
+mod forecast;
 pub(crate) mod layout;
 pub(crate) mod loss;
 pub(crate) mod membership;

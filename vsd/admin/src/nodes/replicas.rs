@@ -111,7 +111,7 @@ impl AdminService {
             {
                 let why = Failure::new(
                     ErrorCode::NotSupported,
-                    "it runs another vsd, whose digests differ",
+                    "it runs a vsd version with incompatible digests",
                 );
                 return (member.0, Err(PeerError::Refused(why)));
             }

@@ -127,7 +127,7 @@ impl UpgradeTimer {
             Some(step) => drop(self.meta.change(&call.repeatable(), step, false).await?),
             None if status.node_versions.values().any(|version| *version < COMMAND_VERSION) => {
                 return Err(Failure::new(ErrorCode::Conflict, "a node runs an older vsd")
-                    .hint("`vsctl cluster upgrade status` shows which"));
+                    .hint("run `vsctl cluster upgrade status` to see which one"));
             }
             None => {}
         }

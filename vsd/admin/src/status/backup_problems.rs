@@ -27,7 +27,8 @@ pub(super) fn find(
     let mut problems = Vec::from_iter(of_nightly(nightly, now_ms));
 
     let deadline_ms = now_ms.saturating_sub(BACKUP_AGE_MAX_MS);
-    let remedy = "`vsctl backup create DIR`, or each night with `vsctl backup schedule DIR`";
+    let remedy =
+        "run `vsctl backup create DIR`, or `vsctl backup schedule DIR` for nightly backups";
     match notes.backup_ms {
         Some(at_ms) if at_ms < deadline_ms => {
             let what = format!("the last backup was completed {}", ago(at_ms, now_ms));
@@ -47,7 +48,7 @@ pub(super) fn find(
     for KnownBackup { place, damaged_videos, .. } in
         in_use.iter().filter(|backup| backup.damaged_videos > 0)
     {
-        let what = format!("files of {} are damaged in {place}", counted(*damaged_videos, "video"));
+        let what = format!("{place} has damaged files for {}", counted(*damaged_videos, "video"));
         let remedy = format!("`vsctl backup create {} --verify`", shell_quote(place));
         problems.push(Problem::warning(Subject::BackupFiles, what, remedy).about(place));
     }
@@ -59,7 +60,7 @@ pub(super) fn find(
         in_use.last().filter(|last| last.is_on_own_disk && !in_use.iter().any(is_safe))
     {
         let what = format!(
-            "the backup in {} is on a disk of the library, and would be lost with it",
+            "the backup in {} is on the same disk as the library and would be lost with it",
             backup.place
         );
         let remedy = "back up to another disk or to a bucket: `vsctl backup schedule DIR`";
@@ -75,13 +76,12 @@ pub(crate) fn of_nightly(nightly: &v1::BackupSchedule, now_ms: u64) -> Option<Pr
     let remedy = "`vsctl backup schedule`";
 
     if !error.is_empty() {
-        let what =
-            format!("the nightly backup to {place} has failed {}", ago(*last_run_ms, now_ms));
+        let what = format!("the nightly backup to {place} failed {}", ago(*last_run_ms, now_ms));
         return Some(Problem::warning(Subject::NightlyBackup, what, remedy).with_detail(error));
     }
     let age_ms = now_ms.saturating_sub(*last_run_ms.max(set_ms));
     let what =
-        format!("no nightly backup to {place} has ended for {}", counted(age_ms / DAY_MS, "day"));
+        format!("no nightly backup to {place} has finished in {}", counted(age_ms / DAY_MS, "day"));
     (age_ms > NIGHTLY_AGE_MAX_MS).then(|| Problem::warning(Subject::NightlyBackup, what, remedy))
 }
 

@@ -73,7 +73,11 @@ impl fmt::Display for DiskSurvival {
                 write!(f, "are on two disks, but the metadata journal is not")
             }
             Self::Unmirrored { videos } => {
-                write!(f, "survive no loss of a disk: one can cost {}", counted(*videos, "video"))
+                write!(
+                    f,
+                    "are not fully mirrored: a disk failure can lose {}",
+                    counted(*videos, "video")
+                )
             }
         }
     }
@@ -141,17 +145,16 @@ pub(super) fn problems(nodes: &[v1::NodeInfo], names: &VideoNames) -> Vec<Proble
 
 fn of_mirror(node: NodeId, disks: &v1::DisksReport) -> Option<Problem> {
     if working_disks(disks).len() < 2 {
-        let what = format!("{node} has storage.copies = 2, but not two disks that take chunks");
-        let remedy =
-            "add a disk to storage.dirs; `vsctl disk ls` shows those that have failed or drain";
+        let what = format!("{node} has storage.copies = 2, but fewer than two writable disks");
+        let remedy = "add a disk to storage.dirs; `vsctl disk ls` shows failed and draining disks";
         return Some(Problem::failure(Subject::Mirror, what, remedy));
     }
 
-    let what = format!("{} of {node} not on two disks", counted(disks.degraded_videos, "video"));
+    let what = format!("{} on {node} not mirrored", counted(disks.degraded_videos, "video"));
     let remedy = if disks.dirs.iter().any(|dir| dir.state() == DiskState::Full) {
         "a disk is full, so add one or free some space; see `vsctl disk ls`"
     } else {
-        "they are copied by themselves; `vsctl disk ls` shows what is left"
+        "they are copied automatically; `vsctl disk ls` shows what is left"
     };
     (disks.degraded_videos > 0).then(|| Problem::warning(Subject::Mirror, what, remedy))
 }
@@ -163,12 +166,12 @@ fn suggest_mirror(node: &v1::NodeInfo, disks: &v1::DisksReport) -> Option<Proble
     }
 
     let what = format!(
-        "{} has {} disks and no mirror, so a dead disk costs its videos",
+        "{} has {} disks and no mirror, so a disk failure loses the videos on that disk",
         NodeId(node.id),
         capacities.len()
     );
     let remedy = format!(
-        "{}. The videos take {} now",
+        "{}. The videos currently use {}",
         mirror_advice(&capacities),
         human_bytes(node.chunk_bytes)
     );
@@ -210,13 +213,13 @@ fn of_scattered(node: NodeId, disks: &v1::DisksReport, names: &VideoNames) -> Op
     }
 
     let what = format!(
-        "{} of {node} scattered over several disks, and lost with any of them",
+        "{} on {node} scattered over several disks, and lost if any of them fails",
         counted(disks.scattered_videos, "video")
     );
     let remedy = if disks.gathers {
-        "they are gathered within storage.scrub_hours, if a disk has room; see `vsctl disk ls`"
+        "each is moved to one disk during storage.scrub_hours, if there is room; see `vsctl disk ls`"
     } else {
-        "set storage.gather = true, and restart vsd; `vsctl disk videos DIR` names those of a disk"
+        "set storage.gather = true, and restart vsd; `vsctl disk videos DIR` lists the videos on a disk"
     };
     let problem = Problem::warning(Subject::Scattered, what, remedy);
 

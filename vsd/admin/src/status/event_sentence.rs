@@ -17,25 +17,25 @@ pub(super) fn sentence(view: &View<'_>, event: &EventKind) -> Result<String, Fai
     Ok(match event {
         E::ClusterCreated => "the library was created".to_owned(),
         E::IncarnationBegun { .. } => "the metadata was recovered".to_owned(),
-        E::LayoutSet { epoch } => format!("the layout has changed to {epoch}"),
+        E::LayoutSet { .. } => "the placement of data on the nodes changed".to_owned(),
         E::SettingChanged { name, .. } => format!("the setting {name} was changed"),
         E::JobChanged { job, state } => names.job(*job, *state)?,
 
-        E::NodeJoined { node } => format!("{node} has joined"),
-        E::NodeUpdated { node } => format!("the details of {node} have changed"),
+        E::NodeJoined { node } => format!("{node} joined"),
+        E::NodeUpdated { node } => format!("{node} was updated"),
         E::NodeRemoved { node } => format!("{node} was removed"),
-        E::DirAdded { dir, node } => format!("{node} has the new chunk directory {dir}"),
+        E::DirAdded { dir, node } => format!("chunk directory {dir} was added to {node}"),
         E::DirReadOnly { dir, node, reason } => {
-            format!("the chunk directory {dir} of {node} takes no writes: {reason}")
+            format!("chunk directory {dir} on {node} is read-only: {reason}")
         }
-        E::DirMissing { dir, node } => format!("the chunk directory {dir} of {node} is missing"),
+        E::DirMissing { dir, node } => format!("chunk directory {dir} on {node} is missing"),
         E::DirFaultCleared { dir, node } => {
-            format!("the chunk directory {dir} of {node} works again")
+            format!("chunk directory {dir} on {node} is available again")
         }
 
-        E::UploadBegun { upload, .. } => format!("{} has begun", names.upload(*upload)?),
+        E::UploadBegun { upload, .. } => format!("{} started", names.upload(*upload)?),
         E::UploadTakenOver { upload, node } => {
-            format!("{} is processed by {node}", names.upload(*upload)?)
+            format!("{} is being processed by {node}", names.upload(*upload)?)
         }
         E::UploadEnded { upload, end, .. } => format!("{} {}", names.upload(*upload)?, ending(end)),
 
@@ -46,17 +46,19 @@ pub(super) fn sentence(view: &View<'_>, event: &EventKind) -> Result<String, Fai
         }
         E::VideoEdited { video } => format!("{} was edited", names.video(*video)?),
         E::VideoTrashed { video } => format!("{} was moved to the trash", names.video(*video)?),
-        E::VideoRestored { video } => format!("{} is back from the trash", names.video(*video)?),
-        E::VideoPurged { title, .. } => format!("“{title}” was deleted for good"),
-        E::VideoMoved { video, .. } => format!("{} was stored anew", names.video(*video)?),
+        E::VideoRestored { video } => {
+            format!("{} was restored from the trash", names.video(*video)?)
+        }
+        E::VideoPurged { title, .. } => format!("“{title}” was permanently deleted"),
+        E::VideoMoved { video, .. } => format!("{} was rewritten in storage", names.video(*video)?),
         E::RedundancyChanged { video, .. } => {
-            format!("another redundancy was chosen for {}", names.video(*video)?)
+            format!("the redundancy of {} was changed", names.video(*video)?)
         }
 
-        E::AssetDead { .. } => "data that no video needs will be deleted".to_owned(),
+        E::AssetDead { .. } => "unused data will be deleted".to_owned(),
         E::AssetFullyPlaced { asset } => format!("{} has all its replicas", names.asset(*asset)?),
         E::AssetDamaged { asset, damaged: true } => format!("{} is damaged", names.asset(*asset)?),
-        E::AssetDamaged { asset, .. } => format!("{} is whole again", names.asset(*asset)?),
+        E::AssetDamaged { asset, .. } => format!("{} is no longer damaged", names.asset(*asset)?),
         E::SchemeChanged { asset, scheme } => {
             format!("{} is now stored as {scheme}", names.asset(*asset)?)
         }
@@ -69,10 +71,10 @@ pub(super) fn sentence(view: &View<'_>, event: &EventKind) -> Result<String, Fai
 fn ending(end: &UploadEnd) -> String {
     match end {
         UploadEnd::Ready | UploadEnd::Unplayable { .. } => "is complete".to_owned(),
-        UploadEnd::Duplicate { .. } => "was of a file that the library has".to_owned(),
-        UploadEnd::Failed { reason, .. } => format!("has failed: {reason}"),
+        UploadEnd::Duplicate { .. } => "was a duplicate".to_owned(),
+        UploadEnd::Failed { reason, .. } => format!("failed: {reason}"),
         UploadEnd::Aborted => "was cancelled".to_owned(),
-        UploadEnd::Expired => "has expired".to_owned(),
+        UploadEnd::Expired => "expired".to_owned(),
     }
 }
 
@@ -97,11 +99,11 @@ impl Names<'_> {
 
     fn job(&self, id: JobId, state: JobState) -> Result<String, Failure> {
         let happened = match state {
-            JobState::Waiting => "waits",
-            JobState::Running => "has started",
+            JobState::Waiting => "is waiting",
+            JobState::Running => "started",
             JobState::Paused => "was paused",
-            JobState::Done => "is done",
-            JobState::Failed => "has failed",
+            JobState::Done => "finished",
+            JobState::Failed => "failed",
             JobState::Cancelled => "was cancelled",
         };
         let what = self.0.job(id)?.map(|job| format!(": {}", job.title()));

@@ -9,7 +9,7 @@
 
 use std::{fmt::Display, time::Duration};
 
-use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration};
+use vs_core::{id::NodeId, state::NodeState, text::counted, unit::duration_in_words};
 use vs_wire::{WorkStatus, v1};
 use vsd_core_state::meta::{
     TableError, View,
@@ -22,7 +22,7 @@ use vsd_core_state::meta::{
 /// Replicas of a frequently watched video.
 pub(crate) const REPLICAS: usize = 3;
 
-pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or take it out of storage.dirs; \
+pub(crate) const STORAGE_FAULT_REMEDY: &str = "mount or replace the disk, or remove it from storage.dirs; \
      after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
 
 /// The check of `vsctl doctor` that a problem belongs to.
@@ -174,7 +174,9 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
     for node in members {
         let id = NodeId(node.id);
         let heard = match node.heard_ms {
-            Some(ms) => format!("last heartbeat {} ago", human_duration(Duration::from_millis(ms))),
+            Some(ms) => {
+                format!("last heartbeat {} ago", duration_in_words(Duration::from_millis(ms)))
+            }
             None => "no heartbeat since the leader started".to_owned(),
         };
         let what = format!("{id} is {}: {heard}, at {}", node.state, node.addr);
@@ -188,11 +190,11 @@ pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
                 let how =
                     if node.heard_ms.is_none() { " (with --join after a recovery)" } else { "" };
                 let remedy =
-                    format!("start it{how}, or give it up with `vsctl node rm {id} --lost`");
+                    format!("start it{how}, or remove it with `vsctl node rm {id} --lost`");
                 problems.push(Problem::failure(Subject::Nodes, what, remedy).about(id));
             }
             NodeState::Suspect => problems.push(
-                Problem::warning(Subject::Nodes, what, "look at its load and its network")
+                Problem::warning(Subject::Nodes, what, "check its load and network connection")
                     .about(id),
             ),
             _ => {}
@@ -209,15 +211,15 @@ pub(crate) fn of_versions(upgrade: UpgradeRecord, members: &[&v1::NodeInfo]) -> 
         problems.push(Problem::warning(
             Subject::Versions,
             what,
-            "new features wait until it is upgraded",
+            "new features are disabled until it is upgraded",
         ));
     }
     if upgrade.can_go_back() {
-        let what = "nodes can still go back to the release before";
+        let what = "nodes can still be downgraded to the previous release";
         problems.push(Problem::warning(
             Subject::ClusterVersion,
             what,
-            "`vsctl cluster upgrade status` says until when",
+            "see `vsctl cluster upgrade status` for the deadline",
         ));
     }
     problems
@@ -260,9 +262,9 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
                 problems.push(fault(format!("{} ({}) is missing", dir.id, dir.path)))
             }
             DirState::ReadOnly { reason } => {
-                let until = "until `vsd fsck --deep --fix` found it intact";
+                let until = "until `vsd fsck --deep --fix` verifies it";
                 problems.push(fault(format!(
-                    "{} ({}) takes no writes {until}: {reason}",
+                    "{} ({}) is read-only {until}: {reason}",
                     dir.id, dir.path
                 )));
             }
@@ -304,7 +306,7 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
             let remedy = "free some space there, or replace the disk";
             problems.push(if journal.dirs.is_empty() {
                 let what = format!(
-                    "uploads wait, because {id} cannot write its metadata journal ({faults})"
+                    "uploads are blocked because {id} cannot write its metadata journal ({faults})"
                 );
                 Problem::failure(Subject::Metadata, what, remedy)
             } else {
@@ -314,9 +316,10 @@ pub(crate) fn of_metadata(members: &[&v1::NodeInfo]) -> Vec<Problem> {
         }
 
         for other in members.iter().filter(|other| report.diverged_nodes.contains(&other.id)) {
-            let what = format!("the metadata of {} differs from that of {id}", NodeId(other.id));
+            let what =
+                format!("the metadata of {} does not match the metadata of {id}", NodeId(other.id));
             let remedy =
-                "either may have videos that the other has not; see `vsctl cluster verify`";
+                "each may have videos that the other is missing; see `vsctl cluster verify`";
             problems
                 .push(Problem::failure(Subject::Metadata, what, remedy).about(NodeId(other.id)));
         }
@@ -340,7 +343,7 @@ pub(crate) fn of_encryption(members: &[&v1::NodeInfo]) -> Option<Problem> {
 
     (!encrypting.is_empty() && !plain.is_empty()).then(|| {
         let what = format!(
-            "encryption at rest is on at {}, and off at {}",
+            "encryption at rest is enabled on {} but disabled on {}",
             encrypting.join(", "),
             plain.join(", ")
         );
@@ -369,7 +372,7 @@ pub(crate) fn of_upload(
     let id = upload.id.short();
     let node = upload.node;
     let again = format!(
-        "upload its file again (`vsctl session ls` names it), and free its quota with `vsctl \
+        "upload its file again (see `vsctl session ls`), and free its quota with `vsctl \
          session cancel {id}`"
     );
     let state = nodes.iter().find(|info| info.id == node.0).map(|info| info.status());
@@ -407,11 +410,11 @@ pub(crate) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
         });
     }
     if !tier.is_claimed {
-        let what = format!("tier {name} is only read since the metadata was recovered{waiting}");
+        let what = format!("tier {name} is read-only because the metadata was recovered{waiting}");
         problems.push(Problem::warning(Subject::Tiers, what, format!("`vsctl tier claim {name}`")));
     }
     if !tier.scrub_error.is_empty() && tier.error.is_empty() {
-        let what = format!("the scrub of tier {name} does not get on ({})", tier.scrub_error);
+        let what = format!("the scrub of tier {name} is stalled ({})", tier.scrub_error);
         problems.push(Problem::warning(
             Subject::Tiers,
             what,
@@ -420,10 +423,10 @@ pub(crate) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
     }
     if tier.damaged_videos > 0 {
         let what = format!(
-            "objects of {} are missing from tier {name}, or changed or unreadable",
+            "objects of {} in tier {name} are missing, modified or unreadable",
             counted(tier.damaged_videos, "video")
         );
-        let remedy = format!("if you can put them back, run `vsctl tier check {name}` afterwards");
+        let remedy = format!("restore them if you can, then run `vsctl tier check {name}`");
         problems.push(Problem::failure(Subject::Tiers, what, remedy));
     }
     problems.into_iter().map(|problem| problem.about(name)).collect()
@@ -471,9 +474,10 @@ pub(crate) fn of_work(
         ));
     }
 
-    for (chunks, state) in
-        [(repair.chunks_missing, "cannot be read now"), (repair.chunks_degraded, "lack a replica")]
-    {
+    for (chunks, state) in [
+        (repair.chunks_missing, "cannot be read now"),
+        (repair.chunks_degraded, "missing a replica"),
+    ] {
         if chunks > 0 {
             let what = format!("{} {state}", counted(chunks, "chunk"));
             problems.push(

@@ -49,7 +49,7 @@ impl RedundancyIssues {
         if !self.damaged_in_trash.is_empty() {
             let ids = self.damaged_in_trash.join(" ");
             let remedy = format!(
-                "to repair them, first `vsctl restore {ids}`; if they are not wanted, purge them"
+                "to repair them, first run `vsctl restore {ids}`; if you do not need them, purge them"
             );
             problems.push(Problem::warning(
                 Subject::Videos,
@@ -67,7 +67,7 @@ impl RedundancyIssues {
             problems.push(Problem::warning(
                 Subject::Copies,
                 what,
-                "replicas keep them safe meanwhile",
+                "they stay replicated until then",
             ));
         }
         problems

@@ -42,7 +42,7 @@ pub(crate) fn problem(
         losses => format!("{} more failures", losses + 1),
     };
     let what = format!(
-        "{} with less redundancy than promised, and {next_loss} can lose a video",
+        "{} below the target redundancy, and {next_loss} can lose a video",
         counted(repair.videos_at_risk, "video")
     );
 
@@ -58,12 +58,14 @@ pub(crate) fn problem(
     let storage_nodes = view.storage_node_count()?;
     let remedy = if !ids.is_empty() {
         let ids = ids.join(" ");
-        format!("add nodes, or give them replicas: `vsctl redundancy set {ids} replicate:{copies}`")
+        format!(
+            "add nodes, or replicate the videos: `vsctl redundancy set {ids} replicate:{copies}`"
+        )
     } else if layout_width as u64 >= copies {
         "see `vsctl repair status` and `vsctl job ls`".to_owned()
     } else if view.has_unaccepted_loss()? && storage_nodes <= layout_width as u64 {
         format!(
-            "bring nodes back or add some; to stay with {}, `vsctl cluster accept-size`",
+            "bring nodes back or add new ones; to stay at {}, run `vsctl cluster accept-size`",
             counted(storage_nodes, "node")
         )
     } else {

@@ -62,7 +62,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
         (Duration::from_millis(400)..=Duration::from_secs(2))
             .contains(&metadata.election_timeout.0),
         "metadata.election_timeout",
-        "must lie between 400ms and 2s",
+        "must be between 400ms and 2s",
     );
 
     found.check_storage(storage, &config.chunk_dirs());
@@ -70,12 +70,16 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.check_search(search);
     found.check_oidc(oidc);
     let is_collector = traces.url.is_empty() || collector_url(&traces.url).is_some();
-    found.require(is_collector, "traces.url", "must be empty, or like http://collector.lan:4318");
+    found.require(
+        is_collector,
+        "traces.url",
+        "must be empty or a URL such as http://collector.lan:4318",
+    );
     found.require(traces.sample_percent <= 100, "traces.sample_percent", "must be at most 100");
 
     let address = &live.public_address;
     let is_name = address.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c));
-    let why = "is not like 203.0.113.7 or films.example.org, without a port";
+    let why = "must be an address such as 203.0.113.7 or films.example.org, without a port";
     found.require(is_name || address.parse::<IpAddr>().is_ok(), "live.public_address", why);
     found.require(speech.memory_max.0 >= 1 << 30, "speech.memory_max", "must be at least 1GiB");
 
@@ -128,7 +132,7 @@ impl Findings {
         self.require(
             !(has_client && oidc.issuer.is_empty()),
             "oidc.client_secret_file",
-            "needs oidc.issuer",
+            "requires oidc.issuer",
         );
         self.require(
             !oidc.issuer.contains("/.well-known/"),
@@ -141,7 +145,7 @@ impl Findings {
         self.require(
             is_valid,
             "oidc.issuer",
-            "must be empty, or like https://login.example.org; http works only on loopback",
+            "must be empty or a URL such as https://login.example.org; http works only on loopback",
         );
         self.require(
             oidc.scopes.iter().any(|scope| scope == "openid"),
@@ -162,8 +166,12 @@ impl Findings {
         let is_server =
             |url: Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.query().is_none();
         let is_valid = search.url.is_empty() || search.url.parse().is_ok_and(is_server);
-        self.require(is_valid, "search.url", "must be empty, or like http://search.lan:9200");
-        let why = "must have no user or password: set search.user and search.password_file";
+        self.require(
+            is_valid,
+            "search.url",
+            "must be empty or a URL such as http://search.lan:9200",
+        );
+        let why = "must not contain a user or password: set search.user and search.password_file";
         self.require(!search.url.contains('@'), "search.url", why);
 
         let has_both_or_none =
@@ -177,11 +185,11 @@ impl Findings {
         self.require(
             (1..=1_024).contains(&search.shards),
             "search.shards",
-            "must lie between 1 and 1024",
+            "must be between 1 and 1024",
         );
         self.require(search.replicas <= 16, "search.replicas", "must be at most 16");
         let allowed = Duration::from_millis(100)..=Duration::from_secs(3_600);
-        let why = "must lie between 100ms and 1h";
+        let why = "must be between 100ms and 1h";
         self.require(allowed.contains(&search.refresh_interval.0), "search.refresh_interval", why);
     }
 
@@ -189,10 +197,10 @@ impl Findings {
         let advertise = &node.advertise;
         self.require(!node.roles.is_empty(), "node.roles", "is empty");
         let keeps_data = node.roles.iter().any(|role| Role::WITH_DATA.contains(role));
-        let why = "needs node.roles without metadata, storage and uploader, which keep data";
+        let why = "cannot be used with the metadata, storage or uploader roles in node.roles, which store data";
         self.require(!(node.ephemeral && keeps_data), "node.ephemeral", why);
 
-        let why = "is no time zone like \"Europe/Berlin\", or the package tzdata is missing";
+        let why = "is not a time zone such as \"Europe/Berlin\", or the tzdata package is missing";
         self.require(node.time_zone().is_some(), "node.time_zone", why);
 
         let why = not_host_port(advertise);
@@ -216,7 +224,7 @@ impl Findings {
         self.require(
             !is_inside,
             "node.marker_dir",
-            "must be outside node.data_dir, best on another disk",
+            "must be outside node.data_dir, ideally on another disk",
         );
     }
 
@@ -229,7 +237,7 @@ impl Findings {
             self.require(
                 has_only(host, "-._"),
                 "gateway.hosts",
-                format!("`{host}` is not a name like films.example.org"),
+                format!("`{host}` is not a host name such as films.example.org"),
             );
         }
         for origin in &gateway.cors_origins {
@@ -239,7 +247,7 @@ impl Findings {
             self.require(
                 is_origin,
                 "gateway.cors_origins",
-                format!("`{origin}` is not an origin like https://example.org"),
+                format!("`{origin}` is not an origin such as https://example.org"),
             );
         }
 
@@ -248,7 +256,7 @@ impl Findings {
             ("gateway.jellyfin_listen", &gateway.jellyfin_listen, 8096),
         ] {
             let is_addr = addr.is_empty() || addr.parse::<SocketAddr>().is_ok();
-            self.require(is_addr, key, format!("is not an address like 0.0.0.0:{port}"));
+            self.require(is_addr, key, format!("is not an address such as 0.0.0.0:{port}"));
         }
         for (key, url) in
             [("gateway.url", &gateway.url), ("gateway.jellyfin_url", &gateway.jellyfin_url)]
@@ -259,22 +267,22 @@ impl Findings {
             self.require(
                 url.is_empty() || is_url,
                 key,
-                "is not an origin like https://films.example.org: the library needs a host name of \
+                "is not an origin such as https://films.example.org: the library needs a host name of \
                  its own, and no path",
             );
         }
         let numbers: Vec<_> = gateway.jellyfin_version.split('.').map(str::parse::<u16>).collect();
         let is_version = matches!(numbers[..], [Ok(_), Ok(_), Ok(_)]);
-        self.require(is_version, "gateway.jellyfin_version", "is not a version like 12.1.0");
+        self.require(is_version, "gateway.jellyfin_version", "is not a version such as 12.1.0");
 
         let is_pair =
             gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
-        self.require(is_pair, "gateway.key", "and gateway.certificate are needed together");
+        self.require(is_pair, "gateway.key", "must be set together with gateway.certificate");
         for proxy in &gateway.proxies {
             self.require(
                 parse_network(proxy).is_some(),
                 "gateway.proxies",
-                format!("`{proxy}` is not like 10.0.0.2 or 10.0.0.0/24"),
+                format!("`{proxy}` is not an address or network such as 10.0.0.2 or 10.0.0.0/24"),
             );
         }
         self.require(gateway.cache.0 >= 16 << 20, "gateway.cache", "must be at least 16MiB");
@@ -314,7 +322,7 @@ impl Findings {
             self.require(
                 !storage.dirs[..nth].contains(dir),
                 "storage.dirs",
-                format!("{shown} is named twice"),
+                format!("{shown} is listed twice"),
             );
         }
 
@@ -338,7 +346,7 @@ impl Findings {
             self.require(
                 !storage.ssd_dirs.contains(dir),
                 "storage.hdd_dirs",
-                format!("{} is in storage.ssd_dirs too", dir.display()),
+                format!("{} is also in storage.ssd_dirs", dir.display()),
             );
         }
 
@@ -364,12 +372,12 @@ impl Findings {
         self.require(
             chunk_dirs.iter().any(|dir| !storage.drain_dirs.contains(dir)),
             "storage.drain_dirs",
-            "at least one directory of storage.dirs has to stay",
+            "cannot drain every directory in storage.dirs",
         );
         for name in storage.disk_names.values() {
             let is_valid = (1..=DISK_NAME_CHARS_MAX).contains(&name.chars().count())
                 && !name.contains(char::is_control);
-            let why = format!("a name has 1 to {DISK_NAME_CHARS_MAX} printable characters");
+            let why = format!("a name must be 1 to {DISK_NAME_CHARS_MAX} printable characters");
             self.require(is_valid, "storage.disk_names", why);
         }
 
@@ -377,7 +385,7 @@ impl Findings {
         self.require(
             storage.ssd_dirs.is_empty() || !keeps_videos_whole,
             "storage.ssd_dirs",
-            "it moves single chunks between disks, so it cannot be used with storage.copies = 2 or storage.gather",
+            "it moves individual chunks between disks, so it cannot be used with storage.copies = 2 or storage.gather",
         );
     }
 }

@@ -10,6 +10,7 @@ use vs_core::error::{ErrorCode, Failure};
 use vsd_core_state::meta::table::SettingName;
 
 use super::{
+    addresses::{ADDRESS_KEYS, RememberedAddresses},
     check::wrong_values,
     keys::{Config, StorageConfig},
 };
@@ -35,20 +36,23 @@ impl Config {
         if let Some(path) = &sources.file {
             values.add_file(path)?;
         }
+
+        let mut given = values.changed_addresses();
         for (name, text) in &sources.environment {
             let Some(key) = Self::keys().into_iter().find(|key| env_var_name(key) == *name) else {
                 continue;
             };
             values.add(&key, parse_value(&key, text), format!("{name}: "));
+            given.push((key, text.clone()));
         }
         for (key, text) in &sources.overrides {
             values.add(key, parse_value(key, text), String::new());
+            given.push((key.clone(), text.clone()));
         }
+        values.add_remembered(&given)?;
 
-        let Values { table, places, mut mistakes } = values;
-        let mut config: Self =
-            table.try_into().map_err(|error: toml::de::Error| config_error(error.message()))?;
-        config.expand_home();
+        let config = values.to_config()?;
+        let Values { places, mut mistakes, .. } = values;
         for (key, why) in wrong_values(&config) {
             mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
         }
@@ -58,7 +62,7 @@ impl Config {
             [only] => Err(config_error(only)),
             all => Err(all
                 .iter()
-                .fold(config_error(&format!("{} mistakes", all.len())), Failure::because)),
+                .fold(config_error(&format!("{} errors", all.len())), Failure::because)),
         }
     }
 
@@ -99,6 +103,49 @@ struct Values {
 }
 
 impl Values {
+    fn to_config(&self) -> Result<Config, Failure> {
+        let mut config: Config = self
+            .table
+            .clone()
+            .try_into()
+            .map_err(|error: toml::de::Error| config_error(error.message()))?;
+        config.expand_home();
+        Ok(config)
+    }
+
+    /// The addresses that differ from their defaults. A file that was made from the sample sets all keys.
+    fn changed_addresses(&self) -> Vec<(String, String)> {
+        let defaults = Table::try_from(Config::default()).unwrap_or_default();
+        let text_in = |table: &Table, key: &str| {
+            let (section, name) = key.split_once('.')?;
+            let value = table.get(section)?.get(name)?;
+            Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+        };
+
+        let mut changed = Vec::new();
+        for key in ADDRESS_KEYS {
+            if let Some(text) = text_in(&self.table, key)
+                && Some(&text) != text_in(&defaults, key).as_ref()
+            {
+                changed.push((key.to_owned(), text));
+            }
+        }
+        changed
+    }
+
+    /// Adds the addresses that the data directory remembers, except for the keys in `given`.
+    fn add_remembered(&mut self, given: &[(String, String)]) -> Result<(), Failure> {
+        let data_dir = self.to_config()?.node.data_dir;
+        let place = format!("{}: ", RememberedAddresses::path(&data_dir).display());
+
+        for (key, text) in RememberedAddresses::read(&data_dir)?.with(given).iter() {
+            if given.iter().all(|(other, _)| other != key) {
+                self.add(key, parse_value(key, text), place.clone());
+            }
+        }
+        Ok(())
+    }
+
     fn add_file(&mut self, path: &Path) -> Result<(), Failure> {
         let text = read(path)?;
         let file: Table = toml::from_str(&text).map_err(|error| {
@@ -106,7 +153,7 @@ impl Values {
             if let Some(line) = error.span().and_then(|span| line_with_odd_space(&text, span.start))
             {
                 failure = failure.hint(format!(
-                    "line {line} has a no-break space or the like; type a plain space there"
+                    "line {line} contains a non-breaking or other non-ASCII space; use a plain space"
                 ));
             }
 
@@ -161,7 +208,7 @@ impl Values {
 fn without_type_names(message: &str) -> String {
     match message.rsplit_once(", expected ") {
         Some((found, "u8" | "u16" | "u32" | "u64" | "usize")) => {
-            format!("{found}, expected a whole number that is neither negative nor too large")
+            format!("{found}, expected a non-negative integer within range")
         }
         _ => message.to_owned(),
     }
@@ -181,15 +228,13 @@ fn split_known(key: &str) -> Result<(&str, &str), String> {
     let keys = Config::keys();
     key.split_once('.').filter(|_| keys.iter().any(|known| known == key)).ok_or_else(|| {
         if key.parse::<SettingName>().is_ok() {
-            return format!(
-                "it is a setting of the whole cluster: `vsctl settings set {key} VALUE`"
-            );
+            return format!("this is a cluster-wide setting; use `vsctl settings set {key} VALUE`");
         }
 
         // a right name in the wrong section is as common as a typo
         let name = |key: &str| key.rsplit('.').next().unwrap_or_default().to_owned();
         let similar = keys.iter().min_by_key(|known| strsim::levenshtein(&name(known), &name(key)));
-        format!("no such key; the closest is {}", similar.map_or("", String::as_str))
+        format!("unknown key; did you mean {}?", similar.map_or("", String::as_str))
     })
 }
 
@@ -202,7 +247,7 @@ fn parse_value(key: &str, text: &str) -> Result<Value, String> {
             Value::Integer(text.parse().map_err(|_| format!("`{text}` is not a number"))?)
         }
         Value::Boolean(_) => {
-            Value::Boolean(text.parse().map_err(|_| format!("`{text}` is neither true nor false"))?)
+            Value::Boolean(text.parse().map_err(|_| format!("`{text}` is not true or false"))?)
         }
         // An IPv6 address begins with a bracket too, but is no TOML.
         Value::Array(_) if let Ok(list @ Value::Array(_)) = text.trim().parse() => list,
@@ -238,13 +283,13 @@ fn read(path: &Path) -> Result<String, Failure> {
     std::fs::read_to_string(path).map_err(|error| {
         Failure::new(ErrorCode::Config, format!("cannot read {}", path.display()))
             .because(error)
-            .hint("write one from the sample `config/vsd.toml`")
+            .hint("create one from the sample `config/vsd.toml`")
     })
 }
 
 fn config_error(what: &str) -> Failure {
-    Failure::new(ErrorCode::Config, format!("bad configuration: {what}"))
-        .hint("see every key with `vsd check-config --print-effective`")
+    Failure::new(ErrorCode::Config, format!("invalid configuration: {what}"))
+        .hint("list all keys with `vsd check-config --print-effective`")
 }
 
 /// The line on which `section.key` stands.
@@ -296,7 +341,7 @@ mod tests {
         for value in ["-1", "300", "\"half\""] {
             let refused = from(&format!("[traces]\nsample_percent = {value}"), &[], &[]);
             let said = format!("{:?}", refused.expect_err("refused"));
-            assert!(said.contains("expected a whole number"), "{said}");
+            assert!(said.contains("expected a non-negative integer"), "{said}");
         }
     }
 
@@ -338,7 +383,7 @@ mod tests {
         };
         assert!(
             shown(from("[upload]\n\nconcurency = 2\n", &[], &[]))
-                .contains(":3: upload.concurency: no such key")
+                .contains(":3: upload.concurency: unknown key")
         );
         assert!(
             shown(from("[upload]\nconcurrency = 0\n", &[], &[])).contains(":2: upload.concurrency")
@@ -351,7 +396,7 @@ mod tests {
             shown(from("", &[("VSD_UPLOAD_CONCURRENCY", "many")], &[]))
                 .contains("VSD_UPLOAD_CONCURRENCY")
         );
-        assert!(shown(from("", &[], &[("upload.nonsense", "1")])).contains("no such key"));
+        assert!(shown(from("", &[], &[("upload.nonsense", "1")])).contains("unknown key"));
         assert!(
             shown(from("", &[], &[("media.stall_timeout", "5")])).contains("media.stall_timeout")
         );
@@ -367,7 +412,7 @@ mod tests {
             shown(from("[storage]\ndirs = [\"/a\", \"b\"]\n", &[], &[]))
                 .contains("b is not an absolute path")
         );
-        assert!(shown(from("", &[], &[("storage.dirs", "/a,/a")])).contains("named twice"));
+        assert!(shown(from("", &[], &[("storage.dirs", "/a,/a")])).contains("listed twice"));
         assert!(
             shown(from("", &[], &[("storage.scrub_rate", "10MiB")])).contains("storage.scrub_rate")
         );

@@ -1,16 +1,18 @@
 //! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and
-//! flags.
+//! flags. Addresses that `vsd start` was given replace the defaults.
 //!
 //! Invariants:
 //! - Every key has a default, an environment variable `VSD_SECTION_KEY`, and a line in
 //!   `config/vsd.toml` (a test holds them equal).
 //! - Unknown keys, wrong units and impossible values are errors that name where they stand.
 
+mod addresses;
 mod check;
 mod keys;
 mod load;
 mod units;
 
+pub use addresses::{ADDRESS_KEYS, RememberedAddresses};
 pub use keys::{
     Config, EncoderChoice, JournalMode, LimitsConfig, LogConfig, LogFormat, MediaConfig,
     MetadataConfig, NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig,

@@ -16,20 +16,20 @@ const PATH_VARIABLES: [(&str, &str); 12] = [
     ("list", "The name of a list."),
     ("secret", "The secret of an invitation."),
     ("folder", "The folder of the file."),
-    ("id", "The id. Of a video also a unique prefix, or its title."),
+    ("id", "The id. For a video, a unique prefix or the title also works."),
     ("track", "The name of a track."),
-    ("version", "As a playlist or a page names it."),
+    ("version", "The version, as given in a playlist or page."),
     ("file", "The name of the file."),
     ("key", "The key of a stream."),
     ("quality", "`source` or `low`."),
     ("number", "The number of a message."),
 ];
 
-const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \
-                     the scope that a route needs. `play` and `download` are the scope `read` or \
-                     a link, and `account` is any token of an account.";
+const ABOUT: &str = "Keys, units and error codes are the same as in `vsctl -o json`. `x-permission` is the \
+                     scope that a route requires. `play` and `download` require the `read` scope or a link, \
+                     and `account` accepts any account token.";
 
-const ABOUT_STALE: &str = "Answer from this node's copy, which needs no quorum and may be behind.";
+const ABOUT_STALE: &str = "Answer from this node's copy, which needs no quorum but may be stale.";
 
 /// Makes schemas. A key that a request may leave out is still in every answer, so there is one
 /// generator for each direction.

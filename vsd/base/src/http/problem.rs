@@ -123,7 +123,7 @@ pub fn invalid(what: impl ToString) -> Failure {
 
 /// Answers a request for a known path with a method that the route does not have.
 pub async fn no_such_method() -> Problem {
-    Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
+    Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("method not allowed for this route"))
 }
 
 /// Says "no `what`".
@@ -133,6 +133,6 @@ pub fn not_found(what: &str) -> Failure {
 
 /// A body has broken off. Its client may try again.
 pub fn interrupted(why: impl ToString) -> Problem {
-    let failure = Failure::new(ErrorCode::Timeout, "the body did not arrive whole");
+    let failure = Failure::new(ErrorCode::Timeout, "the request body is incomplete");
     Problem(StatusCode::BAD_REQUEST, failure.because(why.to_string()))
 }

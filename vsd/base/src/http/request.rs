@@ -38,7 +38,7 @@ impl<S: Sync, T: DeserializeOwned> FromRequestParts<S> for Params<T> {
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         let pairs = form_urlencoded::parse(parts.uri.query().unwrap_or("").as_bytes());
         let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs));
-        Ok(Self(parsed.map_err(|error| invalid("the query is not valid").because(error))?))
+        Ok(Self(parsed.map_err(|error| invalid("invalid query string").because(error))?))
     }
 }
 
@@ -52,7 +52,7 @@ impl<S: Sync> FromRequestParts<S> for NoParams {
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         match parts.uri.query() {
             None | Some("") => Ok(Self),
-            Some(_) => Err(invalid("this route takes no query")
+            Some(_) => Err(invalid("this route does not accept query parameters")
                 .because("nothing was changed")
                 .hint("/openapi.json lists the parameters of each route")
                 .into()),
@@ -84,7 +84,7 @@ impl<S: Sync, T: DeserializeOwned> FromRequest<S> for JsonBody<T> {
         let body =
             axum::body::to_bytes(request.into_body(), FIELDS_BYTES_MAX).await.map_err(invalid)?;
         let parsed = serde_json::from_slice(&body);
-        Ok(Self(parsed.map_err(|error| invalid("the body is not valid").because(error))?))
+        Ok(Self(parsed.map_err(|error| invalid("invalid request body").because(error))?))
     }
 }
 
@@ -99,8 +99,8 @@ pub(super) async fn choose_consistency(mut request: Request) -> Result<Request, 
         ["stale=true"] => Consistency::Stale,
         ["stale=false"] => Consistency::Linearizable,
         _ => {
-            let why = "`stale` is given once, as true or false";
-            return Err(invalid("the query is not valid").because(why).into());
+            let why = "`stale` must be true or false, and appear only once";
+            return Err(invalid("invalid query string").because(why).into());
         }
     };
 

@@ -23,7 +23,7 @@ pub(super) fn json_as(content_type: &'static str, value: &impl Serialize) -> Res
     match serde_json::to_string(value) {
         Ok(text) => typed(content_type, text + "\n"),
         Err(error) => {
-            tracing::error!(%error, "an answer cannot be written as JSON");
+            tracing::error!(%error, "cannot serialize the response as JSON");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()
         }
     }

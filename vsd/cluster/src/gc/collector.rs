@@ -85,11 +85,15 @@ impl GarbageCollector {
             &*self.counters;
         let of = |counter: &AtomicU64| counter.load(Relaxed);
         let counters = [
-            ("dropped_total", "Copies dropped because they were not wanted.", of(dropped)),
-            ("dropped_bytes_total", "Bytes of those copies.", of(dropped_bytes)),
-            ("kept_void_total", "Drops not made because a sender knew more.", of(outdated)),
-            ("kept_failed_total", "Drops that a chunk directory did not make.", of(failed)),
-            ("passes_total", "Times that every chunk was asked about.", of(passes)),
+            ("dropped_total", "Unneeded copies deleted.", of(dropped)),
+            ("dropped_bytes_total", "Bytes of unneeded copies deleted.", of(dropped_bytes)),
+            (
+                "kept_void_total",
+                "Deletions skipped because a sender had newer metadata.",
+                of(outdated),
+            ),
+            ("kept_failed_total", "Deletions that failed in a chunk directory.", of(failed)),
+            ("passes_total", "Completed garbage collection passes.", of(passes)),
         ];
         for (name, help, value) in counters {
             to.total(&format!("sweep_{name}"), help, value);
@@ -98,7 +102,7 @@ impl GarbageCollector {
         let seconds = Value::Fraction(Duration::from_millis(of(pass_ms)).as_secs_f64());
         to.push(
             "sweep_pass_seconds",
-            "How long the last pass worked, without its waits.",
+            "Duration of the last pass, excluding waits.",
             Vec::new(),
             seconds,
         );

@@ -89,7 +89,7 @@ impl Buckets {
             Some(sealed) => {
                 serde_json::from_str(&self.meta.unseal(sealed).await?).map_err(|_| unreadable())
             }
-            None => Credentials::from_environment(&format!("the vsd of {}", self.meta.node())),
+            None => Credentials::from_environment(&format!("vsd on {}", self.meta.node())),
         }
     }
 
@@ -111,13 +111,8 @@ impl Buckets {
             ("delete", traffic.deletes),
             ("list", traffic.lists),
         ];
-        to.by(
-            "kind",
-            "tier_requests_total",
-            "Requests of this node to the stores of tiers.",
-            requests,
-        );
-        to.total("tier_failed_requests_total", "Those that have failed.", traffic.failures);
+        to.by("kind", "tier_requests_total", "Requests from this node to tiers.", requests);
+        to.total("tier_failed_requests_total", "Failed requests to tiers.", traffic.failures);
         to.total(
             "tier_read_bytes_total",
             "Bytes that this node has read from tiers.",
@@ -125,7 +120,7 @@ impl Buckets {
         );
         to.total(
             "tier_written_bytes_total",
-            "Bytes that it has sent to them.",
+            "Bytes that this node has written to tiers.",
             traffic.written_bytes,
         );
     }

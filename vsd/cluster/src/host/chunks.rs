@@ -81,7 +81,7 @@ impl ChunkQueryClient {
                 }
                 Ok(_) => statuses.extend(some.iter().map(|_| ReplicaState::Unknown)),
                 Err(why) => {
-                    tracing::debug!(addr, why, "a node does not say which chunks it has");
+                    tracing::debug!(addr, why, "cannot query the chunks of a node");
                     self.mark_unreachable(addr);
                     statuses.resize(hashes.len(), ReplicaState::Unknown);
                     break;
@@ -129,12 +129,12 @@ impl ChunkQueryClient {
             Ok(Ok(answer)) => match answer.into_inner() {
                 // the address may belong to another node now
                 v1::CheckChunksResponse { node: who, .. } if who != node.0 => {
-                    Err(format!("{} is there now", NodeId(who)))
+                    Err(format!("the address now belongs to {}", NodeId(who)))
                 }
                 response => Ok(response),
             },
             Ok(Err(status)) => Err(status.message().to_owned()),
-            Err(_) => Err("no answer in time".to_owned()),
+            Err(_) => Err("timed out".to_owned()),
         }
     }
 
@@ -142,7 +142,7 @@ impl ChunkQueryClient {
         match self.known().get(addr) {
             Some(NodeConnection::Connected(client)) => return Ok(client.clone()),
             Some(NodeConnection::Unreachable(since)) if since.elapsed() < UNREACHABLE_BACKOFF => {
-                return Err("no answer a moment ago".to_owned());
+                return Err("recently unreachable".to_owned());
             }
             _ => {}
         }
@@ -235,7 +235,7 @@ impl ChunkSender {
             && self.store.chunk_bytes(asset, hash).is_none();
         let put = if is_first_own_copy {
             let storing = timeout(deadline, self.put_own_copy(&addr, asset, hash, bytes, terms));
-            storing.await.unwrap_or_else(|_| Err(unavailable(&addr, "its disk does not respond")))
+            storing.await.unwrap_or_else(|_| Err(unavailable(&addr, "its disk is not responding")))
         } else {
             self.client.put(&addr, headers, asset, hash, bytes, deadline).await.map(drop)
         };
@@ -290,7 +290,7 @@ impl ChunkSender {
         );
         to.total(
             &format!("{work}_acks_total"),
-            "Those that were answered as durable.",
+            "Chunk PUTs acknowledged as durable.",
             self.counts.acks.load(Relaxed),
         );
 
@@ -298,13 +298,13 @@ impl ChunkSender {
         to.by(
             "kind",
             "moved_copies_total",
-            "Copies written where they were not.",
+            "Copies written to a new location.",
             moved.iter().map(|(kind, sums)| (kind, sums.0)),
         );
         to.by(
             "kind",
             "moved_bytes_total",
-            "Bytes of those copies.",
+            "Bytes of copies written to a new location.",
             moved.iter().map(|(kind, sums)| (kind, sums.1)),
         );
     }

@@ -294,7 +294,7 @@ impl NodeHost for DaemonHost {
                     Vec::new()
                 });
                 for video in videos {
-                    let advice = "no node has some of its chunks; `vsctl status` says what to try";
+                    let advice = "some chunks are missing on all nodes; see `vsctl status`";
                     tracing::error!(
                         %asset,
                         video = %video.id,

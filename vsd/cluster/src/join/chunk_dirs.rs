@@ -146,7 +146,7 @@ impl NodeRegistration {
         match meta.propose(update).await?.into_result()? {
             Response::Node { dirs, .. } => Ok(dirs),
             other => {
-                Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}")))
+                Err(Failure::new(ErrorCode::Internal, format!("unexpected response: {other:?}")))
             }
         }
     }
@@ -189,10 +189,7 @@ pub async fn open_storage_dirs(
         Err(failure) if failure.code.is_retryable() => {
             drop_new_dirs(&mut claimed, &known_here, &mut unusable);
             registration.defer(&claimed);
-            tracing::warn!(
-                why = failure.what,
-                "no quorum: serving chunks by this node's own state"
-            );
+            tracing::warn!(why = failure.what, "no quorum: serving chunks based on local state");
             claimed.iter().filter_map(id).collect()
         }
         Err(failure) => return Err(failure),
@@ -389,5 +386,5 @@ fn report_unusable(unusable: &mut Vec<UnusableDir>, path: PathBuf, why: String) 
 }
 
 fn no_usable_dir() -> Failure {
-    Failure::new(ErrorCode::DataDir, "no chunk directory can be used")
+    Failure::new(ErrorCode::DataDir, "no usable chunk directory")
 }

@@ -6,6 +6,8 @@
 //! | `node.toml` | format, cluster, node, and its stage |
 //! | `tls.toml`, `authority.pem` | the cluster's certificate authority, with and without its key |
 //! | `admin.token` | the first token, unless it was shown on a terminal |
+//! | `addresses.toml` | the addresses that `vsd start` was given |
+//! | `vsd.log`, `vsd.log.1` | the log of a node that `vsd start` has started |
 //! | `upgrade.ms` | a command version, and for how long all nodes have been ready for it |
 //! | `meta/` | Raft log and state |
 //! | `meta.incarnation-N/` | the metadata of an earlier incarnation; never read |
@@ -160,13 +162,13 @@ impl DataDir {
         if state == DirContents::Foreign {
             return Err(Failure::new(
                 ErrorCode::DataDir,
-                format!("{} is not a data directory of vsd", root.display()),
+                format!("{} is not a vsd data directory", root.display()),
             )
             .because("it is not empty and has no node.toml; nothing was changed")
             .hint(if root.join("chunks").join(identity::IDENTITY).exists() {
-                "it has the chunks of a node; bring its library back with `vsd recover --from-disks`"
+                "it contains a node's chunks; recover the library with `vsd recover --from-disks`"
             } else {
-                "name an empty or new directory with `--data-dir DIR`"
+                "specify an empty or new directory with `--data-dir DIR`"
             }));
         }
         if state == DirContents::Empty && new == InitMode::Refuse {
@@ -176,8 +178,8 @@ impl DataDir {
             )
             .because("if a library was here, mount its disk")
             .because(
-                "`--join HOST:PORT` adds this machine to a cluster that exists; `--bootstrap` \
-                 begins another one",
+                "`--join HOST:PORT` adds this machine to an existing cluster; `--bootstrap` \
+                 creates a new one",
             )
             .because(
                 "to join a cluster with TLS, run `vsctl --endpoint HOST:PORT node token > \
@@ -188,7 +190,7 @@ impl DataDir {
                  --endpoint HOST:PORT node rm NODE --lost`",
             )
             .hint(
-                "join a cluster with `vsd init --join HOST:PORT`, or begin a library with `vsd \
+                "join a cluster with `vsd init --join HOST:PORT`, or create a library with `vsd \
                  init`",
             ));
         }
@@ -231,7 +233,7 @@ impl DataDir {
         match integrity {
             Ok(Integrity::Intact) => return,
             Ok(Integrity::Unchecked) => {}
-            _ => tracing::warn!("node.toml was damaged, and is written again from the metadata"),
+            _ => tracing::warn!("node.toml was damaged and has been rewritten from the metadata"),
         }
 
         // On a full disk this is done at a later start.
@@ -426,8 +428,8 @@ pub fn ensure_empty(root: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     Err(Failure::new(ErrorCode::DataDir, format!("{} is not empty", root.display()))
-        .because("a snapshot is loaded into a new node; nothing was changed")
-        .hint("name an empty or new directory with `--data-dir DIR`"))
+        .because("a snapshot can only be loaded into a new node; nothing was changed")
+        .hint("specify an empty or new directory with `--data-dir DIR`"))
 }
 
 /// The identity of a node that has been a member.
@@ -482,13 +484,13 @@ fn classify_dir_ignoring(root: &Path, names: &[&str]) -> Result<DirContents, Fai
 pub fn load_identity(root: &Path) -> Result<NodeIdentity, Failure> {
     let named = |what| {
         Failure::new(ErrorCode::DataDir, what)
-            .hint("name the node's directory with `--data-dir DIR`")
+            .hint("specify the node's directory with `--data-dir DIR`")
     };
     match classify_dir(root)? {
         DirContents::Ours => read_identity(root),
-        DirContents::Empty => Err(named(format!("there is no node in {}", root.display()))),
+        DirContents::Empty => Err(named(format!("no node found in {}", root.display()))),
         DirContents::Foreign => {
-            Err(named(format!("{} is not a data directory of vsd", root.display()))
+            Err(named(format!("{} is not a vsd data directory", root.display()))
                 .because("it has no node.toml"))
         }
     }
@@ -520,7 +522,7 @@ fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, 
     Flock::lock(file, kind).map_err(|(mut file, error)| {
         if error != Errno::EWOULDBLOCK {
             return data_dir_error(root, &error.into())
-                .because("its file system refuses to lock the file LOCK");
+                .because("cannot lock the LOCK file on this file system");
         }
 
         let mut holder = String::new();
@@ -528,7 +530,7 @@ fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, 
         let _ = file.read_to_string(&mut holder);
         Failure::new(ErrorCode::Conflict, format!("{} is in use", root.display()))
             .because(format!("held by {}", holder.trim()))
-            .hint("stop that vsd first, or name another directory with `--data-dir DIR`")
+            .hint("stop that vsd first, or specify another directory with `--data-dir DIR`")
     })
 }
 
@@ -559,7 +561,7 @@ fn read_identity(root: &Path) -> Result<NodeIdentity, Failure> {
         .because(format!(
             "its format is {format}, this release reads up to {FORMAT}; nothing was changed"
         ))
-        .hint("run the newer release; `vsd --version` shows this one"));
+        .hint("run the newer release; `vsd --version` shows the current version"));
     }
     toml::from_str(&text).map_err(damaged)
 }

@@ -63,7 +63,7 @@ pub async fn open_data_dir(
     if data.identity.stage == NodeStage::Bootstrapping && !can_be_first {
         return Err(Failure::new(
             ErrorCode::Config,
-            "the first node of a cluster needs the role `metadata`, and `storage` too",
+            "the first node of a cluster requires the `metadata` and `storage` roles",
         ));
     }
     Ok(data)
@@ -85,7 +85,7 @@ fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     let Some((cluster, node)) = owner_of_chunks(config) else { return Ok(()) };
     Err(Failure::new(
         ErrorCode::DataDir,
-        format!("there is no node in {}", config.node.data_dir.display()),
+        format!("no node found in {}", config.node.data_dir.display()),
     )
     .because(format!(
         "the data in storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"

@@ -82,8 +82,8 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .because("videos may be unreadable without it; nothing was changed")
     .because(format!("to retire it, move its data: {how_to_move}"))
     .because("to empty it onto the other disks, list it in storage.dirs and in storage.drain_dirs")
-    .because(format!("to give its chunks up, where other nodes have copies: touch {retired}"))
-    .hint(format!("to keep using it, write under [storage]: dirs = {line}")))
+    .because(format!("to discard its chunks, if other nodes have copies: touch {retired}"))
+    .hint(format!("to keep using it, set under [storage]: dirs = {line}")))
 }
 
 /// For two directories with one key: checks that `copy`, which is new to the node, has all of
@@ -119,7 +119,7 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
             shell_quote_path(copy)
         ),
         Some(_) => format!(
-            "each has data that the other is missing, so copy nothing; name {} in storage.dirs",
+            "each has data that the other is missing, so do not copy; list {} in storage.dirs",
             old.display()
         ),
     };
@@ -128,7 +128,7 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
         ErrorCode::Config,
         format!("{} is an incomplete copy of {}", copy.display(), old.display()),
     )
-    .because(format!("{} is missing or too short there; nothing was changed", name.display()))
+    .because(format!("{} is missing or truncated in the copy; nothing was changed", name.display()))
     .because(format!("if the copy is the newer one: touch {}", shell_quote_path(&retired)))
     .hint(hint))
 }

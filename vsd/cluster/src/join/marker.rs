@@ -84,6 +84,11 @@ impl MarkerFile {
         self.read().map(|marker| marker.members).unwrap_or_default()
     }
 
+    /// The command that starts the node with the flags that it last had.
+    pub fn start_command(&self) -> Option<String> {
+        self.read().map(|marker| marker.start)
+    }
+
     /// Whether the node had no others when it last ran, if the marker says so.
     pub(super) fn was_alone(&self) -> Option<bool> {
         self.read().map(|marker| marker.members.is_empty())
@@ -96,7 +101,7 @@ impl MarkerFile {
             data_dir: self.data_dir.display().to_string(),
             addr: self.listen.clone(),
             members,
-            start: complete_hint("vsd serve"),
+            start: complete_hint("vsd start"),
             node: Some(node),
             has_tls: self.data_dir.join(TLS_FILE).exists(),
         };
@@ -163,9 +168,12 @@ impl MarkerFile {
             && let Some(member) = living_member(marker).await
         {
             return Err(lost
-                .because(format!("its cluster {} still runs, at {member}", marker.cluster.short()))
                 .because(format!(
-                    "to begin a second, separate library here: rm {}",
+                    "its cluster {} is still running at {member}",
+                    marker.cluster.short()
+                ))
+                .because(format!(
+                    "to create a second, separate library here: rm {}",
                     shell_quote_path(&path)
                 ))
                 .hint(join_hint(marker, member)));
@@ -185,7 +193,7 @@ fn join_hint(marker: &NodeMarker, members: &str) -> String {
     let vsctl = format!("vsctl --endpoint {members}");
     let join = if marker.has_tls {
         format!(
-            "as an admin run `{vsctl} node token > join.token`, then here `vsd init --join \
+            "as an admin run `{vsctl} node token > join.token`, then on this machine `vsd init --join \
              {members} --token-file join.token`"
         )
     } else {
@@ -202,15 +210,15 @@ fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failu
     let held = marker
         .as_ref()
         .map_or("a library".to_owned(), |marker| format!("cluster {}", marker.cluster.short()));
-    let lost =
-        lost.because(format!("{} says that it held {held}; nothing was changed", path.display()));
+    let lost = lost
+        .because(format!("{} records that it held {held}; nothing was changed", path.display()));
     match marker.filter(|marker| !marker.members.is_empty()) {
         Some(marker) => lost
-            .because("`--new` begins an empty library")
+            .because("`--new` creates an empty library")
             .hint(join_hint(&marker, &marker.members.join(","))),
         None => lost
             .because("if its chunks were on other disks, see `vsd help recover`")
-            .hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
+            .hint("mount the disk; to create an empty library instead: `vsd init --new`"),
     }
 }
 

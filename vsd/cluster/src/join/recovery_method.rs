@@ -45,12 +45,12 @@ impl RecoveryMethod {
     /// Returns the advice, as the end of a sentence.
     pub fn hint(self) -> &'static str {
         match self {
-            Self::FromDisks => "bring the library back with `vsd recover --from-disks`",
+            Self::FromDisks => "recover the library with `vsd recover --from-disks`",
             Self::Rejoin => {
-                "take the other nodes' metadata with `vsd rejoin`, which keeps the chunks"
+                "fetch the metadata from the other nodes with `vsd rejoin`, which keeps the chunks"
             }
             Self::Unknown => {
-                "take the chunks back into a cluster with `vsd rejoin HOST:PORT`, or on the only \
+                "rejoin a cluster with `vsd rejoin HOST:PORT`, which keeps the chunks, or on the only \
                  node run `vsd recover --from-disks`"
             }
         }

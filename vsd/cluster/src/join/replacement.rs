@@ -35,14 +35,14 @@ impl Replacement {
         let refusal = |what: String| {
             Failure::new(ErrorCode::DataDir, what)
                 .because("nothing was changed")
-                .hint("name an empty or new directory with `--data-dir DIR`")
+                .hint("specify an empty or new directory with `--data-dir DIR`")
         };
 
         if let Ok(NodeIdentity { cluster, node, .. }) = data_dir::load_identity(root)
             && disks.owner != (JournalOwner { cluster, node })
         {
             return Err(refusal(format!(
-                "{} holds {node} of cluster {}, and the disks are those of {} of cluster {}",
+                "{} holds {node} of cluster {}, but the disks belong to {} of cluster {}",
                 root.display(),
                 cluster.short(),
                 disks.owner.node,
@@ -53,7 +53,7 @@ impl Replacement {
         let traces = ["node.toml", "meta/raft", "meta/state", "chunks/dir.toml"];
         let was_node = traces.iter().any(|trace| root.join(trace).exists());
         if !was_node && data_dir::ensure_empty(root).is_err() {
-            return Err(refusal(format!("{} is not a data directory of vsd", root.display())));
+            return Err(refusal(format!("{} is not a vsd data directory", root.display())));
         }
         Ok(())
     }

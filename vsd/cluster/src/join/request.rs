@@ -15,6 +15,7 @@ use vs_client::cli::read_token;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
+    token::Token,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, config::Config};
@@ -64,7 +65,7 @@ pub async fn join_cluster(
     match data.identity.stage {
         NodeStage::Joining if members.is_empty() => {
             return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
-                .hint("name a node of the cluster with `vsd serve --join HOST:PORT`"));
+                .hint("specify a node of the cluster with `vsd serve --join HOST:PORT`"));
         }
         NodeStage::Joining => {}
         NodeStage::Bootstrapping | NodeStage::Admitted | NodeStage::Member => {
@@ -74,8 +75,7 @@ pub async fn join_cluster(
 
     let (answer, seeds) = ask_until_admitted(data, config, members, false).await?;
     let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
-        Failure::new(ErrorCode::Internal, "the id of the cluster is not valid")
-            .because(&answer.cluster_id)
+        Failure::new(ErrorCode::Internal, "invalid cluster id").because(&answer.cluster_id)
     })?;
     let node = NodeId(answer.node);
     data.set_admitted(cluster, answer.incarnation, node)?;
@@ -84,7 +84,7 @@ pub async fn join_cluster(
     for (before, _) in seeds.iter().filter(|(other, addr)| *other != node && *addr == own_addr) {
         tracing::warn!(
             "{before} had this address before; this is a new node, {node}, without its chunks. If \
-             {before} is gone for good, remove it with `vsctl node rm {before} --lost`"
+             {before} is permanently lost, remove it with `vsctl node rm {before} --lost`"
         );
     }
     Ok(seeds)
@@ -103,11 +103,14 @@ pub async fn rejoin_cluster(
     if members.is_empty() {
         return Err(Failure::new(
             ErrorCode::DataDir,
-            format!("{previous} needs the metadata of another node, and knows none"),
+            format!("{previous} needs metadata from another node, but no other node is known"),
         )
-        .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
+        .because(format!(
+            "its own metadata should be in {}; its chunks are untouched",
+            data.meta().display()
+        ))
         .hint(match RecoveryMethod::of(config) {
-            RecoveryMethod::Rejoin => "name a node of its cluster: `vsd rejoin HOST:PORT`",
+            RecoveryMethod::Rejoin => "specify a node of its cluster: `vsd rejoin HOST:PORT`",
             recovery_method => recovery_method.hint(),
         }));
     }
@@ -122,7 +125,7 @@ pub async fn rejoin_cluster(
     } else {
         return Err(Failure::new(
             ErrorCode::NotSupported,
-            "the other nodes run an older vsd, which cannot take a node back",
+            "the other nodes run an older vsd, which does not support rejoining",
         )
         .hint("upgrade them, then run `vsd rejoin`"));
     }
@@ -141,10 +144,11 @@ pub fn members_for_rejoin(
     if other_nodes(config, named).is_empty()
         && RecoveryMethod::of(config) == RecoveryMethod::FromDisks
     {
-        let what = "this node was the only voter, so no other node can give it its metadata";
+        let what =
+            "this node was the only voter, so its metadata cannot be restored from another node";
         return Err(Failure::new(ErrorCode::DataDir, what)
             .because(format!(
-                "that belongs in {}; the chunks are untouched",
+                "the metadata should be in {}; the chunks are untouched",
                 config.node.data_dir.join("meta").display()
             ))
             .hint(RecoveryMethod::FromDisks.hint()));
@@ -163,8 +167,11 @@ async fn ask_until_admitted(
     members: &[String],
     without_log: bool,
 ) -> Result<(v1::JoinResponse, Seeds), Failure> {
+    let token = join_token(data, config, false)?;
     for round in 0.. {
-        if let Some(admitted) = send_join_requests(data, config, members, without_log).await? {
+        if let Some(admitted) =
+            send_join_requests(data, config, members, token, without_log).await?
+        {
             return Ok(admitted);
         }
         if round % WARN_EVERY_ROUNDS == 0 {
@@ -191,13 +198,16 @@ async fn return_as_member(
     config: &Config,
     members: &[String],
 ) -> Result<Seeds, Failure> {
-    if !members.is_empty()
-        && let Some(incarnation) = read_incarnation(&data.meta())
-    {
+    if members.is_empty() {
+        return Ok(Seeds::new());
+    }
+    if let Some(incarnation) = read_incarnation(&data.meta()) {
         data.set_incarnation(incarnation)?;
     }
 
-    let Some((answer, seeds)) = send_join_requests(data, config, members, false).await? else {
+    let token = join_token(data, config, true)?;
+    let Some((answer, seeds)) = send_join_requests(data, config, members, token, false).await?
+    else {
         return Ok(Seeds::new());
     };
     if answer.incarnation > data.identity.incarnation {
@@ -206,40 +216,44 @@ async fn return_as_member(
     Ok(seeds)
 }
 
-/// Asks each member once. Returns the first admission, or `None` if no member can answer now.
-async fn send_join_requests(
-    data: &mut DataDir,
+/// Reads the join token, if one is configured. That is done once for all rounds, since it may come
+/// from standard input. A returning member must start even if the token that it joined with is gone.
+fn join_token(
+    data: &DataDir,
     config: &Config,
-    members: &[String],
-    without_log: bool,
-) -> Result<Option<(v1::JoinResponse, Seeds)>, Failure> {
-    // stored before the request, so that a retry has the same key
-    if !members.is_empty() {
-        data.ensure_join_key()?;
-    }
-
-    let identity = &data.identity;
-    let is_new = identity.stage == NodeStage::Joining;
-    let tls = NodeTls::load(config, identity.node)?;
-
-    // A member must start even if the token that it joined with is gone.
-    let is_returning = !is_new && !without_log;
-    let file = Some(&*config.node.token_file)
-        .filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
+    is_returning: bool,
+) -> Result<Option<Token>, Failure> {
+    let tls = NodeTls::load(config, data.identity.node)?;
+    let file = Some(&*config.node.token_file).filter(|file| !file.as_os_str().is_empty());
     let token = match file.map(read_token) {
         None => None,
         Some(Ok(token)) => Some(token),
         Some(Err(_)) if is_returning && tls.authority().is_some() => None,
         Some(Err(failure)) => return Err(failure),
     };
-    if config.node.needs_tls()
-        && token.is_none()
-        && tls.authority().is_none()
-        && !members.is_empty()
-    {
+    if config.node.needs_tls() && token.is_none() && tls.authority().is_none() {
         return Err(Failure { code: ErrorCode::Config, ..token_needed() }
-            .because("or with `--insecure`, if it has no TLS"));
+            .because("if the cluster does not use TLS, add `--insecure` instead"));
     }
+    Ok(token)
+}
+
+/// Asks each member once. Returns the first admission, or `None` if no member can answer now.
+async fn send_join_requests(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+    token: Option<Token>,
+    without_log: bool,
+) -> Result<Option<(v1::JoinResponse, Seeds)>, Failure> {
+    // stored before the request, so that a retry has the same key
+    data.ensure_join_key()?;
+
+    let identity = &data.identity;
+    let is_new = identity.stage == NodeStage::Joining;
+    let tls = NodeTls::load(config, identity.node)?;
+
+    let is_returning = !is_new && !without_log;
 
     let request = v1::JoinRequest {
         secret: token.map(|token| token.secret.0.to_vec()).unwrap_or_default(),

@@ -159,7 +159,7 @@ impl<'a> Holder<'a> {
         &self,
         work: impl FnOnce(&mut JournalWriter<RealDisk>) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
-        let timed_out = || io::Error::new(ErrorKind::TimedOut, "the disk does not answer in time");
+        let timed_out = || io::Error::new(ErrorKind::TimedOut, "disk operation timed out");
         let mut writer = self.writer.clone().try_lock_owned().map_err(|_| timed_out())?;
         let done = timeout(CALL_TIMEOUT, spawn_blocking(move || work(&mut writer))).await;
         done.map_err(|_| timed_out())?.map_err(io::Error::other)?

@@ -95,7 +95,7 @@ impl JournalKeeper {
         self.stop.cancel();
         if timeout(STOP_TIMEOUT, &mut self.task).await.is_err() {
             self.task.abort();
-            tracing::warn!("the metadata journal gets its last entries at the next start");
+            tracing::warn!("the metadata journal will be completed at the next start");
         }
     }
 }
@@ -249,9 +249,7 @@ impl KeeperTask<'_> {
                 report.dirs.push(path.to_string());
             } else if written.len() < COPIES {
                 let why = holder.failure.as_ref().map(|(error, _)| error.to_string());
-                report
-                    .faults
-                    .push(format!("{path}: {}", why.as_deref().unwrap_or("it takes no writes")));
+                report.faults.push(format!("{path}: {}", why.as_deref().unwrap_or("not writable")));
             }
         }
         report
@@ -262,9 +260,9 @@ impl KeeperTask<'_> {
         let (code, hint) = if errors.any(|(error, _)| is_disk_full(error)) {
             (ErrorCode::NoSpace, "free some space, for example with `vsctl video purge ID`")
         } else {
-            (ErrorCode::DataDir, "see what is wrong with the disks in `vsctl doctor`")
+            (ErrorCode::DataDir, "run `vsctl doctor` to check the disks")
         };
-        let failure = Failure::new(code, "the metadata journal cannot be written").hint(hint);
+        let failure = Failure::new(code, "cannot write the metadata journal").hint(hint);
         report.faults.iter().fold(failure, Failure::because)
     }
 }
@@ -280,10 +278,10 @@ pub fn journal_metrics(meta: &Meta, to: &mut Metrics) {
         "Directories with a current metadata journal.",
         report.dirs.len() as u64,
     );
-    to.total("journal_bytes", "Length of the files of the metadata journal.", report.bytes);
+    to.total("journal_bytes", "Size of the metadata journal files.", report.bytes);
     to.total(
         "journal_failing",
-        "1 while no directory takes the metadata journal.",
+        "1 while the metadata journal cannot be written to any directory.",
         u64::from(is_failing),
     );
 }

@@ -62,13 +62,15 @@ pub fn repair(saved: &KeyFiles, data_dir: &Path) -> Result<(), Failure> {
             Ok(())
         }
         (Integrity::Damaged, Some(text)) => {
-            tracing::warn!("{TLS_FILE} was damaged, and is restored from the metadata journal");
+            tracing::warn!(
+                "{TLS_FILE} was damaged and is being restored from the metadata journal"
+            );
             write_secret(data_dir, TLS_FILE, text).map_err(|error| data_dir_error(&path, &error))
         }
         (Integrity::Damaged, None) => {
             let what = format!("cannot use {}", path.display());
             Err(Failure::new(ErrorCode::DataDir, what).because("it is damaged").hint(
-                "copy it from another node. A single node makes a new authority once the file is \
+                "copy it from another node. A single node creates a new certificate authority once the file is \
                  removed, and its clients then need `vsctl context accept`",
             ))
         }

@@ -33,7 +33,9 @@ pub fn check_and_clear(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failur
     if is_outdated(meta_dir, disks) {
         return Err(Failure::new(ErrorCode::DataDir, "the disks have changed since this recovery")
             .because("the library has run on them with another data directory")
-            .hint("go on with that one, or take its changes with `vsd recover --from-disks`"));
+            .hint(
+                "use that data directory, or recover its changes with `vsd recover --from-disks`",
+            ));
     }
     stamp::remove(meta_dir).map_err(|error| data_dir_error(meta_dir, &error))
 }

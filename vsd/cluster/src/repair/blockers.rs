@@ -66,7 +66,7 @@ pub(crate) fn describe_streams(view: &View<'_>, current: Epoch) -> Result<Vec<St
     for stream in view.open_streams()? {
         if view.asset(stream.asset)?.is_some_and(|asset| asset.placement_epoch < current) {
             lines.push(format!(
-                "a stream moves once it has ended; see `vsctl live show {}`",
+                "a live stream cannot be moved until it ends; see `vsctl live show {}`",
                 stream.video.short()
             ));
         }
@@ -93,7 +93,7 @@ pub fn describe_blockers(uploads: &[UploadRecord]) -> Vec<String> {
 
 fn describe_blocker(upload: &UploadRecord) -> String {
     let UploadRecord { file_name, node, .. } = upload;
-    let cancel = format!("wait, or `vsctl session cancel {}`", upload.id.short());
+    let cancel = format!("wait, or run `vsctl session cancel {}`", upload.id.short());
     match upload.phase {
         UploadPhase::Receiving => {
             format!("the upload of {file_name} to {node} is not complete; {cancel}")
@@ -103,7 +103,7 @@ fn describe_blocker(upload: &UploadRecord) -> String {
         }
         UploadPhase::Stored { .. } | UploadPhase::Ended(_) => {
             format!(
-                "{node} is making the tracks of {file_name}; watch it with `vsctl show {}`",
+                "{node} is processing {file_name}; check its progress with `vsctl show {}`",
                 upload.video.short()
             )
         }

@@ -63,12 +63,7 @@ impl RepairerHandle {
 
     /// Returns once the repairer has applied the action.
     pub(crate) async fn send_action(&self, action: OperatorAction) -> Result<(), Failure> {
-        let busy = || {
-            Failure::new(
-                ErrorCode::Busy,
-                "repair is busy; the same request may succeed in a moment",
-            )
-        };
+        let busy = || Failure::new(ErrorCode::Busy, "repair is busy; try again in a moment");
         let (reply, applied) = oneshot::channel();
         self.actions.try_send((action, reply)).map_err(|_| busy())?;
         match timeout(ACTION_TIMEOUT, applied).await {

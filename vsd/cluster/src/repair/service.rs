@@ -141,7 +141,7 @@ impl RepairService {
             }
             None => Err(Failure::new(
                 ErrorCode::NotLeader,
-                "the cluster has no leader, so nothing is repaired now",
+                "the cluster has no leader, so repair is not running",
             )),
         }
     }
@@ -209,7 +209,7 @@ impl RepairService {
                 if others > 0 {
                     let videos = counted(others, "video");
                     waiting.push(format!(
-                        "the replicas of {videos} are checked next: `vsctl repair status`"
+                        "the replicas of {videos} will be checked next; see `vsctl repair status`"
                     ));
                 }
                 WorkState::Waiting.as_str()
@@ -237,5 +237,5 @@ impl RepairService {
 }
 
 fn no_action() -> Failure {
-    Failure::new(ErrorCode::Invalid, "no action named")
+    Failure::new(ErrorCode::Invalid, "no action specified")
 }

@@ -49,7 +49,7 @@ impl TierService {
         {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                "the nodes encrypt at rest, and the bucket would not be encrypted",
+                "the nodes use encryption at rest, but the bucket would not be encrypted",
             )
             .hint("add `--key-file FILE`, or `--no-encrypt`"));
         }
@@ -80,7 +80,8 @@ impl TierService {
         check_authorities(&access.spec.authorities_pem)?;
 
         let key = (!settings.key.is_empty()).then(|| settings.key.try_into()).transpose();
-        let key = key.map_err(|_| Failure::new(ErrorCode::Invalid, "a key has 32 bytes"))?;
+        let key =
+            key.map_err(|_| Failure::new(ErrorCode::Invalid, "invalid key: expected 32 bytes"))?;
         let credentials =
             settings.credentials.map(|v1::BucketCredentials { key_id, secret, token }| {
                 Credentials { key_id, secret, token }

@@ -98,20 +98,17 @@ impl TierService {
         if let Some(same) = tiers.iter().find(|tier| is_own && tier.access.spec.place == *place) {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                format!("{place} is tier {} already", same.name),
+                format!("{place} is already used by tier {}", same.name),
             )
-            .hint(format!(
-                "to reach it by another address: `vsctl tier set {} --url URL`",
-                same.name
-            )));
+            .hint(format!("to change its address, run `vsctl tier set {} --url URL`", same.name)));
         }
 
         // An attempt that was interrupted has left only its marker.
         let is_free = objects.is_empty() && (marker.is_none() || is_own);
         if !is_free && !claims {
             return Err(Failure::new(ErrorCode::Conflict, format!("{place} belongs to another library"))
-                .because(format!("it is a tier with {} that this library does not know", counted(objects.len(), "object")))
-                .hint("name another prefix; if that library is gone for good, `--claim` deletes its objects"));
+                .because(format!("it is a tier with {} unknown to this library", counted(objects.len(), "object")))
+                .hint("use a different prefix; if that library no longer exists, `--claim` deletes its objects"));
         }
         Ok(v1::TierAmount {
             videos: 0,
@@ -132,14 +129,12 @@ impl TierService {
 
         let key_id = tier.access.key.map(|key| key.id);
         if input.key_id().is_some() && input.key_id() != key_id {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                format!("that is not the key of tier {name}"),
-            )
-            .because(
-                key_id.map_or("it is not encrypted".to_owned(), |id| format!("its key is {id}")),
-            )
-            .hint("for another key, add another tier and move the videos there"));
+            return Err(Failure::new(ErrorCode::Conflict, format!("wrong key for tier {name}"))
+                .because(
+                    key_id
+                        .map_or("it is not encrypted".to_owned(), |id| format!("its key is {id}")),
+                )
+                .hint("to use a different key, add another tier and move the videos there"));
         }
 
         // At a wrong server, every video would count as damaged.
@@ -148,7 +143,7 @@ impl TierService {
         if !is_own && input.access.spec.url != tier.access.spec.url {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                format!("that server does not have tier {name}"),
+                format!("tier {name} not found on that server"),
             )
             .hint(format!("copy all of {} there first", tier.access.spec.place)));
         }
@@ -240,9 +235,12 @@ impl TierService {
     ) -> Result<v1::Tier, Failure> {
         let tier = self.find(&name).await?;
         if tier.is_readable() {
-            return Err(Failure::new(ErrorCode::Conflict, format!("tier {name} is not gone"))
-                .because("its store has answered when the leader last looked")
-                .hint(format!("to find the videos that it has lost: `vsctl tier check {name}`")));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("tier {name} is still reachable"),
+            )
+            .because("its store responded to the leader's last check")
+            .hint(format!("to find lost videos, run `vsctl tier check {name}`")));
         }
 
         if !dry_run {

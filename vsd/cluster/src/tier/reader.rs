@@ -118,7 +118,7 @@ impl TierReader {
     ) -> Result<Bytes, Failure> {
         let object = part.objects(asset).into_iter().find(|object| object.chunks.contains(chunk));
         let (Some(tiered), Some(object)) = (&part.tiered, object) else {
-            return Err(Failure::new(ErrorCode::Internal, "the chunk is in no tier"));
+            return Err(Failure::new(ErrorCode::Internal, "the chunk is not in any tier"));
         };
 
         let _slot = self.fetches.acquire().await;

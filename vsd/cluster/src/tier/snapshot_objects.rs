@@ -200,7 +200,7 @@ async fn read_object(store: &dyn Store, key: &StorageKey, name: &str) -> Result<
 fn wrong_key(needed: KeyId, given: KeyId) -> Failure {
     let what = format!("the snapshot is encrypted with key {needed}, not with {given}");
     Failure::new(ErrorCode::Config, what)
-        .hint("name the file that `vsctl tier add` or `vsctl tier snapshot` has written")
+        .hint("specify the key file written by `vsctl tier add` or `vsctl tier snapshot`")
 }
 
 fn newer_format() -> Failure {
@@ -209,7 +209,7 @@ fn newer_format() -> Failure {
 }
 
 fn scratch_error(error: &io::Error) -> Failure {
-    Failure::new(ErrorCode::LocalFile, "cannot keep the snapshot in a temporary file")
+    Failure::new(ErrorCode::LocalFile, "cannot write the snapshot to a temporary file")
         .because(error)
         .hint("set TMPDIR to a folder with room for the metadata")
 }

@@ -59,7 +59,7 @@ impl TierService {
         let mut sealed = None;
         if !key.is_empty() {
             let secret = <[u8; 32]>::try_from(key)
-                .map_err(|_| Failure::new(ErrorCode::Invalid, "a key has 32 bytes"))?;
+                .map_err(|_| Failure::new(ErrorCode::Invalid, "invalid key: expected 32 bytes"))?;
             sealed = Some(SealedKey {
                 id: StorageKey::new(&secret).id().to_string(),
                 secret: self.meta.seal(&Hash(secret).to_string()).await?,
@@ -173,7 +173,7 @@ fn check_request(tier: &TierRecord, has_key: bool) -> Result<(), Failure> {
         refuse(format!("tier {name} is not claimed"), format!("vsctl tier claim {name}"))
     } else if has_key && tier.is_encrypted() {
         let what = format!("tier {name} encrypts its snapshots with its own key");
-        refuse(what, "leave `--key-file` out".to_owned())
+        refuse(what, "omit `--key-file`".to_owned())
     } else if !has_key && tier.snapshot_key().is_none() {
         refuse(format!("tier {name} has no key for snapshots"), "add `--key-file FILE`".to_owned())
     } else {

@@ -29,7 +29,9 @@ pub fn describe_all(
     let usages = catalog.tier_usage(&Visibility::new(view, caller)?);
     // A cause may name the bucket and its server.
     let shown = |cause: Option<String>| match cause {
-        Some(_) if !caller.has(Scope::Operate) => "an operator sees why".to_owned(),
+        Some(_) if !caller.has(Scope::Operate) => {
+            "details are visible to operators only".to_owned()
+        }
         cause => cause.unwrap_or_default(),
     };
     let describe = |tier: TierRecord| {
@@ -88,11 +90,11 @@ pub fn metrics(tiers: &[v1::Tier], to: &mut Metrics) {
     add("tier_bytes", "Bytes of the videos in the tier.", |tier| {
         tier.stored.unwrap_or_default().bytes
     });
-    add("tier_objects", "Their objects.", |tier| tier.stored.unwrap_or_default().objects);
-    add("tier_uncovered_videos", "Videos there that no snapshot in the tier knows of.", |tier| {
+    add("tier_objects", "Objects in the tier.", |tier| tier.stored.unwrap_or_default().objects);
+    add("tier_uncovered_videos", "Videos in the tier not covered by a snapshot.", |tier| {
         tier.snapshots.as_ref().map_or(0, |snapshots| snapshots.uncovered_videos)
     });
-    add("tier_waiting_bytes", "Bytes of the videos that have yet to move there.", |tier| {
+    add("tier_waiting_bytes", "Bytes of the videos waiting to move to the tier.", |tier| {
         tier.arriving.unwrap_or_default().bytes
     });
 }

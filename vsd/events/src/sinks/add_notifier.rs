@@ -60,7 +60,7 @@ impl EventService {
 
         let tested = channel.send_test(&self.meta).await;
         tested.map_err(|failure| {
-            failure.because("the test was not delivered, so nothing was added")
+            failure.because("the test message was not delivered, so nothing was added")
         })?;
 
         spec.query = Some(self.meta.seal(&url).await?);
@@ -73,6 +73,6 @@ impl EventService {
 }
 
 fn name_taken(name: &str) -> Failure {
-    Failure::new(ErrorCode::Conflict, format!("a notifier or a sink is named {name} already"))
+    Failure::new(ErrorCode::Conflict, format!("a notifier or sink named {name} already exists"))
         .hint("choose another name with `--name NAME`; `vsctl notify ls` lists them")
 }

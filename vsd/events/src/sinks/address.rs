@@ -86,9 +86,9 @@ impl Address {
             "http" | "https" => webhook(url, &pieces).map(Self::Webhook),
             "amqp" | "amqps" => amqp(scheme == "amqps", pieces).map(Self::Amqp),
             "kafka" => kafka(pieces).map(Self::Kafka),
-            _ => Err(invalid(
-                "it has to begin with http://, https://, amqp://, amqps:// or kafka://",
-            )),
+            _ => {
+                Err(invalid("it must start with http://, https://, amqp://, amqps:// or kafka://"))
+            }
         }
     }
 
@@ -112,8 +112,8 @@ impl<'a> Pieces<'a> {
         };
 
         if user.contains(':') {
-            return Err(invalid("it has a password, which lists would show").hint(
-                "a broker takes USER@HOST and `--secret-file FILE`; a webhook has no login",
+            return Err(invalid("it contains a password, which listings would expose").hint(
+                "for a broker, use USER@HOST and `--secret-file FILE`; webhooks have no login",
             ));
         }
         Ok(Self { user: Some(decoded(user)?), hosts, path, query })
@@ -124,7 +124,7 @@ impl<'a> Pieces<'a> {
 pub(super) fn check_is_plain(url: &str) -> Result<(), Failure> {
     if url.len() > SINK_URL_CHARS_MAX || !url.bytes().all(|byte| byte.is_ascii_graphic()) {
         return Err(invalid(format!(
-            "it has at most {SINK_URL_CHARS_MAX} characters of ASCII; write a space as %20"
+            "expected at most {SINK_URL_CHARS_MAX} ASCII characters; write a space as %20"
         )));
     }
     Ok(())
@@ -132,7 +132,9 @@ pub(super) fn check_is_plain(url: &str) -> Result<(), Failure> {
 
 fn webhook(url: &str, pieces: &Pieces<'_>) -> Result<Uri, Failure> {
     if pieces.user.is_some() {
-        return Err(invalid("a webhook has no user: its receiver checks the signature"));
+        return Err(invalid(
+            "a webhook URL cannot contain a user: the receiver verifies the signature",
+        ));
     }
     host_and_port(pieces.hosts, 0)?;
     url.parse().map_err(invalid)
@@ -154,7 +156,7 @@ fn amqp(uses_tls: bool, pieces: Pieces<'_>) -> Result<AmqpAddress, Failure> {
 fn kafka(pieces: Pieces<'_>) -> Result<KafkaAddress, Failure> {
     let options: KafkaOptions = serde_urlencoded::from_str(pieces.query).map_err(invalid)?;
     if options.sasl.is_some() && pieces.user.is_none() {
-        return Err(invalid("SASL needs a user, as in kafka://USER@HOST"));
+        return Err(invalid("SASL requires a user, as in kafka://USER@HOST"));
     }
 
     let broker = |text| host_and_port(text, 9092).map(|(host, port)| format!("{host}:{port}"));
@@ -169,7 +171,7 @@ fn kafka(pieces: Pieces<'_>) -> Result<KafkaAddress, Failure> {
 
 pub(super) fn host_and_port(text: &str, default_port: u16) -> Result<(String, u16), Failure> {
     let authority = text.parse::<Authority>().ok().filter(|it| !it.host().is_empty());
-    let authority = authority.ok_or_else(|| invalid("it has no valid host"))?;
+    let authority = authority.ok_or_else(|| invalid("missing or invalid host"))?;
     let host = authority.host();
     if let Ok(ip) = host.trim_matches(['[', ']']).parse() {
         check_not_link_local(ip)?;
@@ -178,14 +180,14 @@ pub(super) fn host_and_port(text: &str, default_port: u16) -> Result<(String, u1
     match authority.port_u16() {
         Some(port @ 1..) => Ok((host.to_owned(), port)),
         None if host == text => Ok((host.to_owned(), default_port)),
-        _ => Err(invalid("its port is not between 1 and 65535")),
+        _ => Err(invalid("the port must be between 1 and 65535")),
     }
 }
 
 fn decoded(name: &str) -> Result<String, Failure> {
     let name = percent_decode_str(name).decode_utf8().map_err(invalid)?;
     if !(1..=NAME_BYTES_MAX).contains(&name.len()) {
-        return Err(invalid(format!("a user or a virtual host has 1 to {NAME_BYTES_MAX} bytes")));
+        return Err(invalid(format!("a user or virtual host must be 1 to {NAME_BYTES_MAX} bytes")));
     }
     Ok(name.into_owned())
 }
@@ -194,16 +196,14 @@ fn name_or_default(name: &str) -> Result<String, Failure> {
     let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
     if !is_plain || name.len() > NAME_BYTES_MAX {
         return Err(invalid(format!(
-            "an exchange or a topic has at most {NAME_BYTES_MAX} letters, digits, `.`, `_` and `-`"
+            "an exchange or topic name allows at most {NAME_BYTES_MAX} letters, digits, `.`, `_` and `-`"
         )));
     }
     Ok(if name.is_empty() { DEFAULT_NAME } else { name }.to_owned())
 }
 
 pub(super) fn invalid(why: impl std::fmt::Display) -> Failure {
-    Failure::new(ErrorCode::Invalid, "the URL of the sink is not valid")
-        .because(why)
-        .hint("vsctl sink add --help")
+    Failure::new(ErrorCode::Invalid, "invalid sink URL").because(why).hint("vsctl sink add --help")
 }
 
 #[cfg(test)]
@@ -242,14 +242,14 @@ mod tests {
     #[test]
     fn a_wrong_url_is_refused_without_being_quoted() {
         for (url, why) in [
-            ("one/hunter2", "has to begin"),
+            ("one/hunter2", "must start with"),
             ("amqp://ana:hunter2@one", "password"),
             ("amqp://one?password=hunter2", "unknown field"),
             ("http://one:99999/hunter2", "port"),
             ("http:///hunter2", "host"),
             ("http://169.254.7.7/hunter2", "link-local"),
             ("https://[::ffff:169.254.7.7]/", "link-local"),
-            ("kafka://one?sasl=plain", "needs a user"),
+            ("kafka://one?sasl=plain", "requires a user"),
             ("kafka://one/a/b", "topic"),
         ] {
             let said = Address::parse(url).expect_err(url).to_string();

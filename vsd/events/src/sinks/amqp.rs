@@ -118,9 +118,7 @@ impl Publisher {
                     taken = taken.min(at.unwrap_or(0));
                 }
                 Reply::Refused => {
-                    return Err(
-                        failed("RabbitMQ has refused an event").because("a queue may be full")
-                    );
+                    return Err(failed("RabbitMQ rejected an event").because("a queue may be full"));
                 }
                 Reply::Closed(why) => return Err(lost(why)),
             }
@@ -131,7 +129,7 @@ impl Publisher {
             self.routed.remove(kind);
             if taken == 0 {
                 return Err(failed(format!(
-                    "no queue takes {kind} from the exchange {}",
+                    "no queue is bound to {kind} on exchange {}",
                     self.exchange
                 ))
                 .hint("bind a queue with this routing key, or with `vstack.#`"));
@@ -205,5 +203,5 @@ fn failed(what: impl Into<String>) -> Failure {
 }
 
 fn lost(why: impl std::fmt::Display) -> Failure {
-    failed("the connection to RabbitMQ is lost").because(why)
+    failed("lost the connection to RabbitMQ").because(why)
 }

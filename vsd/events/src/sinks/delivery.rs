@@ -7,7 +7,7 @@ use tokio::{
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::sync::CancellationToken;
-use vs_core::{backoff::Backoff, error::Failure, unit::human_duration};
+use vs_core::{backoff::Backoff, error::Failure, unit::duration_in_words};
 use vsd_base::system::wall_ms;
 use vsd_core_state::meta::{
     EventsCommand,
@@ -95,7 +95,7 @@ impl Delivery {
                     let has_failed_before = self.progress.borrow().outage.is_some();
                     failures_in_a_row = if has_failed_before { failures_in_a_row + 1 } else { 0 };
                     if let Some(pause) = pause {
-                        let wait = format!("the sink waits {}", human_duration(pause));
+                        let wait = format!("retrying in {}", duration_in_words(pause));
                         self.note_failure(&failure.because(wait));
                         sleep(pause).await;
                     } else {
@@ -176,7 +176,7 @@ impl Delivery {
             progress.position = position;
             progress.delivered += delivered as u64;
             if progress.outage.take().is_some() {
-                tracing::info!(sink = self.sink.spec.name, "a sink has no failed event any more");
+                tracing::info!(sink = self.sink.spec.name, "a sink has recovered");
             }
         });
     }

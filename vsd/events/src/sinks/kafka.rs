@@ -93,7 +93,7 @@ impl Producer {
             self.partitions[partition].produce(records, Compression::NoCompression)
         });
         for produced in join_all(producing).await {
-            produced.map_err(|error| failed("Kafka has not taken the events").because(error))?;
+            produced.map_err(|error| failed("Kafka did not accept the events").because(error))?;
         }
         Ok(count)
     }

@@ -45,7 +45,7 @@ impl Link {
     ) -> Result<usize, Refusal> {
         let attempt = tokio::time::timeout(timeout, self.attempt(messages));
         attempt.await.unwrap_or_else(|_| {
-            let what = format!("the receiver did not answer within {} s", timeout.as_secs());
+            let what = format!("the receiver timed out after {} s", timeout.as_secs());
             Err(Failure::new(ErrorCode::OtherServer, what).into())
         })
     }
@@ -118,8 +118,8 @@ pub(super) fn check_has_secrets(spec: &SinkSpec) -> Result<(), Failure> {
     let needs_secret = Address::parse(&spec.url)?.uses_secret() && spec.secret.is_none();
     let needs_query = has_hidden_query(spec) && spec.query.is_none();
     if needs_secret || needs_query {
-        let missing = if needs_secret { "its secret" } else { "the query of its URL" };
-        let what = format!("sink {} is without {missing}", spec.name);
+        let missing = if needs_secret { "its secret" } else { "its URL query string" };
+        let what = format!("sink {} is missing {missing}", spec.name);
         return Err(Failure::new(ErrorCode::Conflict, what).hint(command_to_enter_secrets(spec)));
     }
     Ok(())

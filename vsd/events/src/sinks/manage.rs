@@ -106,7 +106,7 @@ impl EventService {
                 ("replay", EventsCommand::SinkReplay { name, after: request.after })
             }
             SinkAction::Remove => ("remove", EventsCommand::SinkRemove { name }),
-            SinkAction::Unspecified => return Err(invalid("the request names no action")),
+            SinkAction::Unspecified => return Err(invalid("no action specified")),
         };
 
         let before = describe(&state.view(), sink)?;
@@ -177,7 +177,9 @@ impl EventService {
         if !settings.types.is_empty() {
             spec.types = TypeFilter::parse(&settings.types)?;
             if spec.types.patterns().is_empty() {
-                return Err(invalid("no type of event is named").hint("write `--type '*'` for all"));
+                return Err(
+                    invalid("no event type specified").hint("use `--type '*'` for all types")
+                );
             }
         }
         if let Some(pem) = &settings.authorities_pem {
@@ -207,8 +209,10 @@ impl EventService {
         match url.split_once('?').filter(|_| is_webhook(url)) {
             None => spec.query = None,
             Some((_, HIDDEN_QUERY)) if spec.query.is_some() && url != old_url => {
-                return Err(invalid("the hidden query is not sent to another address")
-                    .hint("give the whole URL, with its query in place of `...`"));
+                return Err(invalid(
+                    "cannot reuse the hidden query string for a different address",
+                )
+                .hint("specify the full URL, with its query string in place of `...`"));
             }
             // The URL is from a list or a backup.
             Some((_, HIDDEN_QUERY)) => {}
@@ -234,11 +238,11 @@ fn check_secret(
 ) -> Result<(), Failure> {
     match secret {
         None if address.uses_secret() && !may_be_absent => {
-            Err(invalid("the sink needs its password or secret").hint("add `--secret-file FILE`"))
+            Err(invalid("the sink requires a password or secret").hint("add `--secret-file FILE`"))
         }
         None => Ok(()),
         Some(_) if !address.uses_secret() => {
-            Err(invalid("a password needs a user").hint("write USER@HOST in the URL"))
+            Err(invalid("a password requires a user").hint("use USER@HOST in the URL"))
         }
         Some(secret) if matches!(address, Address::Webhook(_)) => {
             check_secret_length(secret)?;
@@ -252,7 +256,7 @@ pub(super) fn check_secret_length(secret: &str) -> Result<(), Failure> {
     if (1..=SECRET_BYTES_MAX).contains(&secret.len()) {
         Ok(())
     } else {
-        Err(invalid(format!("a secret has 1 to {SECRET_BYTES_MAX} bytes")))
+        Err(invalid(format!("the secret must be 1 to {SECRET_BYTES_MAX} bytes")))
     }
 }
 

@@ -66,21 +66,17 @@ pub fn metrics(sinks: &[v1::Sink], to: &mut Metrics) {
     for sink in sinks {
         let is_stopped = matches!(sink.state(), SinkState::Paused | SinkState::NeedsSecret);
         for (name, help, value) in [
-            ("sink_lag_events", "Events that the sink has not come to yet.", sink.lag),
-            ("sink_lag_seconds", "The age of the oldest of them.", sink.lag_ms / 1_000),
-            ("sink_delivered_total", "Events that its receiver has confirmed.", sink.delivered),
-            ("sink_failures_total", "Attempts that have failed.", sink.failures),
-            (
-                "sink_skipped_total",
-                "Events that retention deleted before their turn.",
-                sink.skipped,
-            ),
+            ("sink_lag_events", "Events that the sink has not processed yet.", sink.lag),
+            ("sink_lag_seconds", "Age of the oldest unprocessed event.", sink.lag_ms / 1_000),
+            ("sink_delivered_total", "Events acknowledged by the receiver.", sink.delivered),
+            ("sink_failures_total", "Failed delivery attempts.", sink.failures),
+            ("sink_skipped_total", "Events deleted by retention before delivery.", sink.skipped),
             (
                 "sink_failing",
-                "1 while its attempts fail.",
+                "1 while deliveries are failing.",
                 (sink.state() == SinkState::Failing).into(),
             ),
-            ("sink_paused", "1 while it is paused.", is_stopped.into()),
+            ("sink_paused", "1 while the sink is paused.", is_stopped.into()),
         ] {
             to.by("sink", name, help, [(&sink.name, value)]);
         }

@@ -55,9 +55,7 @@ impl Webhook {
             .header("webhook-timestamp", now_s)
             .header("webhook-signature", format!("v1,{signature}"))
             .body(Bytes::from(message.json.clone()))
-            .map_err(|error| {
-                Failure::new(ErrorCode::Invalid, "the URL is not valid").because(error)
-            })?;
+            .map_err(|error| Failure::new(ErrorCode::Invalid, "invalid URL").because(error))?;
         let answer = self.client.send(request).await?;
 
         let status = answer.status();
@@ -70,7 +68,7 @@ impl Webhook {
         }
 
         let mut failure =
-            Failure::new(ErrorCode::OtherServer, format!("the receiver answered {status}"));
+            Failure::new(ErrorCode::OtherServer, format!("the receiver returned {status}"));
         if status.is_redirection() {
             failure = failure.because("redirects are not followed");
         }
@@ -104,7 +102,7 @@ pub(super) fn signing_key(secret: &str) -> Result<hmac::Key, Failure> {
     };
     let bytes = bytes.ok_or_else(|| {
         Failure::new(ErrorCode::Invalid, format!("the secret is not base64 after {SECRET_PREFIX}"))
-            .hint("copy all of it again")
+            .hint("copy the whole secret again")
     })?;
     Ok(hmac::Key::new(hmac::HMAC_SHA256, &bytes))
 }

@@ -76,12 +76,19 @@ pub(super) struct ChangedNode {
     changed: bool,
     /// The job that moves its chunks.
     job: Option<String>,
+    /// What the cluster loses with the node, and which videos are converted first.
+    warnings: Vec<String>,
 }
 
 impl ChangedNode {
-    fn new(node: Option<v1::NodeInfo>, changed: bool, job: Option<u64>) -> Self {
+    fn new(
+        node: Option<v1::NodeInfo>,
+        changed: bool,
+        job: Option<u64>,
+        warnings: Vec<String>,
+    ) -> Self {
         let job = job.map(|id| JobId(id).to_string());
-        Self { node: NodeRow::new(&node.unwrap_or_default(), None), changed, job }
+        Self { node: NodeRow::new(&node.unwrap_or_default(), None), changed, job, warnings }
     }
 }
 
@@ -92,8 +99,6 @@ pub(super) struct RemovedNode {
     /// In a dry run with `lost`: the ids of up to 1,000 videos that cannot be rebuilt.
     lost_videos: Vec<String>,
     lost_videos_total: u64,
-    /// What else ends with the node.
-    warnings: Vec<String>,
 }
 
 pub(super) async fn invite(
@@ -144,7 +149,7 @@ pub(super) async fn undrain(
 
 async fn set_draining(gateway: &Gateway, call: &Call, request: v1::DrainNodeRequest) -> Reply {
     let done = gateway.node.admin.node_drain(call, request).await?;
-    Ok(json(&ChangedNode::new(done.node, done.changed, done.job)))
+    Ok(json(&ChangedNode::new(done.node, done.changed, done.job, done.warnings)))
 }
 
 pub(super) async fn remove(
@@ -157,10 +162,9 @@ pub(super) async fn remove(
     let done = gateway.node.admin.node_rm(&call, request).await?;
 
     Ok(json(&RemovedNode {
-        node: ChangedNode::new(done.node, done.changed, done.job),
+        node: ChangedNode::new(done.node, done.changed, done.job, done.warnings),
         lost_videos: done.lost_videos.into_iter().map(|video| video.id).collect(),
         lost_videos_total: done.lost_videos_total,
-        warnings: done.warnings,
     }))
 }
 

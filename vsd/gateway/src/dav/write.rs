@@ -27,8 +27,8 @@ pub(super) async fn put(
 ) -> Reply {
     let inbox = tree.inbox?;
     if headers.contains_key(header::CONTENT_RANGE) || headers.contains_key("oc-chunked") {
-        let failure = invalid("a file has to be sent in one request, and not in chunks")
-            .hint("turn chunked uploads off in the app");
+        let failure =
+            invalid("chunked uploads are not supported").hint("disable chunked uploads in the app");
         inbox.report_refusal(&path, &failure).await;
         return Err(failure.into());
     }
@@ -41,7 +41,7 @@ pub(super) async fn put(
         header_text(headers, MTIME).and_then(|text| text.split('.').next()?.parse::<u32>().ok());
     let body = body
         .into_data_stream()
-        .map_err(|error| invalid("the file has broken off").because(error))
+        .map_err(|error| invalid("the upload was interrupted").because(error))
         .fuse()
         .boxed();
     let received = inbox
@@ -67,7 +67,7 @@ pub(super) async fn rename(tree: Tree<'_>, from: &FolderPath, headers: &HeaderMa
     let destination = header_text(headers, "destination").and_then(|text| text.parse::<Uri>().ok());
     let to = destination
         .and_then(|uri| path_of(&uri).ok())
-        .ok_or_else(|| invalid("the header Destination names no path below /dav/"))?;
+        .ok_or_else(|| invalid("the Destination header must be a path under /dav/"))?;
 
     let exists = match tree.find(&to).await? {
         Some(Resource::File(..)) if header_text(headers, "overwrite") != Some("F") => true,
@@ -80,8 +80,8 @@ pub(super) async fn rename(tree: Tree<'_>, from: &FolderPath, headers: &HeaderMa
 
 pub(super) async fn forget(tree: Tree<'_>, path: &FolderPath) -> Reply {
     if tree.is_in_library(path).await? {
-        return Err(Failure::new(ErrorCode::Denied, "WebDAV deletes no video")
-            .hint("move it to the trash on its page")
+        return Err(Failure::new(ErrorCode::Denied, "cannot delete videos over WebDAV")
+            .hint("move the video to the trash from its web page")
             .into());
     }
     tree.inbox?.forget(path).await?;

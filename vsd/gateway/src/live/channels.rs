@@ -191,7 +191,7 @@ pub(super) async fn hls(
     let channel = gateway.node.live.channel(&call, &name).await?;
     let Some(stream) = channel.current.filter(|stream| stream.state() == StreamState::Live) else {
         let failure = Failure::new(ErrorCode::NotFound, "nothing is live on this channel");
-        return Err(failure.hint("try again when its next stream has begun").into());
+        return Err(failure.hint("try again when the next stream starts").into());
     };
 
     let link = call.link.unwrap_or_default();

@@ -59,7 +59,7 @@ impl LiveParams {
         match self.quality.as_str() {
             "" | "source" => Ok(Quality::Source),
             "low" => Ok(Quality::Low),
-            _ => Err(invalid("the quality is source or low").into()),
+            _ => Err(invalid("invalid quality: expected source or low").into()),
         }
     }
 
@@ -98,7 +98,7 @@ impl Reload {
         match (self.sequence, self.part) {
             (Some(sequence), Some(part)) => Ok(Some(Place { sequence, part })),
             (sequence, None) => Ok(sequence.map(Place::end_of)),
-            (None, Some(_)) => Err(invalid("_HLS_part needs _HLS_msn").into()),
+            (None, Some(_)) => Err(invalid("_HLS_part requires _HLS_msn").into()),
         }
     }
 }

@@ -32,31 +32,31 @@ fn of_streams() -> Routes {
             .query::<streams::StreamFilter>()
             .gives_json::<Page<StreamRow>>(),
         Route::new("POST /streams", UPLOAD, streams::create)
-            .summary("Schedule one")
+            .summary("Schedule a stream")
             .takes::<streams::NewStream>(JSON)
             .answers_json::<KeyedStreamRow>(StatusCode::CREATED),
         Route::new("GET /streams/{id}", READ, streams::get)
-            .summary("One stream")
+            .summary("Get a stream")
             .gives_json::<StreamRow>(),
         Route::new("PATCH /streams/{id}", UPLOAD, streams::set_times)
-            .summary("Change its start, or how long it waits for its publisher")
+            .summary("Change a stream's start time or how long it waits for its publisher")
             .takes::<streams::NewTimes>(JSON)
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/break", UPLOAD, streams::call_break)
-            .summary("Tell its viewers of a break, and wait for its publisher until that is over")
+            .summary("Announce a break and wait for the publisher until it ends")
             .takes::<streams::NewBreak>(JSON)
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/resume", UPLOAD, streams::resume)
             .summary("End the break")
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/end", UPLOAD, streams::end)
-            .summary("End it, which makes its video ready")
+            .summary("End a stream and finalize its recording")
             .gives_json::<StreamRow>(),
         Route::new("POST /streams/{id}/rotate-key", UPLOAD, streams::rotate_key)
-            .summary("Give it a new key, and disconnect its publisher")
+            .summary("Rotate the stream key and disconnect the publisher")
             .gives_json::<KeyedStreamRow>(),
         Route::new("DELETE /streams/{id}", UPLOAD, streams::remove)
-            .summary("End it and take it off the list; a recording stays")
+            .summary("End and remove a stream; its recording is kept")
             .gives_json::<StreamRow>(),
     ]
 }
@@ -67,28 +67,28 @@ fn of_channels() -> Routes {
             .summary("List channels")
             .gives_json::<Page<ChannelRow>>(),
         Route::new("POST /channels", UPLOAD, channels::add)
-            .summary("Add one")
+            .summary("Add a channel")
             .takes::<channels::NewChannel>(JSON)
             .answers_json::<KeyedChannelRow>(StatusCode::CREATED),
         Route::new("GET /channels/{id}", Need::Play, channels::get)
-            .summary("One channel, with what is on or comes next")
+            .summary("Get a channel with its current or next stream")
             .gives_json::<ChannelRow>(),
         Route::new("PATCH /channels/{id}", UPLOAD, channels::edit)
-            .summary("Change it")
+            .summary("Edit a channel")
             .takes::<channels::ChannelEdit>(JSON)
             .gives_json::<ChannelRow>(),
         Route::new("POST /channels/{id}/rotate-key", UPLOAD, channels::rotate_key)
-            .summary("Give it a new key, and disconnect its publisher")
+            .summary("Rotate the stream key and disconnect the publisher")
             .gives_json::<KeyedChannelRow>(),
         Route::new("POST /channels/{id}/streams", UPLOAD, channels::schedule)
-            .summary("Schedule a stream that is sent with the key of the channel")
+            .summary("Schedule a stream that uses the channel's key")
             .takes::<streams::NewStream>(JSON)
             .answers_json::<StreamRow>(StatusCode::CREATED),
         Route::new("GET /channels/{id}/source.m3u8", Need::Play, channels::hls)
-            .summary("HLS of what is live")
-            .answers(StatusCode::TEMPORARY_REDIRECT, "To the playlist of the stream"),
+            .summary("HLS playlist of the current stream")
+            .answers(StatusCode::TEMPORARY_REDIRECT, "Redirects to the stream's playlist"),
         Route::new("DELETE /channels/{id}", UPLOAD, channels::remove)
-            .summary("Remove it, which ends its live stream and its links; its videos stay")
+            .summary("Remove a channel, its live stream and its links; videos are kept")
             .gives_json::<ChannelRow>(),
     ]
 }
@@ -99,16 +99,16 @@ fn of_media() -> Routes {
             .summary("WHEP: watch a stream")
             .query::<media::LiveParams>(),
         Route::new("POST /videos/{id}/whip", UPLOAD, media::whip_as_owner)
-            .summary("WHIP: send one's own stream, without its key"),
+            .summary("WHIP: publish your own stream without its key"),
         Route::new("POST /whip/{key}", Need::Nothing, media::whip_with_path)
-            .summary("WHIP: send the stream with this key"),
+            .summary("WHIP: publish with the key in the path"),
         Route::new("POST /whip", Need::Nothing, media::whip_with_bearer)
-            .summary("The same with the key as a bearer token"),
+            .summary("WHIP: publish with the key as a bearer token"),
     ];
     let others = [
         Route::new("DELETE /webrtc/{id}", Need::Nothing, media::hang_up)
-            .summary("End the connection that Location has named")
-            .answers(StatusCode::OK, "It has ended"),
+            .summary("Close the WebRTC connection returned in Location")
+            .answers(StatusCode::OK, "Connection closed"),
         Route::new("GET /videos/{id}/live/{quality}/{file}", Need::Play, media::file)
             .summary("The playlist, segments and parts of a stream")
             .variable_among("quality", &media::QUALITIES)
@@ -125,19 +125,19 @@ fn of_media() -> Routes {
 fn of_messages() -> Routes {
     vec![
         Route::new("GET /videos/{id}/messages", Need::Play, messages::read)
-            .summary("Its chat or comments, and the state of its stream")
+            .summary("Get a video's chat or comments and its stream state")
             .query::<messages::ChatPollParams>()
             .gives_json::<ChatPage>(),
         Route::new("POST /videos/{id}/messages", Need::Play, messages::post)
-            .summary("Write a message")
+            .summary("Post a message")
             .takes::<messages::NewMessage>(JSON)
             .answers_json::<MessageRow>(StatusCode::CREATED),
         Route::new("PATCH /videos/{id}/messages", UPLOAD, messages::change_rules)
-            .summary("Change who may write")
+            .summary("Change who can post")
             .takes::<messages::RuleChange>(JSON)
             .gives_json::<ChatRules>(),
         Route::new("DELETE /videos/{id}/messages/{number}", UPLOAD, messages::delete)
-            .summary("Delete one")
+            .summary("Delete a message")
             .gives_json::<ChatRules>(),
     ]
 }

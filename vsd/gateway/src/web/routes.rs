@@ -46,44 +46,44 @@ pub(crate) fn all() -> Routes {
 fn watching() -> Routes {
     vec![
         Route::new("GET /", READ, library::page)
-            .summary("The library page")
+            .summary("Library page")
             .query::<library::LibraryParams>()
             .gives(HTML),
         Route::new("GET /browse/{list}", READ, lists::page)
-            .summary("The page of a list")
+            .summary("List page")
             .variable_among("list", &*lists::NAMES)
             .query::<lists::Place>()
             .gives(HTML),
-        Route::new("GET /film/{id}", READ, film::page).summary("The page of a film").gives(HTML),
+        Route::new("GET /film/{id}", READ, film::page).summary("Film page").gives(HTML),
         Route::new("GET /suggestions", READ, suggestions::links)
-            .summary("The links below the search box")
+            .summary("Search suggestions")
             .query::<suggestions::SuggestionParams>()
             .gives(HTML),
         Route::new("GET /watch/{id}", Need::Play, watch::page)
-            .summary("The page of a video")
+            .summary("Video page")
             .query::<ClipList>()
             .gives(HTML),
         Route::new("GET /videos/{id}/embed", Need::Play, watch::embedded)
-            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .summary("Embeddable player; requires the full id")
             .gives(HTML),
         Route::new("GET /channel/{id}", Need::Play, watch::channel::page)
-            .summary("The page that shows what is on a channel, or comes next")
+            .summary("Channel page with the current or next stream")
             .query::<watch::channel::ChannelParams>()
             .gives(HTML),
         Route::new("GET /channels/{id}/embed", Need::Play, watch::channel::embedded)
-            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .summary("Embeddable player; requires the full id")
             .query::<watch::channel::ChannelParams>()
             .gives(HTML),
         Route::new("GET /shared", Need::Play, shared::page)
-            .summary("The page of a link to a folder")
+            .summary("Shared folder page")
             .query::<shared::SharedFolderParams>()
             .gives(HTML),
-        Route::new("GET /status", OPERATE, status::page).summary("The status page").gives(HTML),
+        Route::new("GET /status", OPERATE, status::page).summary("Status page").gives(HTML),
         Route::new("GET /assets/{version}/{file}", Need::Nothing, assets::asset)
             .summary("Style sheet, scripts and icon")
             .gives("*/*"),
         Route::new("GET /assets/{version}/{folder}/{file}", Need::Nothing, assets::asset)
-            .summary("Those of the player and of uploads")
+            .summary("Player and upload assets")
             .gives("*/*"),
     ]
 }
@@ -91,106 +91,102 @@ fn watching() -> Routes {
 fn managing() -> Routes {
     vec![
         Route::new("GET /upload", UPLOAD, upload::page)
-            .summary("The upload page")
+            .summary("Upload page")
             .query::<upload::UploadPageParams>()
             .gives(HTML),
         Route::new("POST /watch/{id}", UPLOAD, watch::change)
-            .summary("Its forms: save, trash or restore")
+            .summary("Save, trash or restore a video")
             .takes::<watch::PageForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
-        Route::new("GET /edit/{id}", UPLOAD, edit::page)
-            .summary("The page that edits a video")
-            .gives(HTML),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
+        Route::new("GET /edit/{id}", UPLOAD, edit::page).summary("Video edit page").gives(HTML),
         Route::new("POST /edit/{id}", UPLOAD, edit::save)
-            .summary("Save it")
+            .summary("Save changes")
             .takes::<edit_form::VideoForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To the video"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the video"),
         Route::new("POST /edit/{id}/remove", UPLOAD, edit::remove_track)
-            .summary("Remove its poster or subtitles")
+            .summary("Remove a video's poster or subtitles")
             .takes::<edit::TrackForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /edit/{id}/exposures", UPLOAD, exposures::page)
-            .summary("The page of the ways in which others can still watch it")
+            .summary("Page listing how others can still watch a video")
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "There are none"),
+            .answers(StatusCode::SEE_OTHER, "No exposures"),
         Route::new("POST /edit/{id}/exposures", UPLOAD, exposures::close)
-            .summary("Close some")
+            .summary("Close the selected exposures")
             .takes::<exposures::ExposuresForm>(FORM)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /trim/{id}", UPLOAD, trim::page)
-            .summary("The page that sets the marks of a clip")
+            .summary("Trim page")
             .query::<trim::TrimForm>()
             .gives(HTML),
         Route::new("POST /trim/{id}", UPLOAD, trim::cut)
-            .summary("Cut it")
+            .summary("Trim a video or create a clip")
             .takes::<trim::TrimForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To the result"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the result"),
         Route::new("GET /edit", UPLOAD, folder::page)
-            .summary("The page that edits a folder")
+            .summary("Folder edit page")
             .query::<folder::FolderForm>()
             .gives(HTML),
         Route::new("POST /edit", UPLOAD, folder::save)
-            .summary("Save it")
+            .summary("Save changes")
             .takes::<folder::FolderForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To the folder"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the folder"),
         Route::new("POST /selection", READ, selection::act)
-            .summary("Mark videos as watched; with the scope upload, also change them")
+            .summary("Mark videos as watched; with the upload scope, also change them")
             .takes::<selection::Selection>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To a list"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to a list"),
         Route::new("POST /selection/dates", UPLOAD, dates::change)
-            .summary("Change their dates of recording")
+            .summary("Change the recording dates of the selected videos")
             .takes::<dates::DatesForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To the timeline"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the timeline"),
         Route::new("GET /share", UPLOAD, share::page)
-            .summary("The page that shares videos, a folder, a playlist or a channel")
+            .summary("Share page for videos, a folder, a playlist or a channel")
             .query::<share::ShareForm>()
             .gives(HTML),
         Route::new("POST /share", UPLOAD, share::create)
-            .summary("Make the link")
+            .summary("Create a link")
             .takes::<share::ShareForm>(FORM)
             .gives(HTML),
-        Route::new("GET /links", UPLOAD, share::list)
-            .summary("The page of shared links")
-            .gives(HTML),
+        Route::new("GET /links", UPLOAD, share::list).summary("Shared links page").gives(HTML),
         Route::new("POST /links", UPLOAD, share::end)
-            .summary("End one")
+            .summary("Revoke a link")
             .takes::<share::EndedLink>(FORM)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
     ]
 }
 
 fn keeping_playlists() -> Routes {
     vec![
         Route::new("GET /playlist", READ, playlists::page)
-            .summary("The page of all playlists")
+            .summary("Playlists page")
             .query::<playlists::PlaylistsParams>()
             .gives(HTML),
         Route::new("POST /playlist", READ, playlists::create)
-            .summary("Make one")
+            .summary("Create a playlist")
             .takes::<playlists::NewPlaylistForm>(FORM)
-            .answers(StatusCode::SEE_OTHER, "To its page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the playlist"),
         Route::new("GET /playlist/{id}", Need::Play, browse::playlist::page)
-            .summary("The page of a playlist")
+            .summary("Playlist page")
             .query::<browse::playlist::PlaylistParams>()
             .gives(HTML),
         Route::new("GET /playlist/{id}/edit", READ, playlist::page)
-            .summary("The page that edits it")
+            .summary("Playlist edit page")
             .query::<playlist::EditPlaylistParams>()
             .gives(HTML),
         Route::new("POST /playlist/{id}", READ, playlist::change)
-            .summary("The forms that change it")
+            .summary("Change a playlist")
             .takes::<playlist::PlaylistForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /playlists/{id}/embed", Need::Play, watch::playlist::embedded)
-            .summary("Only its player, for a frame in another site; it takes the whole id")
+            .summary("Embeddable player; requires the full id")
             .query::<watch::playlist::WatchPlaylistParams>()
             .gives(HTML),
     ]
@@ -199,41 +195,41 @@ fn keeping_playlists() -> Routes {
 fn streaming() -> Routes {
     vec![
         Route::new("GET /live", READ, live::list::page)
-            .summary("The page of the channels and the live streams")
+            .summary("Channels and live streams page")
             .gives(HTML),
         Route::new("POST /live", UPLOAD, live::studio::create)
-            .summary("Schedule one")
+            .summary("Schedule a stream")
             .takes::<NewStream>(FORM)
             .gives(HTML),
         Route::new("GET /live/{id}", UPLOAD, live::studio::page)
-            .summary("The page that sends camera or screen")
+            .summary("Page for streaming a camera or screen")
             .gives(HTML),
         Route::new("POST /live/{id}", UPLOAD, live::studio::control)
-            .summary("Its forms: a new key, end or remove")
+            .summary("Rotate a stream's key, or end or remove the stream")
             .takes::<live::studio::StudioForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "To the recording, or to the list"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the recording or the list"),
         Route::new("POST /channel", UPLOAD, live::channel::add)
             .summary("Add a channel")
             .takes::<NewChannel>(FORM)
             .gives(HTML),
         Route::new("GET /channel/{id}/settings", UPLOAD, live::channel::page)
-            .summary("The page that manages a channel")
+            .summary("Channel settings page")
             .gives(HTML),
         Route::new("POST /channel/{id}/settings", UPLOAD, live::channel::control)
-            .summary("Its forms")
+            .summary("Submit a channel settings form")
             .takes::<live::channel::ChannelForm>(FORM)
             .gives(HTML)
             .answers(
                 StatusCode::SEE_OTHER,
-                "Back to the page, to the list, or to the page that sends",
+                "Redirects to the settings, the list or the streaming page",
             ),
     ]
 }
 
 fn accounts() -> Routes {
     vec![
-        Route::new("GET /login", Need::Nothing, login::page).summary("The log-in page").gives(HTML),
+        Route::new("GET /login", Need::Nothing, login::page).summary("Login page").gives(HTML),
         Route::new("POST /login", Need::Nothing, login::login)
             .summary("Log in")
             .takes::<login::LoginForm>(FORM)
@@ -242,55 +238,53 @@ fn accounts() -> Routes {
             .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong passwords"),
         Route::new("POST /logout", Need::Nothing, login::logout)
             .summary("End the session")
-            .answers(StatusCode::SEE_OTHER, "To the log-in page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the login page"),
         Route::new("GET /auth/oidc/login", Need::Nothing, sign_on::begin)
             .summary("Begin single sign-on")
             .query::<sign_on::Destination>()
-            .answers(StatusCode::SEE_OTHER, "To the provider"),
+            .answers(StatusCode::SEE_OTHER, "Redirects to the provider"),
         Route::new("GET /auth/oidc/callback", Need::Nothing, sign_on::finish)
-            .summary("Where the provider sends the browser back to")
+            .summary("Single sign-on callback")
             .query::<Callback>()
             .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
         Route::new("GET /register", Need::Nothing, register::page)
-            .summary("The page for creating an account")
+            .summary("Registration page")
             .gives(HTML),
         Route::new("POST /register", Need::Nothing, register::register)
             .summary("Create an account")
             .takes::<register::RegisterForm>(FORM)
             .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
         Route::new("GET /welcome/{secret}", Need::Nothing, password::welcome)
-            .summary("The page of an invitation")
+            .summary("Invitation page")
             .gives(HTML),
         Route::new("POST /welcome/{secret}", Need::Nothing, password::accept)
-            .summary("Choose a password with it")
+            .summary("Accept an invitation and set a password")
             .takes::<password::PasswordForm>(FORM)
             .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
         Route::new("GET /password", Need::Account, password::page)
-            .summary("The page that changes one's password")
+            .summary("Change password page")
             .gives(HTML),
         Route::new("POST /password", Need::Account, password::change)
-            .summary("Change it")
+            .summary("Change your password")
             .takes::<password::PasswordForm>(FORM)
             .gives(HTML),
-        Route::new("GET /people", ADMIN, people::page)
-            .summary("The page of the accounts")
-            .gives(HTML),
+        Route::new("GET /people", ADMIN, people::page).summary("Accounts page").gives(HTML),
         Route::new("POST /people", ADMIN, people::change)
-            .summary("Add, invite, change or remove one")
+            .summary("Add, invite, change or remove an account")
             .takes::<people::PersonForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /people/groups", ADMIN, groups::page)
-            .summary("The page of one group")
+            .summary("Group page")
             .query::<groups::Named>()
             .gives(HTML),
         Route::new("POST /people/groups", ADMIN, groups::change)
             .summary("Add, change or remove a group")
             .takes::<groups::GroupForm>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /people/preview", ADMIN, preview::page)
-            .summary("The page of what one account sees")
+            .summary("Preview of what an account can see")
             .query::<preview::PreviewParams>()
             .gives(HTML),
     ]
@@ -299,57 +293,57 @@ fn accounts() -> Routes {
 fn devices() -> Routes {
     vec![
         Route::new("POST /login/code", Need::Nothing, device::begin)
-            .summary("Get a code to log in by")
+            .summary("Request a login code")
             .takes::<device::RedirectParams>(FORM)
-            .answers(StatusCode::SEE_OTHER, "To the page with the code")
+            .answers(StatusCode::SEE_OTHER, "Redirects to the login code page")
             .answers(StatusCode::TOO_MANY_REQUESTS, "Too many codes"),
         Route::new("GET /login/code", Need::Nothing, device::code_page)
-            .summary("The page with the code")
+            .summary("Login code page")
             .query::<device::RedirectParams>()
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "It was confirmed: sets the session cookie"),
+            .answers(StatusCode::SEE_OTHER, "Code confirmed; sets the session cookie"),
         Route::new("GET /code", Need::Account, device::approval_page)
-            .summary("The page that takes a code, and tells which device shows it")
+            .summary("Page for entering a code and identifying its device")
             .query::<device::Approval>()
             .gives(HTML),
         Route::new("POST /code", Need::Account, device::approve)
-            .summary("Log that device in")
+            .summary("Log in a device")
             .takes::<device::Approval>(FORM)
             .gives(HTML),
         Route::new("GET /who", Need::Nothing, seats::page)
-            .summary("The page of the people on a shared TV")
+            .summary("User selection page of a shared TV")
             .gives(HTML),
         Route::new("POST /who", Need::Nothing, seats::switch)
-            .summary("Switch to one of them")
+            .summary("Switch user on a shared TV")
             .takes::<seats::SeatForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Sets the session cookie")
             .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong PINs"),
         Route::new("GET /devices", Need::Account, devices::page)
-            .summary("The page of the devices that are logged in")
+            .summary("Logged-in devices page")
             .gives(HTML),
         Route::new("POST /devices", Need::Account, devices::log_out)
-            .summary("Log one of them out")
+            .summary("Log out a device or app")
             .takes::<devices::EndedLogin>(FORM)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /phones", UPLOAD, phones::page)
-            .summary("The page of the phones that upload over WebDAV")
+            .summary("Page listing phones that upload over WebDAV")
             .gives(HTML),
         Route::new("POST /phones", UPLOAD, phones::add)
-            .summary("Make the password of one")
+            .summary("Create a phone password")
             .takes::<phones::PhoneForm>(FORM)
             .gives(HTML),
         Route::new("POST /phones/revoke", UPLOAD, phones::revoke)
-            .summary("Revoke it")
+            .summary("Revoke a phone password")
             .takes::<phones::RevokedPhone>(FORM)
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /apps", Need::Account, apps::page)
-            .summary("The page with the address for Jellyfin's apps, and those that are logged in")
+            .summary("Page with the Jellyfin server address and logged-in apps")
             .gives(HTML),
         Route::new("POST /apps", Need::Account, devices::log_out)
-            .summary("Log one of them out")
+            .summary("Log out a device or app")
             .takes::<devices::EndedLogin>(FORM)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+            .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
     ]
 }

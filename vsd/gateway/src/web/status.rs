@@ -21,7 +21,7 @@ use crate::state::Shared;
 
 const NODE_COLUMNS: [&str; 6] = ["Node", "State", "Disk", "Chunks", "Address", "Roles"];
 const DISK_COLUMNS: [&str; 7] =
-    ["Directory", "State", "Room", "Healed chunks", "Videos only here", "Disk", "Node"];
+    ["Directory", "State", "Free", "Healed chunks", "Videos only here", "Disk", "Node"];
 const MEMBER_COLUMNS: [&str; 6] = ["Node", "State", "Term", "Committed", "Applied", "Lag"];
 const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description"];
 
@@ -36,13 +36,13 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let waiting = repair.iter().flat_map(|repair| &repair.waiting);
     let content = html! {
         h1 { "Status" }
-        p #trouble.note role="alert" hidden { "This node does not answer. The figures are old." }
+        p #trouble.note role="alert" hidden { "This node is not responding. The figures are out of date." }
         #live {
             div {
                 p.verdict.safe[safety.is_safe()] { (safety) }
                 @if safety.is_safe() {
                     p.muted {
-                        "Containers and virtual machines count as machines, even if they share one."
+                        "Containers and virtual machines count as machines, even if they share a host."
                     }
                 }
             }
@@ -50,7 +50,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
             h2 { "Details" }
             .tiles {
                 (videos_tile(&status))
-                (tile("On disks", &human_bytes(status.physical_bytes), "on all machines together"))
+                (tile("Disk usage", &human_bytes(status.physical_bytes), "across all machines"))
                 (consensus_tile(&cluster))
                 (chunks_tile(repair.as_ref()))
                 (survival_tile(&status))
@@ -100,7 +100,7 @@ fn videos_tile(status: &v1::StatusResponse) -> Markup {
 
 fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
     let leader = match cluster.leader {
-        Some(leader) => format!("{} leads", node_name(leader)),
+        Some(leader) => format!("Leader: {}", node_name(leader)),
         None => "No leader".to_owned(),
     };
     tile("Consensus", &leader, &format!("term {} · {}", cluster.term, fault_tolerance(cluster)))
@@ -109,15 +109,15 @@ fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
 fn survival_tile(status: &v1::StatusResponse) -> Markup {
     let Some(losses) = status.survivable_losses else { return html! {} };
     let note = match status.videos_at_risk {
-        0 => "may fail, and no video is lost".to_owned(),
-        videos => format!("may fail; {} at risk", counted(videos, "video")),
+        0 => "can fail without losing a video".to_owned(),
+        videos => format!("can fail; {} at risk", counted(videos, "video")),
     };
     tile("Redundancy", &counted(losses, "node"), &note)
 }
 
 fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Markup {
     let Some(repair) = repair else {
-        return tile("Chunks", "Unknown", "the leader does not answer");
+        return tile("Chunks", "Unknown", "the leader is not responding");
     };
 
     let figure = match (repair.chunks_missing, repair.chunks_degraded) {

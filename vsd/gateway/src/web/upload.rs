@@ -46,7 +46,7 @@ pub(crate) async fn page(
     let content = html! {
         @if machines < 2 {
             p.muted {
-                "This library is on one machine. Keep your own copy of what you cannot lose."
+                "This library is on one machine. Keep a backup of anything you cannot afford to lose."
             }
         }
         (form(&call, folder))
@@ -62,7 +62,7 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
     match (session.state(), session.failure) {
         (Ready, _) if session.is_trashed => {
             let content = html! {
-                p.note { "This video is in the trash, and stays there. Keep your file if you still want it." }
+                p.note { "This video is in the trash and was not restored. Keep your file if you still want it." }
                 form method="post" action={ "/watch/" (session.video) } {
                     button name="action" value="restore" { "Restore “" (session.title) "”" }
                 }
@@ -71,7 +71,7 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
         }
         (Ready, _) if session.is_of_another => {
             let content = html! {
-                p.note { "The library has this video already, so nothing was added." }
+                p.note { "This video is already in the library, so nothing was added." }
                 a.button href={ "/watch/" (session.video) } { "Open “" (session.title) "”" }
             };
             Ok(Frame::titled("Upload").narrow(call, content))
@@ -106,24 +106,24 @@ fn form(call: &Call, folder: Markup) -> Markup {
             @if call.caller.account().is_some() {
                 label.row {
                     input type="checkbox" name="private" value="true";
-                    "Private: only for me and those who run the library"
+                    "Private: only me and library administrators"
                 }
             }
             details {
                 summary { "More options" }
                 .fields {
-                    label { "Title" input name="title" placeholder="The name of the file"; }
+                    label { "Title" input name="title" placeholder="Defaults to the file name"; }
                     label { "Description" textarea name="description" rows="2" {} }
                     label { "Tags" input name="tags" placeholder="holiday, year=2024"; }
                     label.row {
                         input type="checkbox" name="renditions" value="auto";
-                        "Also make smaller sizes, for slow networks"
+                        "Also create lower resolutions for slow networks"
                     }
                     // Of two fields with one name, the later counts.
                     input type="hidden" name="on_duplicate" value="show";
                     label.row {
                         input type="checkbox" name="on_duplicate" value="new";
-                        "Add it even if the library has it already"
+                        "Upload even if it is already in the library"
                     }
                 }
             }

@@ -76,7 +76,7 @@ async fn items_with_ids(request: &AppRequest) -> Result<Vec<Item>, Failure> {
     let videos = request.library().shown_videos(request.caller(), &as_videos).await?;
     if ids.iter().filter(|id| id.kind().is_some()).count() > OTHER_IDS_MAX {
         return Err(invalid(format!(
-            "ids names at most {OTHER_IDS_MAX} series, seasons and folders"
+            "ids is limited to {OTHER_IDS_MAX} series, seasons and folders"
         )));
     }
 

@@ -40,7 +40,7 @@ pub(crate) async fn master_playlist(request: AppRequest) -> Reply {
     let audio = tracks.audio.as_ref().and_then(|name| offered.stream(name));
     let has_lost_video = video.is_empty() && (audio.is_none() || offered.picture().is_some());
     if has_lost_video || audio.is_some() != tracks.audio.is_some() {
-        return Err(not_found("such track any more").hint("start the video again").into());
+        return Err(not_found("such track any more").hint("restart the video").into());
     }
     Ok(typed(HLS, chosen_playlist(&offered, &video, audio)))
 }
@@ -73,6 +73,6 @@ pub(crate) async fn subtitles(request: AppRequest) -> Reply {
     match request.variable::<String>("format")?.to_ascii_lowercase().as_str() {
         "vtt" | "webvtt" => Ok(typed(VTT, text)),
         "srt" | "subrip" => Ok(typed(SUBRIP, webvtt::to_subrip(&text))),
-        _ => Err(not_found("subtitles in this format").hint("ask for vtt or srt").into()),
+        _ => Err(not_found("subtitles in this format").hint("request vtt or srt").into()),
     }
 }

@@ -49,7 +49,7 @@ pub(crate) async fn list(request: AppRequest) -> Reply {
 }
 
 pub(crate) async fn get(request: AppRequest) -> Reply {
-    let no_picture = || not_found("such picture");
+    let no_picture = || not_found("such image");
     let image_type =
         request.variables.get("type").and_then(ImageType::parse).ok_or_else(no_picture)?;
     let target = request.target_of(request.item()?).await?;

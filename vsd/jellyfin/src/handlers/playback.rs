@@ -72,7 +72,7 @@ pub(crate) async fn info(request: AppRequest) -> Reply {
     };
     if source.is_none() {
         let app = &request.client.app;
-        tracing::info!(%video, ?app, "an app decodes no track of a video, and no worker can encode one");
+        tracing::info!(%video, ?app, "an app cannot decode any track of a video, and no worker can encode one");
     }
 
     reply(&PlaybackInfo {
@@ -129,7 +129,7 @@ pub(crate) async fn marks(request: AppRequest) -> Reply {
 pub(crate) async fn bitrate_test(request: AppRequest) -> Reply {
     let size = request.params.parsed("size")?.unwrap_or(TEST_BYTES_DEFAULT);
     if size > TEST_BYTES_MAX {
-        return Err(invalid(format!("a test has at most {TEST_BYTES_MAX} bytes")).into());
+        return Err(invalid(format!("the test size is limited to {TEST_BYTES_MAX} bytes")).into());
     }
 
     let mut block = vec![0_u8; TEST_BLOCK_BYTES];

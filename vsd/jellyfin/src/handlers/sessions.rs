@@ -124,7 +124,8 @@ pub(crate) async fn socket(mut request: AppRequest) -> Reply {
     let upgrade = request.head.extensions.remove::<OnUpgrade>();
     let (upgrade, key) =
         upgrade.zip(request.head.headers.get(header::SEC_WEBSOCKET_KEY)).ok_or_else(|| {
-            invalid("this route is a WebSocket").hint("a proxy has to pass on the header Upgrade")
+            invalid("this route requires a WebSocket")
+                .hint("proxies must forward the Upgrade header")
         })?;
     request.server.sockets.accept(request.meta().clone(), own_app(&request)?, upgrade)?;
 
@@ -143,7 +144,7 @@ pub(crate) async fn play(request: AppRequest) -> Reply {
         item_ids = videos.into_iter().map(|video| ItemId(video.0)).collect();
     }
     if item_ids.is_empty() {
-        return Err(invalid("itemIds names no video").into());
+        return Err(invalid("itemIds contains no videos").into());
     }
 
     let command = Message::Play {
@@ -179,5 +180,7 @@ fn send(request: &AppRequest, command: Message) -> Reply {
 /// Android TV crashes on a command that it does not know, so only these are passed on.
 fn one_of(commands: &[&'static str], asked: Option<&str>) -> Result<&'static str, Failure> {
     let known = commands.iter().find(|it| it.eq_ignore_ascii_case(asked.unwrap_or_default()));
-    known.copied().ok_or_else(|| invalid(format!("the command is one of {}", commands.join(", "))))
+    known
+        .copied()
+        .ok_or_else(|| invalid(format!("the command must be one of {}", commands.join(", "))))
 }

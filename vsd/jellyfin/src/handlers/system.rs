@@ -13,9 +13,9 @@ use crate::{
 
 /// The Kotlin SDK and Roku refuse a server with any other name here.
 const PRODUCT_NAME: &str = "Jellyfin Server";
-const SIGNPOST: &str = "This address of V-Stack is for Jellyfin's apps. Type it into Jellyfin for Android TV, \
-                        Findroid or Swiftfin.\n\nIt has no pages. Browsers use the library's other address, and the \
-                        official Jellyfin apps for Android, iOS and LG cannot work.\n";
+const SIGNPOST: &str = "This V-Stack address is for Jellyfin apps. Enter it in Jellyfin for Android TV, \
+                        Findroid or Swiftfin.\n\nIt has no web pages. In a browser, use the library's other address. The \
+                        official Jellyfin apps for Android, iOS and LG are not supported.\n";
 
 #[derive(Default, Serialize)]
 #[serde(rename_all = "PascalCase")]

@@ -22,7 +22,7 @@ pub(crate) async fn ignore(_: AppRequest) -> Reply {
 
 /// For what apps do without, and where a success would be untrue, as for a crash report.
 pub(crate) async fn missing(_: AppRequest) -> Reply {
-    Err(not_found("such thing in V-Stack").into())
+    Err(not_found("such resource in V-Stack").into())
 }
 
 /// The layout of an app's screens is not stored, so each gets its defaults.

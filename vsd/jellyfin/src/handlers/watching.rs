@@ -114,8 +114,8 @@ async fn set_watched(
     let later_parts = request.related_to(target).await?.later_parts;
     videos.extend(later_parts.into_iter().map(|part| part.video.id));
     if videos.len() > MARKED_MAX {
-        return Err(invalid(format!("at most {MARKED_MAX} videos are marked at once"))
-            .hint("mark its seasons or subfolders"));
+        return Err(invalid(format!("cannot mark more than {MARKED_MAX} videos at once"))
+            .hint("mark its seasons or subfolders instead"));
     }
 
     for video in videos {
@@ -163,7 +163,7 @@ fn check_own_user(request: &AppRequest) -> Result<(), Failure> {
     if named.is_some_and(|user| user != own && !user.0.is_nil()) {
         return Err(Failure::new(
             ErrorCode::Denied,
-            "an app changes only the marks of its own account",
+            "an app can only mark videos for its own account",
         ));
     }
     Ok(())

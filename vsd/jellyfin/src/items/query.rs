@@ -169,11 +169,11 @@ impl AppRequest {
         let mut genres: Vec<_> = params.split("genres", '|').map(str::to_owned).collect();
         let genre_ids: Vec<ItemId> = params.parsed_list("genreIds")?;
         if genres.len() + genre_ids.len() > GENRES_MAX {
-            return Err(invalid(format!("a filter has at most {GENRES_MAX} genres")));
+            return Err(invalid(format!("a filter is limited to {GENRES_MAX} genres")));
         }
         if genres.iter().chain([&words]).any(|text| text.chars().nth(TITLE_CHARS_MAX).is_some()) {
             return Err(invalid(format!(
-                "a genre or a search has at most {TITLE_CHARS_MAX} characters"
+                "a genre or search term is limited to {TITLE_CHARS_MAX} characters"
             )));
         }
         for id in genre_ids {

@@ -84,7 +84,7 @@ pub(crate) fn no_content() -> Reply {
 /// Jellyfin leaves out the fields that have no value, and some apps fail on a null.
 pub(crate) fn to_json(value: &impl Serialize) -> Result<Value, Failure> {
     let mut value = serde_json::to_value(value).map_err(|error| {
-        Failure::new(ErrorCode::Internal, "an answer cannot be written as JSON").because(error)
+        Failure::new(ErrorCode::Internal, "cannot serialize the response as JSON").because(error)
     })?;
     remove_nulls(&mut value);
     Ok(value)

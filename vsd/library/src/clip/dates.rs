@@ -46,7 +46,7 @@ impl Clipper {
         let meta = self.uploader.meta();
         let state = meta.read().await?;
         state.view().upgrade()?.require(Feature::RecordedDates)?;
-        let change = request.change.ok_or_else(|| invalid("no change is named"))?;
+        let change = request.change.ok_or_else(|| invalid("no change specified"))?;
         let videos = find_videos(&state.view(), &call.caller, &request.videos, &change)?;
 
         // A retry must report the dates as they are, and not shift them again.
@@ -121,7 +121,7 @@ impl Clipper {
         let stored = recorded_date(video, asset)
             .filter(|date| date.precision >= Precision::Day)
             .ok_or_else(|| {
-                invalid(format!("{} has no day to shift", video.naming().title))
+                invalid(format!("{} has no exact date to shift", video.naming().title))
                     .because("no date was changed")
                     .hint("leave it out, or set its date")
             })?;
@@ -167,7 +167,7 @@ fn find_videos(
         PAGE_ITEMS_MAX as usize
     };
     if !(1..=limit).contains(&names.len()) {
-        return Err(invalid(format!("this change takes 1 to {limit} videos at a time")));
+        return Err(invalid(format!("this change requires 1 to {limit} videos per request")));
     }
 
     let mut videos = Vec::new();
@@ -191,8 +191,8 @@ fn span_ms(text: &str, from: LocalDate) -> Result<i64, Failure> {
         Timestamp::from_millisecond(from.local_ms)?.to_zoned(TimeZone::UTC).checked_add(span)
     });
     let end = end.map_err(|_| {
-        invalid(format!("a date cannot be shifted by `{text:.40}`"))
-            .hint("write it like -2h, 1h30m or 8y7mo4d")
+        invalid(format!("invalid date offset `{text:.40}`"))
+            .hint("use a value like -2h, 1h30m or 8y7mo4d")
     })?;
     Ok(end.timestamp().as_millisecond() - from.local_ms)
 }
@@ -202,8 +202,8 @@ fn distance_ms(from: LocalDate, to: LocalDate) -> Result<i64, Failure> {
         Precision::Time => Ok(to.local_ms.saturating_sub(from.local_ms)),
         Precision::Day => Ok(to.local_ms.saturating_sub(from.day().start_ms())),
         Precision::Month | Precision::Year => {
-            Err(invalid("the earliest video starts on a day, or at a time")
-                .hint("write it like 2018-08-05"))
+            Err(invalid("the start of the earliest video must be a full date or time")
+                .hint("use a date like 2018-08-05"))
         }
     }
 }

@@ -201,7 +201,7 @@ pub(super) fn losses(ClipSource { asset, media, plan, .. }: &ClipSource) -> Vec<
         if let Some(codec) = &track.transcoded_from {
             let (kind, now) = (track.kind.as_str(), &track.codec);
             losses.push(format!(
-                "it has the {kind} in {now}, as it is played, and not the {codec} of the file"
+                "its {kind} is {now}, as used for playback, instead of the original {codec}"
             ));
         }
     }
@@ -217,7 +217,7 @@ pub(super) fn losses(ClipSource { asset, media, plan, .. }: &ClipSource) -> Vec<
         || in_file(TrackKind::Audio)
             > plan.tracks.iter().filter(|it| it.track.kind == TrackKind::Audio).count();
     if is_left_out {
-        losses.push("it does not have the streams that are only in the file".to_owned());
+        losses.push("it omits streams that exist only in the original file".to_owned());
     }
 
     losses.dedup();

@@ -52,13 +52,15 @@ impl Clipper {
         let upload = upload_id(&request.upload)?;
         let is_known = self.uploader.meta().read().await?.view().upload(upload)?.is_some();
         let Some(of_upload) = self.running_uploads.count(upload).filter(|_| !is_known) else {
-            return Err(Failure::new(ErrorCode::Conflict, "this clip was begun already")
-                .because("it may be finished soon, unless its node has stopped meanwhile")
-                .because("a trim that was stopped leaves the video as it was, and perhaps its clip beside it")
-                .hint("look at the video and at the newest ones before you cut again"));
+            return Err(Failure::new(ErrorCode::Conflict, "this clip was already started")
+                .because("it may finish soon, unless its node has stopped")
+                .because(
+                    "an interrupted trim leaves the video unchanged, but may leave a separate clip",
+                )
+                .hint("check the video and the newest videos before you retry"));
         };
         let of_node = self.running.count(()).ok_or_else(|| {
-            Failure::new(ErrorCode::Busy, format!("this node is writing {CLIPS_MAX} other clips"))
+            Failure::new(ErrorCode::Busy, format!("this node is already writing {CLIPS_MAX} clips"))
         })?;
 
         let uncut = self.plan(&call.caller, &request).await?;
@@ -94,7 +96,7 @@ impl Clipper {
             .into());
         }
         if request.replace && !request.title.is_empty() {
-            let what = "a video that is trimmed keeps its title";
+            let what = "cannot change the title while trimming a video";
             return Err(Failure::new(ErrorCode::Invalid, what).hint("rename it afterwards"));
         }
 
@@ -134,7 +136,7 @@ impl Clipper {
             Err(why) => {
                 return (
                     Camera::default(),
-                    Some(format!("its file names neither camera nor place: {why}")),
+                    Some(format!("its file has no camera or location metadata: {why}")),
                 );
             }
         };
@@ -142,11 +144,11 @@ impl Clipper {
         match camera.place {
             None => (camera, None),
             Some(_) if replaces => {
-                (camera, Some("its file keeps the place where it was recorded".to_owned()))
+                (camera, Some("its file keeps the recording location".to_owned()))
             }
             Some(_) => (
                 Camera { place: None, ..camera },
-                Some("its file leaves out the place where it was recorded".to_owned()),
+                Some("its file omits the recording location".to_owned()),
             ),
         }
     }
@@ -170,7 +172,8 @@ impl Clipper {
         } else {
             update_ages_for_new(self.uploader.meta(), new).await;
             let copied = self.copy_messages(uncut, new, kept).await;
-            clip.warnings.extend(copied.err().map(|why| format!("it has no messages: {why}")));
+            clip.warnings
+                .extend(copied.err().map(|why| format!("messages were not copied: {why}")));
             new
         };
         Ok(v1::Clip { video: self.describe(&call.caller, result).await?, ..clip })
@@ -185,7 +188,10 @@ impl Clipper {
         let meta = self.uploader.meta();
         let now = meta.read().await?.view().video(uncut.video.id)?;
         if now.is_none_or(|video| video.asset != uncut.asset.id) {
-            return Err(Failure::new(ErrorCode::Conflict, "the uncut video has changed meanwhile"));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "the uncut video was modified concurrently",
+            ));
         }
 
         let command = ChatCommand::CopyFrom { uncut: uncut.video.id, kept };

@@ -52,7 +52,7 @@ impl Clipper {
             if video.asset != uncut.asset.id {
                 return Err(Failure::new(
                     ErrorCode::Conflict,
-                    "the video has got other content meanwhile",
+                    "the video's content was replaced concurrently",
                 ));
             }
 
@@ -67,7 +67,10 @@ impl Clipper {
             self.commit(&call.repeatable(), new).await
         };
         replacing.await.map_err(|failure| {
-            failure.because(format!("the clip is a private video of its own, {}", clip.short()))
+            failure.because(format!(
+                "the clip was saved as a separate private video, {}",
+                clip.short()
+            ))
         })
     }
 
@@ -227,23 +230,24 @@ impl Clipper {
             };
             match carried.await {
                 Ok(()) => subtitles += usize::from(track.kind == TrackKind::Subtitle),
-                Err(why) => {
-                    notices.push(format!("track {} stays with the former file: {why}", track.name))
-                }
+                Err(why) => notices.push(format!(
+                    "track {} was not copied from the previous file: {why}",
+                    track.name
+                )),
             }
         }
 
         if subtitles > 0 {
             let tracks = counted(subtitles, "subtitle track");
             notices.push(format!(
-                "it keeps {tracks} unchanged, so check that the times and the words still fit"
+                "kept {tracks} unchanged; check that the timing and text still match"
             ));
         }
         let is_left =
             |track: &&Track| track.kind == TrackKind::Subtitle && !is_carried_over(track, &new);
         if let left @ 1.. = media.tracks.iter().filter(is_left).count() {
             notices.push(format!(
-                "it does not keep {} of the former file",
+                "did not keep {} from the previous file",
                 counted(left, "subtitle track")
             ));
         }
@@ -252,7 +256,7 @@ impl Clipper {
         if !renditions.is_empty()
             && let Err(why) = add(v1::AddTrackRequest { renditions, ..Default::default() }).await
         {
-            notices.push(format!("its renditions are not made again: {why}"));
+            notices.push(format!("cannot regenerate its renditions: {why}"));
         }
         Ok(notices)
     }
@@ -283,7 +287,7 @@ fn check_is_expendable(
     if !caller.controls(&source.access) {
         return Err(Failure::new(
             ErrorCode::Denied,
-            "the new content is a video of another account",
+            "the replacement video belongs to another account",
         ));
     }
 
@@ -292,9 +296,9 @@ fn check_is_expendable(
         || view.stream(source.id)?.is_some()
         || view.tokens()?.iter().any(is_its_link);
     if is_in_use {
-        return Err(Failure::new(ErrorCode::Conflict, "the source is a video that is in use")
-            .because("it would be removed for good, with its messages, its links and its stream")
-            .hint("upload the new file as a video of its own, and name that"));
+        return Err(Failure::new(ErrorCode::Conflict, "the source video is in use")
+            .because("it would be permanently deleted, with its messages, links and stream")
+            .hint("upload the new file as a separate video, and use that as the source"));
     }
     Ok(())
 }
@@ -310,7 +314,7 @@ fn check_has_content(view: &View<'_>, video: &VideoRecord) -> Result<(), Failure
         return Err(Rejection::from(Reason::VideoTrashed).into());
     }
     if !asset_of(view, video)?.is_finished() {
-        return Err(Failure::new(ErrorCode::Conflict, "the video cannot get another file yet")
+        return Err(Failure::new(ErrorCode::Conflict, "cannot replace the video's file yet")
             .because("it is being processed, or its stream has not ended"));
     }
     Ok(())

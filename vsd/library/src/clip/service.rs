@@ -119,7 +119,7 @@ impl Clipper {
         );
         to.total(
             "contents_replaced_total",
-            "Videos that this node has trimmed in place, or given another file.",
+            "Videos that this node has trimmed in place, or whose file it has replaced.",
             self.contents_replaced.load(Relaxed),
         );
     }

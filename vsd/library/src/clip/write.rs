@@ -67,7 +67,7 @@ impl Clipper {
 
         let video = self.until_ready(&as_node.caller, &upload.session.upload).await?;
         if let Err(why) = self.describe_audio(video, movie.sources()).await {
-            warnings.push(format!("its audio tracks have lost their titles and flags: {why}"));
+            warnings.push(format!("cannot copy the titles and flags of its audio tracks: {why}"));
         }
         Ok(video)
     }
@@ -84,10 +84,10 @@ impl Clipper {
             _ => Err(session.failure.map(vs_wire::failure_from_wire).unwrap_or_else(|| {
                 Failure::new(
                     ErrorCode::Conflict,
-                    "the clip was not finished, and the video is as it was",
+                    "the clip was not finished; the video is unchanged",
                 )
-                .because("its upload was cancelled, or the node stops")
-                .hint("`vsctl session ls --all` shows what has become of it")
+                .because("its upload was cancelled, or the node is shutting down")
+                .hint("check its status with `vsctl session ls --all`")
             })),
         }
     }

@@ -118,17 +118,21 @@ impl NodeEncoderHost {
 
     pub fn metrics(&self, to: &mut Metrics) {
         if let Ok(backlog_us) = backlog_us(&self.meta.local().view()) {
-            let help = "Seconds of renditions that open jobs of the cluster have yet to make.";
+            let help = "Seconds of renditions left to encode in the cluster's open jobs.";
             to.total("encode_backlog_seconds", help, backlog_us.div_ceil(1_000_000));
         }
 
         let counters = lock(&self.counters);
-        to.total("encode_runs", "Runs of ffmpeg that are making pieces.", counters.running as u64);
-        to.by("encoder", "encode_pieces_total", "Pieces that were made.", counters.pieces.clone());
+        to.total(
+            "encode_runs",
+            "Running ffmpeg processes that encode pieces.",
+            counters.running as u64,
+        );
+        to.by("encoder", "encode_pieces_total", "Pieces encoded.", counters.pieces.clone());
         to.by(
             "encoder",
             "encode_ffmpeg_failures_total",
-            "Runs in which ffmpeg has failed.",
+            "Failed ffmpeg runs.",
             counters.ffmpeg_failures.clone(),
         );
         to.push(

@@ -166,13 +166,13 @@ impl TrackHost for OriginalHost {
         let asset = self.asset;
         match event {
             UploadEvent::TrackSkipped { track, why } => {
-                tracing::warn!(%asset, track, why, "cannot make the track anew")
+                tracing::warn!(%asset, track, why, "cannot regenerate the track")
             }
             UploadEvent::OriginalNotDerived(why) => {
                 tracing::info!(%asset, %why, "the original is stored, not derived")
             }
             UploadEvent::Progress(_) | UploadEvent::GroupAttempted(None) => {}
-            event => tracing::debug!(%asset, ?event, "making tracks anew"),
+            event => tracing::debug!(%asset, ?event, "regenerating tracks"),
         }
     }
 }

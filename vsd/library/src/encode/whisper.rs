@@ -104,9 +104,9 @@ impl Transcriber for Whisper {
         // It ends with success and without output when it does not know a language or an option.
         let output: Output =
             serde_json::from_str(&String::from_utf8_lossy(&printed)).map_err(|_| {
-                Failure::new(ErrorCode::MediaRejected, "whisper.cpp has printed no transcript")
+                Failure::new(ErrorCode::MediaRejected, "whisper.cpp produced no transcript")
                     .because(format!(
-                        "it may not know the language `{language}`, or be older than 1.8"
+                        "it may not support the language `{language}`, or may be older than 1.8"
                     ))
             })?;
         Ok(Transcription {

@@ -167,7 +167,7 @@ impl meta_server::Meta for Adapter {
         answer(async {
             let v1::CountViewRequest { video: id, no_wait } = request.into_inner();
             let video = id.parse().map_err(|_| {
-                Failure::new(ErrorCode::Invalid, format!("`{id}` is not a video's id"))
+                Failure::new(ErrorCode::Invalid, format!("invalid video id `{id}`"))
             })?;
 
             if no_wait {
@@ -208,7 +208,7 @@ impl meta_server::Meta for Adapter {
                 Response::Client { seq } => Ok(v1::OpenClientResponse { seq }),
                 other => Err(Failure::new(
                     ErrorCode::Internal,
-                    format!("an unexpected answer: {other:?}"),
+                    format!("unexpected response: {other:?}"),
                 )),
             }
         })

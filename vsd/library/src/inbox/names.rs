@@ -114,7 +114,7 @@ impl Inbox {
         let file = self.find(from)?.and_then(|name| name.file).ok_or_else(|| {
             Failure::new(
                 ErrorCode::Denied,
-                "WebDAV renames only the files that this client has sent",
+                "WebDAV can only rename files that this client uploaded",
             )
         })?;
         self.check_new(to)?;
@@ -127,7 +127,7 @@ impl Inbox {
     #[boxed]
     pub async fn forget(&self, path: &FolderPath) -> Result<(), Failure> {
         if path.is_top() || !self.list(path)?.is_empty() {
-            return Err(Failure::new(ErrorCode::Denied, "WebDAV removes only empty folders"));
+            return Err(Failure::new(ErrorCode::Denied, "WebDAV can only delete empty folders"));
         }
         self.commit(SentChange::Forget { path: path.clone() }).await
     }
@@ -172,14 +172,14 @@ impl Inbox {
             || path.name().chars().count() > FILE_NAME_CHARS_MAX;
         if is_too_long || path.as_str().contains(char::is_control) {
             let what = format!(
-                "a name has at most {FILE_NAME_CHARS_MAX} printable characters, and a path {SENT_PATH_CHARS_MAX}"
+                "names are limited to {FILE_NAME_CHARS_MAX} printable characters, and paths to {SENT_PATH_CHARS_MAX}"
             );
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
         if state.view().sender_totals(&self.sender)?.names + path.names().count() > SENT_NAMES_MAX {
             return Err(Failure::new(
                 ErrorCode::NoSpace,
-                format!("one client sends at most {SENT_NAMES_MAX} files"),
+                format!("a client can upload at most {SENT_NAMES_MAX} files"),
             ));
         }
 

@@ -96,7 +96,7 @@ impl Inbox {
         if self.refuses_audio && is_audio(path.name(), &head) {
             return Err(Failure::new(
                 ErrorCode::MediaRejected,
-                "audio files are not stored from a phone",
+                "audio files are not accepted from a phone",
             )
             .hint("set the app to send only videos"));
         }
@@ -211,9 +211,9 @@ impl Inbox {
         let Some(record) = state.view().upload(upload)? else { return Ok(None) };
 
         Ok(match admission {
-            Admission::IntoTrash => Some("it is in the trash, since it had been removed"),
+            Admission::IntoTrash => Some("it is in the trash because it was removed earlier"),
             Admission::Private { was_own: true, .. } => {
-                Some("it is private, since the same file had been removed or trimmed")
+                Some("it is private because the same file was removed or trimmed earlier")
             }
             Admission::Private { .. } if is_uncut_file(&state.view(), &record, sha256)? => {
                 Some(explain_confinement(&Confinement::Uncut))
@@ -240,7 +240,7 @@ impl Inbox {
 
 fn removed(reason: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("this file {reason}"))
-        .hint("to bring it back, upload it on the page or with vsctl")
+        .hint("to bring it back, upload it in the browser or with vsctl")
 }
 
 /// Whether a file is audio by its name or its first bytes. Ogg and others begin alike with and without video.
@@ -257,14 +257,14 @@ fn is_surely_video(name: &str, head: &[u8]) -> Result<bool, Failure> {
         SentKind::Video(_) => return Ok(true),
         SentKind::Unknown if !infer::is_image(head) => return Ok(infer::is_video(head)),
         SentKind::Unknown | SentKind::Photo => {
-            "photos are not stored, since this library keeps only videos"
+            "photos are not stored: this library only accepts videos"
         }
         SentKind::Unwanted if name.starts_with('.') => {
             let what = "hidden files are not stored, such as those in a phone's trash";
             return Err(Failure::new(ErrorCode::MediaRejected, what)
-                .hint("set the app to leave out names that begin with a dot"));
+                .hint("set the app to skip names that start with a dot"));
         }
-        SentKind::Unwanted => "this file is not stored, since this library keeps only videos",
+        SentKind::Unwanted => "this file is not stored: this library only accepts videos",
     };
     Err(Failure::new(ErrorCode::MediaRejected, what).hint("set the app to send only videos"))
 }

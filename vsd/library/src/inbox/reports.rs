@@ -26,7 +26,7 @@ impl Inbox {
         let report =
             FileReport { at_ms: wall_ms(), path: shortened(path.as_str()), what: shortened(what) };
         if let Err(failure) = self.store_report(kind, report).await {
-            tracing::warn!(%failure, "cannot store what has become of a phone's file");
+            tracing::warn!(%failure, "cannot record the result of a phone upload");
         }
     }
 

@@ -98,7 +98,7 @@ impl Uploader {
                 let _ = writing.await;
                 let bytes = block.data.len();
                 return Err(invalid(format!(
-                    "a piece of {bytes} bytes; {APPEND_BYTES_MAX} are allowed"
+                    "a block of {bytes} bytes exceeds the maximum of {APPEND_BYTES_MAX}"
                 )));
             }
             if queue.send((block.offset, block.data)).await.is_err() {
@@ -295,11 +295,11 @@ fn offset_error(offset: u64, file: &SpoolFile, size: Option<u64>) -> Failure {
     match size {
         Some(size) if offset == file.written => Failure::new(
             ErrorCode::Invalid,
-            format!("the file is longer than the {size} bytes that were announced"),
+            format!("the file exceeds its declared size of {size} bytes"),
         ),
         _ => Failure::new(
             ErrorCode::WrongOffset,
-            format!("the upload is at {}, not at {offset}", file.written),
+            format!("the upload is at offset {}, not {offset}", file.written),
         ),
     }
 }

@@ -70,7 +70,7 @@ pub(super) fn begin_command(
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
-        id => id.parse().map_err(|_| invalid(format!("`{id}` is not a video's id")))?,
+        id => id.parse().map_err(|_| invalid(format!("invalid video id `{id}`")))?,
     };
     let on_duplicate = on_duplicate_of(&state.view(), &request)?;
     let offered_sha256 =
@@ -157,8 +157,8 @@ pub(super) fn check_can_begin_in_advance(
     if begin.listing.same_as.is_none() && !sees_duplicate(&state.view(), caller, begin)? {
         return Ok(());
     }
-    Err(Failure::new(ErrorCode::Conflict, "a file that the library has cannot begin in advance")
-        .hint("begin it once the files before it have ended"))
+    Err(Failure::new(ErrorCode::Conflict, "cannot start uploading a duplicate file in advance")
+        .hint("start it after the preceding files have finished"))
 }
 
 /// Whether the caller sees a video with the offered hash. It must not learn of a hidden one.
@@ -177,12 +177,15 @@ fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, F
     }
     view.upgrade()?.require(Feature::Recovery)?;
 
-    let id = video.parse().map_err(|_| invalid(format!("`{video}` is not a video's id")))?;
+    let id = video.parse().map_err(|_| invalid(format!("invalid video id `{video}`")))?;
     let asset = view.video(id)?.map(|video| view.asset(video.asset)).transpose()?.flatten();
     match asset {
         Some(asset) if asset.damaged => Ok(Some(asset)),
-        _ => Err(Failure::new(ErrorCode::Conflict, format!("there is no damaged video {video}"))
-            .hint(format!("vsctl show {video}"))),
+        _ => Err(Failure::new(
+            ErrorCode::Conflict,
+            format!("video {video} is not damaged or does not exist"),
+        )
+        .hint(format!("vsctl show {video}"))),
     }
 }
 
@@ -328,8 +331,8 @@ pub(super) fn check_room(
             return Err(Failure::new(ErrorCode::NoSpace, "no room for the upload")
                 .because(format!("it would fill the server's disk above {percent} %"))
                 .hint(
-                    "free some space; `vsctl df` shows what the trash and purged videos give \
-                     back, and when",
+                    "free some space; `vsctl df` shows how much the trash and purged videos \
+                     will free, and when",
                 ));
         }
     }
@@ -337,7 +340,7 @@ pub(super) fn check_room(
 }
 
 pub(crate) fn upload_id(text: &str) -> Result<UploadId, Failure> {
-    text.parse().map_err(|_| invalid(format!("`{text}` is not an upload's id")))
+    text.parse().map_err(|_| invalid(format!("invalid upload id `{text}`")))
 }
 
 /// The redundancy of a video as people write it.
@@ -356,7 +359,7 @@ fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
         ("replicate", n) => n
             .parse()
             .map(Redundancy::Replicate)
-            .map_err(|_| invalid(format!("`{n}` is not a number of replicas"))),
+            .map_err(|_| invalid(format!("invalid replica count `{n}`"))),
         ("erasure", "" | "3+2") => Ok(Redundancy::Erasure),
         _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`"))
             .hint("auto, replicate:N, erasure:3+2 or tier:NAME")),

@@ -54,7 +54,7 @@ impl Uploader {
         let received = spooled.received();
         let sha256 = received.sha256();
         if bytes != request.size {
-            let what = format!("{bytes} of {} bytes have arrived", request.size);
+            let what = format!("only {bytes} of {} bytes were received", request.size);
             return Err(Failure::new(ErrorCode::WrongOffset, what)
                 .hint(format!("vsctl session resume {upload} PATH")));
         }

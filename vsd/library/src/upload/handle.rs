@@ -101,7 +101,7 @@ impl Uploader {
     async fn own_upload(&self, caller: &Caller, id: &str) -> Result<UploadId, Failure> {
         let upload = id
             .parse()
-            .map_err(|_| Failure::new(ErrorCode::NotFound, format!("no upload `{id}`")))?;
+            .map_err(|_| Failure::new(ErrorCode::NotFound, format!("upload `{id}` not found")))?;
         self.check_owner(caller, id).await?;
         Ok(upload)
     }
@@ -207,8 +207,11 @@ impl UploadHandle<'_> {
                 };
                 offset += block.data.len() as u64;
                 blocks.send(block).await.map_err(|_| {
-                    Failure::new(ErrorCode::Busy, "the upload takes no more bytes of this request")
-                        .because("another request has taken it over, or its node stops")
+                    Failure::new(
+                        ErrorCode::Busy,
+                        "the upload no longer accepts data from this request",
+                    )
+                    .because("another request has taken it over, or its node is shutting down")
                 })?;
             }
             read?;
@@ -289,7 +292,7 @@ impl UploadHandle<'_> {
             let session = node.upload().watch(request).await?.into_inner().message().await?;
             session
                 .map(tonic::Response::new)
-                .ok_or_else(|| tonic::Status::unavailable("the node stops"))
+                .ok_or_else(|| tonic::Status::unavailable("the node is shutting down"))
         };
         self.session = call_node(CALL_TIMEOUT, first).await?;
         Ok(())

@@ -133,8 +133,9 @@ impl UploadHost for DaemonUploadHost {
         }
 
         let node = self.uploader.node();
-        let why = format!("its original would fill the disk of {node}'s spool above {percent} %");
-        Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here").because(why))
+        let why = format!("its original would fill the spool disk of {node} above {percent} %");
+        Err(Failure::new(ErrorCode::NoSpace, "not enough space to finish the upload on this node")
+            .because(why))
     }
 
     fn received(&self) -> Option<ReceivedFile> {

@@ -68,7 +68,7 @@ pub(super) fn exported_video(
     }
 
     let id = request.same_as.parse().map_err(|_| {
-        Failure::new(ErrorCode::Invalid, format!("`{}` is not a video's id", request.same_as))
+        Failure::new(ErrorCode::Invalid, format!("invalid video id `{}`", request.same_as))
     })?;
     let Ok(offered) = vs_wire::hash_from_wire(&request.sha256) else { return Ok(None) };
 
@@ -230,23 +230,24 @@ pub(super) fn notice(
     video: &VideoRecord,
 ) -> Result<Option<String>, Failure> {
     let what = match &upload.listing.confinement {
-        _ if session.restored && view.security()?.is_some() => "it has come back from the trash",
+        _ if session.restored && view.security()?.is_some() => "it was restored from the trash",
         _ if session.deduplicated && !session.is_added => return Ok(None),
         Some(confinement) => explain_confinement(confinement),
         None => return Ok(None),
     };
-    Ok(Some(format!("{what}; it is seen by {}", seen_by(&Audiences::new(view, wall_ms())?, video))))
+    Ok(Some(format!(
+        "{what}; it is visible to {}",
+        seen_by(&Audiences::new(view, wall_ms())?, video)
+    )))
 }
 
 /// Says why a new video is private although its upload was not.
 pub(crate) fn explain_confinement(confinement: &Confinement) -> &'static str {
     match confinement {
         Confinement::AsFilm(_) => {
-            "it is private, since it is a copy or an extra of a video that fewer people see"
+            "it is private because it is a copy or an extra of a more restricted video"
         }
-        Confinement::Uncut => {
-            "it is private, since it is the uncut file of a video that was trimmed"
-        }
-        Confinement::Trashed => "it is private, since a video of the same file is in the trash",
+        Confinement::Uncut => "it is private because it is the uncut file of a trimmed video",
+        Confinement::Trashed => "it is private because a video with the same file is in the trash",
     }
 }

@@ -134,7 +134,7 @@ impl Uploader {
                 ErrorCode::Conflict,
                 "no node with the role `uploader` is up",
             )
-            .hint("see their roles: `vsctl node ls`"));
+            .hint("check node roles: `vsctl node ls`"));
         }
 
         let begin = rpc!(upload.begin);
@@ -144,7 +144,7 @@ impl Uploader {
         answer
             .value
             .session
-            .ok_or_else(|| Failure::new(ErrorCode::Internal, "the uploader has named no session"))
+            .ok_or_else(|| Failure::new(ErrorCode::Internal, "the uploader returned no session"))
     }
 
     /// Cancels an upload, and removes its files from this node.
@@ -213,16 +213,16 @@ impl Uploader {
         let prefix = name.replace('-', "").to_ascii_lowercase();
         if prefix.len() < ID_PREFIX_MIN {
             return Err(invalid(format!(
-                "`{name}` is too short for an id; give at least {ID_PREFIX_MIN} characters"
+                "`{name}` is too short for an id: expected at least {ID_PREFIX_MIN} characters"
             )));
         }
 
         match uploads_with_prefix(&self.meta().read().await?.view(), caller, &prefix)?.as_slice() {
             [one] => Ok(*one),
-            [] => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{name}`"))
+            [] => Err(Failure::new(ErrorCode::NotFound, format!("upload `{name}` not found"))
                 .hint("vsctl session ls --all")),
             many => {
-                let what = format!("`{name}` names {} uploads", many.len());
+                let what = format!("`{name}` matches {} uploads", many.len());
                 let failure = Failure::new(ErrorCode::Ambiguous, what);
                 Err(many.iter().take(CANDIDATES_MAX).fold(failure, Failure::because))
             }
@@ -237,7 +237,7 @@ impl Uploader {
 
         match self.meta().read().await?.view().upload(upload_id(id)?)? {
             Some(upload) if !caller.controls(&upload.access) => {
-                Err(Failure::new(ErrorCode::Denied, "this upload is of another account"))
+                Err(Failure::new(ErrorCode::Denied, "this upload belongs to another account"))
             }
             _ => Ok(()),
         }
@@ -264,7 +264,7 @@ impl Uploader {
 
         // A failure may name the bucket of a tier and its server.
         let failure = match failure {
-            Some(_) if !caller.has(Scope::Operate) => "a read has failed".to_owned(),
+            Some(_) if !caller.has(Scope::Operate) => "a read failed".to_owned(),
             failure => failure.map(|it| it.to_string()).unwrap_or_default(),
         };
         Ok(v1::StoredVerdict { failure })
@@ -292,12 +292,12 @@ impl Uploader {
             let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
             let what = format!("the upload's spool is on {}", record.node);
             return Err(Failure::new(ErrorCode::Conflict, what)
-                .hint(format!("go on there with `--endpoint {addr}`")));
+                .hint(format!("resume it there with `--endpoint {addr}`")));
         }
         if record.phase != UploadPhase::Receiving {
             return Err(Failure::new(
                 ErrorCode::Conflict,
-                "all bytes of this upload were received",
+                "this upload was already received in full",
             ));
         }
         Ok(record)
@@ -314,7 +314,7 @@ pub(super) fn is_over(state: SessionState) -> bool {
 
 fn find_record(view: &View<'_>, upload: UploadId) -> Result<UploadRecord, Failure> {
     view.upload(upload)?.ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no upload {upload}"))
+        Failure::new(ErrorCode::NotFound, format!("upload {upload} not found"))
             .hint("vsctl session ls --all")
     })
 }

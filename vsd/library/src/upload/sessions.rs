@@ -334,7 +334,7 @@ impl Uploader {
         if state == UploadState::Lost {
             let failure =
                 Failure::new(ErrorCode::Integrity, "the upload was lost before it was stored")
-                    .because(format!("only {node} had its bytes, and {node} was removed"));
+                    .because(format!("only {node} had its data, and {node} was removed"));
             return Some(failure.hint("upload the file again"));
         }
 
@@ -343,9 +343,9 @@ impl Uploader {
             cluster.nodes.iter().any(|info| info.id == node.0 && info.status() == NodeState::Down);
         is_down.then(|| {
             Failure::new(ErrorCode::Unreachable, "the upload is not stored yet")
-                .because(format!("only {node} has its bytes, and {node} is down"))
+                .because(format!("only {node} has its data, and {node} is down"))
                 .hint(format!(
-                    "start {node}, or `vsctl session cancel {}` and upload the file again",
+                    "start {node}, or run `vsctl session cancel {}` and upload the file again",
                     record.id.short()
                 ))
         })
@@ -380,18 +380,18 @@ impl Uploader {
         let times = lock(&self.inner.processing_times).clone();
         to.push(
             "upload_processing_seconds",
-            "From the last byte of an upload to its end.",
+            "Time from the last byte of an upload to its completion.",
             Vec::new(),
             Value::Histogram(times),
         );
         to.total(
             "upload_head_starts_total",
-            "Uploads whose tracks were made while the file still arrived.",
+            "Uploads whose tracks were made while the file was still arriving.",
             self.inner.head_starts_used.load(Relaxed),
         );
         to.total(
             "uploads_processing",
-            "Uploads that this node is making tracks of, or is about to.",
+            "Uploads that this node is processing or has queued.",
             lock(&self.inner.running).len() as u64,
         );
     }
@@ -451,7 +451,7 @@ fn fill_outcome(
             Some((code, reason))
         }
         UploadEnd::Expired => {
-            Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned()))
+            Some((ErrorCode::NotFound, "it was not completed in time".to_owned()))
         }
     };
 
@@ -516,7 +516,7 @@ fn failure_of_session(
     let has_original = state == SessionState::Failed;
     let what = match code {
         _ if has_original => "the video has no playable tracks; its original is stored",
-        ErrorCode::Conflict => "the library has this file already",
+        ErrorCode::Conflict => "the library already has this file",
         ErrorCode::NotFound => "the upload has expired",
         ErrorCode::NoSpace => "no room for the upload",
         ErrorCode::Killed => "the file was not stored",
@@ -525,8 +525,9 @@ fn failure_of_session(
 
     let failure = Failure::new(code, what).because(reason);
     match code {
-        ErrorCode::MediaRejected if state == SessionState::Rejected => failure
-            .hint("keep your file; `vsctl upload --keep-unplayable` stores its bytes all the same"),
+        ErrorCode::MediaRejected if state == SessionState::Rejected => {
+            failure.hint("keep your file; `vsctl upload --keep-unplayable` stores it anyway")
+        }
         ErrorCode::NoSpace if reason == NO_INODES => failure.hint(NO_INODES_HINT),
         ErrorCode::NoSpace => failure.hint("free some space, and upload it again; see `vsctl df`"),
         ErrorCode::Killed if has_original => failure.hint(format!(
@@ -556,7 +557,7 @@ fn fill_repair(
     match record.repair.outcome {
         Some(RepairOutcome::Replaced) => session
             .notices
-            .push("the library could not use its copy of this file, and has this one now".into()),
+            .push("the library's copy of this file was unusable and was replaced with this one".into()),
         Some(RepairOutcome::KeptBeside(old)) => session.warnings.push(format!(
             "the library cannot read its copy of this file now, so this is a second video; video {} \
              stays, because its subtitles or its poster may come back. If it stays damaged, only \

@@ -55,7 +55,7 @@ impl Entry {
 }
 
 fn damaged() -> io::Error {
-    io::Error::new(ErrorKind::InvalidData, "an encrypted file of the spool is damaged")
+    io::Error::new(ErrorKind::InvalidData, "an encrypted spool file is damaged")
 }
 
 fn offset_of(message: u64) -> u64 {

@@ -122,7 +122,7 @@ impl Uploader {
                     lock(&uploader.inner.processing_times).add(began.elapsed());
                     uploader.discard(upload);
                     if let Err(failure) = uploader.join_its_film(upload).await {
-                        tracing::debug!(%upload, %failure, "marks and ages of copies were not taken over");
+                        tracing::debug!(%upload, %failure, "cannot inherit marks and age ratings from copies");
                     }
                 }
                 Ok(UploadOutcome::Declined) => uploader.decline(upload),

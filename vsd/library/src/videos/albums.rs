@@ -46,7 +46,7 @@ impl Library {
         {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("albums are found among at most {UPLOADED_VIDEOS_MAX} files"),
+                format!("album detection is limited to {UPLOADED_VIDEOS_MAX} files"),
             ));
         }
 
@@ -60,7 +60,7 @@ impl Library {
                 // The caller can repeat the call, and must not take its folders for kept.
                 Err(why) if why.code.is_retryable() => return Err(why),
                 Err(why) => {
-                    kept.warnings.push(format!("{folder} was not kept as a playlist: {why}"))
+                    kept.warnings.push(format!("{folder} was not saved as a playlist: {why}"))
                 }
             }
         }
@@ -94,7 +94,7 @@ impl Library {
         let owner = call
             .caller
             .viewer()
-            .ok_or_else(|| Failure::new(ErrorCode::Denied, "this token cannot make a playlist"))?;
+            .ok_or_else(|| Failure::new(ErrorCode::Denied, "this token cannot create playlists"))?;
         let Some(playlist) = self.album_of(call, owner, folder, &videos).await? else {
             return Ok(None);
         };

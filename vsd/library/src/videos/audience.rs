@@ -81,7 +81,8 @@ impl Library {
         request: v1::GetAudiencesRequest,
     ) -> Result<v1::GetAudiencesResponse, Failure> {
         if request.videos.len().max(request.new_in.len()) > PAGE_ITEMS_MAX as usize {
-            let what = format!("one call names at most {PAGE_ITEMS_MAX} videos and folders");
+            let what =
+                format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} videos and folders");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
         if self.meta.read().await?.view().security()?.is_none() {
@@ -236,7 +237,7 @@ fn account_access(
         Ok(Admission::Open) if account.only.is_some() => {
             ("open", "is limited to folders that include it".to_owned())
         }
-        Ok(Admission::Open) => ("open", "is not kept out by anything".to_owned()),
+        Ok(Admission::Open) => ("open", "is not restricted".to_owned()),
         Err(denial) => (cause_of(denial), denial_text(denial)),
     };
 
@@ -262,9 +263,9 @@ fn cause_of(denial: DenialReason<'_>) -> &'static str {
 /// The rest of a sentence that begins with the name of the account.
 pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
     match denial {
-        DenialReason::Trashed => "does not see the trash".to_owned(),
-        DenialReason::NotNamedByVideo => "is no viewer of the video".to_owned(),
-        DenialReason::NotNamedByFolder(folder) => format!("is no viewer of the folder {folder}"),
+        DenialReason::Trashed => "cannot see the trash".to_owned(),
+        DenialReason::NotNamedByVideo => "is not a viewer of the video".to_owned(),
+        DenialReason::NotNamedByFolder(folder) => format!("is not a viewer of the folder {folder}"),
         DenialReason::OutsideLimit => "is limited to other folders".to_owned(),
         DenialReason::AgeLimit(MinimumAge::From(age)) => {
             format!("has an age limit below {age}")
@@ -273,7 +274,7 @@ pub(super) fn denial_text(denial: DenialReason<'_>) -> String {
             "has an age limit that hides unrated videos in this folder".to_owned()
         }
         DenialReason::AgeLimit(MinimumAge::Unknown) => {
-            "has an age limit, and the video's rating names no age".to_owned()
+            "has an age limit, and the video's rating specifies no age".to_owned()
         }
     }
 }

@@ -376,7 +376,7 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Option<Shelf
     let v1::TitleFilter { genre, year_min, year_max, unwatched } =
         request.filter.clone().unwrap_or_default();
     if [&name, &genre].iter().any(|text| text.chars().nth(TITLE_CHARS_MAX).is_some()) {
-        let what = format!("a name or a search has at most {TITLE_CHARS_MAX} characters");
+        let what = format!("the name or query exceeds the maximum of {TITLE_CHARS_MAX} characters");
         return Err(Failure::new(ErrorCode::Invalid, what));
     }
     let genre = Some(genre).filter(|genre| !genre.is_empty());
@@ -417,14 +417,13 @@ fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Option<Shelf
 }
 
 fn whole_id(name: &str) -> Result<VideoId, Failure> {
-    name.parse()
-        .map_err(|_| Failure::new(ErrorCode::Invalid, "this list needs the whole id of a video"))
+    name.parse().map_err(|_| Failure::new(ErrorCode::Invalid, "this list requires a full video id"))
 }
 
 pub fn period_named(name: &str) -> Result<Period, Failure> {
     Period::parse(name).ok_or_else(|| {
-        Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is no year, month or day"))
-            .hint("write it like 2019, 2019-07 or 2019-07-14")
+        Failure::new(ErrorCode::Invalid, format!("`{name:.40}` is not a valid year, month or day"))
+            .hint("use a date like 2019, 2019-07 or 2019-07-14")
     })
 }
 
@@ -482,9 +481,9 @@ fn id_text(id: Option<VideoId>) -> String {
 }
 
 pub fn no_folder(path: &FolderPath) -> Failure {
-    Failure::new(ErrorCode::NotFound, format!("no folder `{path}`")).hint("vsctl folder ls")
+    Failure::new(ErrorCode::NotFound, format!("folder `{path}` not found")).hint("vsctl folder ls")
 }
 
 fn no_series(name: &str) -> Failure {
-    Failure::new(ErrorCode::NotFound, format!("no series `{name}`")).hint("vsctl series ls")
+    Failure::new(ErrorCode::NotFound, format!("series `{name}` not found")).hint("vsctl series ls")
 }

@@ -295,9 +295,10 @@ impl Library {
 
         let record = find_own_video(&state.view(), &call.caller, name)?;
         if is_purge && !call.caller.controls(&record.access) {
-            let what = "an editor deletes for good only what it has uploaded";
-            return Err(Failure::new(ErrorCode::Denied, what)
-                .hint("leave it in the trash, which empties itself, or ask an operator"));
+            let what = "editors can only permanently delete their own uploads";
+            return Err(Failure::new(ErrorCode::Denied, what).hint(
+                "leave it in the trash, which is emptied automatically, or ask an operator",
+            ));
         }
         let is_removal = matches!(change, Change::Trash | Change::TrashWithRelated | Change::Purge);
         let for_relatives = change.for_relatives();
@@ -400,12 +401,12 @@ fn fit_marks(marks: &mut [Mark], duration_ms: u64) -> Result<(), Failure> {
     let Some(last) = marks.last_mut() else { return Ok(()) };
     if last.start_ms >= duration_ms {
         let what = format!(
-            "the {} begins at {}, which is not in the video",
+            "the {} starts at {}, past the end of the video",
             last.kind,
             format_position(last.start_ms)
         );
         return Err(Failure::new(ErrorCode::Invalid, what)
-            .because(format!("that ends at {}", format_position(duration_ms))));
+            .because(format!("the video ends at {}", format_position(duration_ms))));
     }
     last.end_ms = last.end_ms.min(duration_ms);
     Ok(())
@@ -423,7 +424,7 @@ fn check_named_for_purge(view: &View<'_>, caller: &Caller, name: &str) -> Result
             ErrorCode::NotFound,
             format!("no video has the id or title `{name}`"),
         )
-        .because(format!("it may mean {title}, which is not in the trash"))
+        .because(format!("you may mean {title}, which is not in the trash"))
         .hint(format!("vsctl purge {}", video.id)));
     }
     Ok(())

@@ -274,7 +274,7 @@ impl Library {
         context: &DescribeContext<'_>,
     ) -> Result<String, Failure> {
         Ok(match &asset.status {
-            _ if stream.is_open() => format!("it is a stream, and is {}", stream.name()),
+            _ if stream.is_open() => format!("the stream is {}", stream.name()),
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
             IngestStatus::Ready if asset.damaged => damage_note(asset, context.caller),
             IngestStatus::Ready => Self::deferral_reason(view, asset, &context.policy)?,
@@ -364,13 +364,13 @@ fn damage_note(asset: &AssetRecord, caller: &Caller) -> String {
     let Some(id) = asset.lost_object else { return format!("chunks are missing: {DAMAGE_ADVICE}") };
     let key = ObjectKey { asset: asset.id, id };
     let what = match &asset.objects.loss_cause {
-        None => format!("{key} is missing from its tier, or changed"),
+        None => format!("{key} is missing from its tier or was modified"),
         // The answer may name the bucket and its server.
         Some(LossCause::Unreadable(answer)) if caller.has(Scope::Operate) => {
             format!("its tier returns other objects, but not {key} ({answer})")
         }
         Some(LossCause::Unreadable(_)) => format!("its tier does not return {key}"),
-        Some(LossCause::GivenUp) => "its tier was given up".to_owned(),
+        Some(LossCause::GivenUp) => "its tier was marked as lost".to_owned(),
     };
     format!("{what}: put it back, restore a backup, or upload the same file again")
 }
@@ -380,9 +380,9 @@ fn unfinished_renditions(asset: &AssetRecord) -> impl Iterator<Item = String> {
     let is_quick = |name: &str| Rendition::from_name(name).is_some_and(|it| it.is_quick());
     let full = asset.renditions.iter().filter(move |(name, _)| !is_quick(name));
     full.filter_map(|(name, record)| match &record.failure {
-        Some(why) => Some(format!("{name} cannot be made: {why}")),
+        Some(why) => Some(format!("cannot encode {name}: {why}")),
         None => record
             .has_draft()
-            .then(|| format!("{} % of {name} is made", asset.share_made(name, 100))),
+            .then(|| format!("{} % of {name} is encoded", asset.share_made(name, 100))),
     })
 }

@@ -126,15 +126,15 @@ fn effect_of(
     let mut warnings = Vec::new();
     if !of_others.is_empty() {
         let videos = counted(of_others.len(), "video");
-        warnings.push(format!("this does not apply to {videos} of other accounts"));
+        warnings.push(format!("this does not apply to {videos} owned by other accounts"));
     } else if covered.is_empty() {
-        warnings.push("the folder has no videos yet, so check its spelling".to_owned());
+        warnings.push("the folder has no videos yet; check the spelling".to_owned());
     }
 
     let narrower = count_narrower(view, &covered, &rules, viewers.as_ref())?;
     if narrower > 0 {
         warnings.push(format!(
-            "fewer accounts see {}, because the viewers of videos and of other folders still hold",
+            "fewer accounts can see {}, because restrictions on videos and other folders still apply",
             counted(narrower, "video")
         ));
     }
@@ -215,10 +215,10 @@ fn warnings_of_links(
 
     let mut warnings = Vec::new();
     if losing > 0 {
-        warnings.push(format!("this takes videos away from {}", counted(losing, "shared link")));
+        warnings.push(format!("this removes videos from {}", counted(losing, "shared link")));
     }
     if open > 0 {
-        warnings.push(format!("this does not end {} to it", counted(open, "shared link")));
+        warnings.push(format!("this does not revoke {} to it", counted(open, "shared link")));
     }
     Ok(warnings)
 }

@@ -26,8 +26,7 @@ use crate::{ages::update_ages_or_warn, seen_by::names_of};
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;
-const CONFIRM_HINT: &str =
-    "if that is meant, confirm it: `--yes` for vsctl, `may_widen` in a request";
+const CONFIRM_HINT: &str = "to confirm, use `--yes` with vsctl, or `may_widen` in an API request";
 
 /// What a rename moves.
 struct RenamePlan {
@@ -48,7 +47,7 @@ impl Library {
         request: v1::MoveVideosRequest,
     ) -> Result<v1::MoveVideosResponse, Failure> {
         if !(1..=STEP_ITEMS).contains(&request.videos.len()) {
-            let what = format!("one call moves 1 to {STEP_ITEMS} videos");
+            let what = format!("expected 1 to {STEP_ITEMS} videos per request");
             return Err(Failure::new(ErrorCode::Invalid, what).hint("vsctl folder rename FROM TO"));
         }
 
@@ -121,9 +120,9 @@ impl Library {
         drop(catalog);
         if plan.counts.moved == 0 {
             let what = if caller.has(Scope::Edit) {
-                "an editor moves the videos of others only between folders that are open to it"
+                "editors can only move other people's videos between folders they can access"
             } else {
-                "an uploader changes only what it has uploaded"
+                "uploaders can only change their own uploads"
             };
             return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
         }
@@ -181,10 +180,11 @@ impl Library {
 fn check_not_nested(from: &FolderPath, to: &FolderPath) -> Result<(), Failure> {
     let refused = |what: String| Failure::new(ErrorCode::Invalid, what);
     if from == to {
-        Err(refused(format!("the folder is called `{to}` already")))
+        Err(refused(format!("the folder is already named `{to}`")))
     } else if from.contains(to) || to.contains(from) {
-        Err(refused(format!("one of `{from}` and `{to}` is inside the other"))
-            .hint("give the whole new path, such as `Shows/Coast`, or go by way of a third name"))
+        Err(refused(format!("one of `{from}` and `{to}` is inside the other")).hint(
+            "specify the full new path, such as `Shows/Coast`, or rename via a temporary name",
+        ))
     } else {
         Ok(())
     }
@@ -213,7 +213,7 @@ pub(super) fn check_hidden_stay_closed(of_hidden: Widening) -> Result<(), Failur
     if of_hidden.gained().is_none() {
         return Ok(());
     }
-    Err(Failure::new(ErrorCode::Denied, "this would show more people a video that you do not see")
+    Err(Failure::new(ErrorCode::Denied, "this would widen access to a video that you cannot see")
         .hint("ask an operator"))
 }
 
@@ -307,11 +307,11 @@ fn check_not_wider(view: &View<'_>, widening: Widening) -> Result<(), Failure> {
             gained.accounts.contains(&account.id) && (account.is_limited() || !gained.is_opened)
         };
         let named: Vec<_> = accounts.iter().filter(is_named).collect();
-        who.extend(gained.is_opened.then(|| "every account without a limit".to_owned()));
+        who.extend(gained.is_opened.then(|| "every unrestricted account".to_owned()));
         who.extend((!named.is_empty()).then(|| names_of(named)));
     }
     if !gained.links.is_empty() {
-        who.push("whoever has a link to the folder".to_owned());
+        who.push("anyone with a link to the folder".to_owned());
     }
 
     let what =
@@ -329,14 +329,13 @@ fn check_not_narrower(
     if narrowed == 0 {
         return Ok(());
     }
-    let mut what =
-        "some accounts or links would no longer reach videos that they reach now".to_owned();
+    let mut what = "some accounts or links would lose access to videos".to_owned();
 
     // A folder keeps its viewers while it is empty, and no list shows it then.
     let rules = view.folder_rules()?;
     let mut of_new_path = rules.covering(&rename.to, rename.owner);
     if let Some(rule) = of_new_path.find(|rule| !rule.folder.contains(&rename.from)) {
-        what += &format!("; the folder {} is only for some people", rule.folder);
+        what += &format!("; the folder {} is restricted", rule.folder);
     }
     Err(Failure::new(ErrorCode::NotConfirmed, what).hint(CONFIRM_HINT))
 }

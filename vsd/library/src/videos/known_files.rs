@@ -33,7 +33,7 @@ impl Library {
         files: &[v1::FileName],
     ) -> Result<Vec<v1::FoundFile>, Failure> {
         if files.len() > PAGE_ITEMS_MAX as usize {
-            let what = format!("one call looks for at most {PAGE_ITEMS_MAX} files");
+            let what = format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} files");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
         let mut by_size: HashMap<u64, Vec<WantedFile<'_>>> = HashMap::new();

@@ -123,7 +123,7 @@ impl Library {
     ) -> Result<v1::ListVideosResponse, Failure> {
         let limit = check_limit(request.limit)?;
         if request.words.len() > WORDS_MAX {
-            let what = format!("a search has at most {WORDS_MAX} words and tags");
+            let what = format!("the search exceeds the maximum of {WORDS_MAX} words and tags");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
         let statuses = Statuses(request.statuses().collect());

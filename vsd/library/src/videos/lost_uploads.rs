@@ -25,7 +25,7 @@ impl Library {
         uploads: Vec<v1::StoredUpload>,
     ) -> Result<v1::FindLostUploadsResponse, Failure> {
         if uploads.len() > PAGE_ITEMS_MAX as usize {
-            let what = format!("one call looks for at most {PAGE_ITEMS_MAX} uploads");
+            let what = format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} uploads");
             return Err(Failure::new(ErrorCode::Invalid, what));
         }
 

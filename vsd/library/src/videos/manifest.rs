@@ -116,7 +116,7 @@ impl Library {
         }
 
         part_in(&self.meta.read().await?.view(), caller, request)?.ok_or_else(|| {
-            let what = format!("no part {} of track {}", request.no, request.track);
+            let what = format!("part {} of track {} not found", request.no, request.track);
             Failure::new(ErrorCode::NotFound, what)
         })
     }
@@ -130,7 +130,7 @@ impl Library {
     ) -> Result<Vec<v1::Fragment>, Failure> {
         let no_page = || Failure {
             code: ErrorCode::NotFound,
-            what: format!("no page {} in the index of track {}", request.page, request.track),
+            what: format!("index page {} of track {} not found", request.page, request.track),
             ..not_indexed()
         };
 

@@ -83,8 +83,8 @@ impl Media {
     pub fn playable(&self) -> Result<&Presentation, Failure> {
         if self.manifest().video.stream().is_open() {
             let failure =
-                Failure::new(ErrorCode::Conflict, "a stream has this only once it has ended");
-            return Err(failure.hint("until then it plays as master.m3u8"));
+                Failure::new(ErrorCode::Conflict, "not available until the stream has ended");
+            return Err(failure.hint("until then, play master.m3u8"));
         }
         let presentation = self.presentation.as_ref().ok_or_else(not_indexed)?;
         if presentation.streams.is_empty() {

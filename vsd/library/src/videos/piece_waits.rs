@@ -42,8 +42,9 @@ impl PieceWaits {
 
     pub(super) fn count(&self, call: &Call) -> Result<ConcurrencyPermit<Waiter>, Failure> {
         self.concurrency_limit.count((call.caller.account(), call.from)).ok_or_else(|| {
-            let what = format!("you are waiting for {WAITS_PER_CALLER} pieces already");
-            Failure::new(ErrorCode::Limited, what).hint("ask for one after the other")
+            let what =
+                format!("too many pending segment requests: the maximum is {WAITS_PER_CALLER}");
+            Failure::new(ErrorCode::Limited, what).hint("request them one at a time")
         })
     }
 

@@ -115,12 +115,15 @@ impl Library {
         let is_contribution = call.caller.contributes_to(record)
             && matches!(request.change, Some(Change::Add(_) | Change::Remove(_)));
         if !playlist.described.may_change && !is_contribution {
-            let of_another =
-                Failure::new(ErrorCode::Denied, "only its owner or an operator changes a playlist");
+            let of_another = Failure::new(
+                ErrorCode::Denied,
+                "only the owner or an operator can change a playlist",
+            );
             return Err(if playlist.described.is_own { only_for_reading() } else { of_another });
         }
-        let change =
-            request.change.ok_or_else(|| Failure::new(ErrorCode::Invalid, "no change is named"))?;
+        let change = request
+            .change
+            .ok_or_else(|| Failure::new(ErrorCode::Invalid, "no change specified"))?;
         let links = open_links(&view, record)?;
         let contributors = match &change {
             Change::Edit(v1::EditPlaylist { contributors: Some(named), .. }) => {
@@ -245,7 +248,7 @@ fn plan(
             {
                 return Err(Failure::new(
                     ErrorCode::Denied,
-                    "you can take out only what you have added",
+                    "you can only remove videos that you added",
                 ));
             }
 
@@ -304,10 +307,10 @@ fn video_after(
             Ok(others.nth(usize::try_from(position - 1).unwrap_or(usize::MAX)).copied())
         }
         (name, 0) => match find_video(view, caller, name)?.id {
-            video if placed.contains(&video) => invalid("a video cannot come before itself"),
+            video if placed.contains(&video) => invalid("cannot move a video before itself"),
             video => Ok(Some(video)),
         },
-        _ => invalid("a place is either a position or before a video"),
+        _ => invalid("specify either a position or a video to insert before, not both"),
     }
 }
 
@@ -341,7 +344,7 @@ fn check_may_share(
 
     if private > 0 && !may_widen {
         let what = format!(
-            "whoever has a link to {} would see {}",
+            "anyone with a link to {} would see {}",
             playlist.name,
             counted(private, "private video")
         );
@@ -353,7 +356,7 @@ fn check_may_share(
 /// Tells a contributor of the link, which only the playlist's owner sees.
 fn link_notice(playlist: &PlaylistRecord) -> Failure {
     let what = format!(
-        "{} is shared by a link, which plays what you add unless that is private or not yours to share",
+        "{} is shared by a link, which will include what you add unless it is private or not yours to share",
         playlist.name
     );
     Failure::new(ErrorCode::NotConfirmed, what)
@@ -363,7 +366,7 @@ fn check_count(videos: &[String]) -> Result<(), Failure> {
     if videos.len() > PAGE_ITEMS_MAX as usize {
         return Err(Failure::new(
             ErrorCode::Invalid,
-            format!("one call names at most {PAGE_ITEMS_MAX} videos"),
+            format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} videos"),
         ));
     }
     Ok(())
@@ -371,13 +374,13 @@ fn check_count(videos: &[String]) -> Result<(), Failure> {
 
 fn check_not_personal(name: &str) -> Result<(), Failure> {
     if personal_kind(name).is_some() {
-        let what = format!("every account has a playlist `{name}` already");
+        let what = format!("`{name}` is the name of a built-in playlist");
         return Err(Failure::new(ErrorCode::Conflict, what).hint("choose another name"));
     }
     Ok(())
 }
 
 fn only_for_reading() -> Failure {
-    Failure::new(ErrorCode::Denied, "this token is only for reading")
-        .hint("make another: `vsctl token create --scope upload`")
+    Failure::new(ErrorCode::Denied, "this token is read-only")
+        .hint("create a new token: `vsctl token create --scope upload`")
 }

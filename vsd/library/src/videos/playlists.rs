@@ -132,9 +132,9 @@ impl Library {
             if caller.viewer() != Some(playlist.owner) {
                 return Err(Failure::new(
                     ErrorCode::Denied,
-                    "only its owner makes a link to a playlist",
+                    "only the owner can create a link to a playlist",
                 )
-                .because("whoever adds to it chooses what the link shows")
+                .because("anyone who adds to it controls what the link shows")
                 .hint("put its videos into a playlist of your own, and share that"));
             }
             let notices = shown.notices_on_link(&playlist)?;
@@ -198,17 +198,17 @@ impl VisiblePlaylists<'_> {
         match <[_; 1]>::try_from(found) {
             Ok([only]) => Ok(only),
             Err(none) if none.is_empty() => {
-                Err(Failure::new(ErrorCode::NotFound, format!("no playlist `{name}`"))
+                Err(Failure::new(ErrorCode::NotFound, format!("playlist `{name}` not found"))
                     .hint("vsctl playlist ls"))
             }
             Err(several) => {
                 let failure = Failure::new(
                     ErrorCode::Ambiguous,
-                    format!("`{name}` names more than one playlist"),
+                    format!("`{name}` matches more than one playlist"),
                 );
                 let lines =
                     several.iter().map(|playlist| format!("{}  {}", playlist.id, playlist.name));
-                Err(lines.fold(failure, Failure::because).hint("name it by its id"))
+                Err(lines.fold(failure, Failure::because).hint("specify it by id"))
             }
         }
     }
@@ -305,10 +305,10 @@ impl VisiblePlaylists<'_> {
 
         let notices = [
             (left_out > 0).then(|| {
-                format!("the link leaves out {} of other accounts", counted(left_out, "video"))
+                format!("the link excludes {} owned by other accounts", counted(left_out, "video"))
             }),
             (private > 0)
-                .then(|| format!("the link also plays {}", counted(private, "private video"))),
+                .then(|| format!("the link also includes {}", counted(private, "private video"))),
         ];
         Ok(notices.into_iter().flatten().collect())
     }

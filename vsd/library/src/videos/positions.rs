@@ -65,8 +65,11 @@ impl Positions {
     ) -> Result<(), Failure> {
         let mut waiting = lock(&self.waiting);
         if waiting.len() >= WAITING_MAX && !waiting.contains_key(&(viewer, video)) {
-            return Err(Failure::new(ErrorCode::Busy, "too many positions wait to be stored")
-                .hint("see whether the cluster has a quorum: `vsctl status`"));
+            return Err(Failure::new(
+                ErrorCode::Busy,
+                "too many playback positions are waiting to be saved",
+            )
+            .hint("check that the cluster has a quorum: `vsctl status`"));
         }
 
         waiting.insert((viewer, video), progress);
@@ -162,7 +165,7 @@ impl Positions {
         let waiting = lock(&self.waiting).len() as u64;
 
         to.total("position_reports_total", "Positions that players have reported.", reports);
-        to.total("position_commits_total", "Commands that have stored them.", commits);
+        to.total("position_commits_total", "Commands that have stored positions.", commits);
         to.total("positions_waiting", "Positions that are not stored yet.", waiting);
     }
 }

@@ -33,12 +33,12 @@ use crate::upload::begin::find_redundancy;
 
 /// What to do about a damaged video, in the order of what costs least.
 pub const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing disks and \
-                                        take removed nodes back with `vsd rejoin`; only then \
+                                        re-add removed nodes with `vsd rejoin`; only then run \
                                         `vsctl backup restore DIR ID`, \
                                         or upload the same file again";
 /// What to do about a damaged video in a library that has never had a second node.
-pub const LONE_DAMAGE_ADVICE: &str = "mount any disk that is missing; then `vsctl backup restore DIR ID`, or upload the \
-     same file again. Without either, `vsctl download ID --salvage` gives what is left";
+pub const LONE_DAMAGE_ADVICE: &str = "mount any disk that is missing; then run `vsctl backup restore DIR ID`, or upload the \
+     same file again. Failing that, `vsctl download ID --salvage` recovers what is left";
 
 /// Bytes on disk under another scheme, with parity chunks as long as the mean chunk of their track.
 fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {
@@ -135,7 +135,7 @@ impl PolicyContext {
 
     /// What is said of an asset that waits for more nodes.
     pub fn too_few_nodes(&self) -> String {
-        format!("erasure deferred: {} nodes needed, {} up", Scheme::ERASURE_CODED.width(), self.up)
+        format!("erasure coding needs {} nodes ({} up)", Scheme::ERASURE_CODED.width(), self.up)
     }
 
     /// Whether an asset waits for more nodes to be erasure-coded.
@@ -205,7 +205,7 @@ impl Library {
                 (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0),
                 job.id
             ),
-            None => "0 %, waiting for its turn".to_owned(),
+            None => "0 %, queued".to_owned(),
         };
         Ok(format!("being changed to {desired}: {progress}"))
     }

@@ -48,7 +48,7 @@ impl Library {
         if names.len() > PAGE_ITEMS_MAX as usize {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                format!("one call names at most {PAGE_ITEMS_MAX} videos"),
+                format!("the request exceeds the maximum of {PAGE_ITEMS_MAX} videos"),
             ));
         }
 

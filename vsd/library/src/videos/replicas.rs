@@ -195,7 +195,7 @@ impl Library {
             }
         }
         answer.note = if is_in_tier {
-            "in a tier, as far as its last check has found".to_owned()
+            "in a tier, as of its last check".to_owned()
         } else if room == 1 && is_on_all_nodes && infos.iter().any(has_whole_mirror) {
             "2 copies, on 2 disks of 1 node".to_owned()
         } else {
@@ -258,7 +258,7 @@ fn note(
     }
     if !unresponsive.is_empty() {
         let names: Vec<_> = unresponsive.iter().map(NodeId::to_string).collect();
-        notes.push(format!("no answer from {}", names.join(" ")));
+        notes.push(format!("no response from {}", names.join(" ")));
     }
     notes.join("; ")
 }

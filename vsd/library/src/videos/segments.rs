@@ -69,8 +69,10 @@ impl Library {
             Some(page) => page,
             None if page_token.is_empty() => return Ok(SegmentPage::default()),
             None => {
-                let what = "the video has no such page, or has changed since the one before";
-                return Err(Failure::new(ErrorCode::Invalid, what).hint("begin without page_token"));
+                let what = "page not found, or the video has changed since the previous page";
+                return Err(
+                    Failure::new(ErrorCode::Invalid, what).hint("start again without page_token")
+                );
             }
         };
 

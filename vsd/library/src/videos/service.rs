@@ -60,7 +60,7 @@ impl Library {
         self.positions.metrics(to);
         to.total(
             "playlist_changes_total",
-            "Changes of playlists that this node has made.",
+            "Playlist changes that this node has made.",
             self.playlist_changes.load(Relaxed),
         );
     }

@@ -124,9 +124,12 @@ impl Library {
         let name = sidecar_track(asset, &sidecar)?.name;
         if asset.track(&name).is_some() {
             let hint = format!("remove it first: `vsctl track rm {video} {name}`");
-            return Err(Failure::new(ErrorCode::Conflict, format!("the video has a {name}"))
-                .because("it can have only one, so the old one has to be removed first")
-                .hint(hint));
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("the video already has a {name}"),
+            )
+            .because("it can have only one, so the old one has to be removed first")
+            .hint(hint));
         }
 
         check_no_worker_writes(asset)?;
@@ -148,11 +151,11 @@ impl Library {
         let state = self.meta.read().await?;
         let asset = ready_asset(&state.view(), &call.caller, video)?;
         if poster_codec(&picture).is_none() {
-            return Err(Failure::new(ErrorCode::Invalid, "the poster is no JPEG, PNG or WebP")
-                .hint("send the bytes of the picture as the body, not in a form"));
+            return Err(Failure::new(ErrorCode::Invalid, "the poster must be JPEG, PNG or WebP")
+                .hint("send the raw image as the request body, not as a form"));
         }
         if is_cut_off(&picture) {
-            return Err(Failure::new(ErrorCode::Invalid, "the poster is cut off")
+            return Err(Failure::new(ErrorCode::Invalid, "the poster is truncated")
                 .hint("send the whole file"));
         }
 
@@ -186,19 +189,19 @@ impl Library {
         let (video, asset) = self.describe(&state.view(), &record, &context)?;
 
         let refused = |why: &str| {
-            let what = format!("\"{}\" is left as it is", sanitize(&video.title));
+            let what = format!("cannot reprocess \"{}\"", sanitize(&video.title));
             Err(Failure::new(ErrorCode::Conflict, what).because(why))
         };
         if record.trashed.is_some() {
             return refused("it is in the trash");
         } else if video.stream().is_open() {
-            return refused("it is a live stream, which has no original to make tracks of");
+            return refused("it is a live stream, which has no original to rebuild tracks from");
         } else if !asset.is_finished() {
             return refused("it is still being processed");
         } else if asset.original().is_none() {
-            return refused("it has no original to make tracks of");
+            return refused("it has no original to rebuild tracks from");
         } else if asset.damaged {
-            return refused("chunks of it are missing; upload its file again");
+            return refused("some of its chunks are missing; upload its file again");
         }
         self.check_worker()?;
 
@@ -265,7 +268,7 @@ fn ready_asset(view: &View<'_>, caller: &Caller, name: &str) -> Result<AssetReco
 
 fn check_no_worker_writes(asset: &AssetRecord) -> Result<(), Failure> {
     let Some(job) = asset.pending.and_then(|pending| pending.lease?.job) else { return Ok(()) };
-    Err(Failure::new(ErrorCode::Conflict, "a worker is making tracks of the video").hint(format!(
+    Err(Failure::new(ErrorCode::Conflict, "a worker is processing the video").hint(format!(
         "wait for it with `vsctl job watch {job}`, or stop it with `vsctl job pause {job}`"
     )))
 }
@@ -274,9 +277,9 @@ fn check_no_worker_writes(asset: &AssetRecord) -> Result<(), Failure> {
 pub(crate) fn not_indexed() -> Failure {
     Failure::new(ErrorCode::Conflict, "the video is not indexed yet")
         .because(
-            "videos of earlier releases are indexed in the background, once all nodes are upgraded",
+            "videos from earlier releases are indexed in the background, once all nodes are upgraded",
         )
-        .hint("see whether they are: `vsctl status`")
+        .hint("check the upgrade with `vsctl status`")
 }
 
 /// Whether a picture lacks the end that its format has.

@@ -28,8 +28,8 @@ impl Library {
         name: &str,
     ) -> Result<Option<String>, Failure> {
         let transcript = Transcript::from_name(name).ok_or_else(|| {
-            Failure::new(ErrorCode::Invalid, "the language of the transcript is not known")
-                .hint("give a code such as `de`, or leave it out to have it detected")
+            Failure::new(ErrorCode::Invalid, "unknown transcript language")
+                .hint("use a code such as `de`, or omit it to detect the language")
         })?;
         let track = transcript.to_string();
 
@@ -48,11 +48,8 @@ impl Library {
             return Err(Failure::new(ErrorCode::Conflict, "the video has no audio to transcribe"));
         }
         if !self.has_transcriber() {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                "no worker that is up can make transcripts",
-            )
-            .hint(HOW_TO_GET_WHISPER));
+            return Err(Failure::new(ErrorCode::Conflict, "no running worker can transcribe")
+                .hint(HOW_TO_GET_WHISPER));
         }
         Ok(Some(track))
     }

@@ -187,7 +187,7 @@ impl UnfinishedRendition<'_> {
         let ended = tokio::select! {
             stored = self.until_stored(piece) => stored,
             refused = self.keep_wanting(piece) => refused,
-            () = sleep(WAIT_MAX) => Err(not_made("the workers have not got to it in time")),
+            () = sleep(WAIT_MAX) => Err(not_made("timed out waiting for a worker")),
         };
         waits.record(began.elapsed());
         ended.map(|()| want_guard)
@@ -254,7 +254,10 @@ impl UnfinishedRendition<'_> {
         if asset.track(name).is_some()
             || rendition_version(view, &asset, name)? != self.stream.version
         {
-            return Err(Failure::new(ErrorCode::Fenced, format!("{name} has changed meanwhile")));
+            return Err(Failure::new(
+                ErrorCode::Fenced,
+                format!("{name} was modified concurrently"),
+            ));
         }
         Ok(asset)
     }

@@ -64,7 +64,7 @@ impl Usage {
             self.has_reports.notified().await;
             sleep(GATHER).await;
             if let Err(failure) = self.commit().await {
-                tracing::debug!(%failure, "the figures of usage could not be stored");
+                tracing::debug!(%failure, "the usage statistics could not be stored");
             }
         }
     }
@@ -72,7 +72,7 @@ impl Usage {
     /// Commits the pending sums at shutdown. Times out soon without a quorum, since the node must stop anyway.
     pub(super) async fn commit_before_stop(&self) {
         if !matches!(timeout(LAST_COMMIT_TIMEOUT, self.commit()).await, Ok(Ok(()))) {
-            tracing::warn!("the latest figures of usage could not be stored");
+            tracing::warn!("the latest usage statistics could not be stored");
         }
     }
 

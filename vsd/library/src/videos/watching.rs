@@ -161,8 +161,7 @@ pub(super) fn languages_in(view: &View<'_>, caller: &Caller) -> Result<Option<La
 
 fn viewer_of(caller: &Caller) -> Result<ViewerId, Failure> {
     caller.viewer().ok_or_else(|| {
-        Failure::new(ErrorCode::Denied, "watching is remembered only for accounts")
-            .hint("vsctl login")
+        Failure::new(ErrorCode::Denied, "watch history requires an account").hint("vsctl login")
     })
 }
 
@@ -170,7 +169,7 @@ fn parse_language(text: &str) -> Result<Option<String>, Failure> {
     match LanguageTag::parse(text) {
         Some(tag) => Ok(Some(tag.to_string())),
         None if text.is_empty() => Ok(None),
-        None => Err(Failure::new(ErrorCode::Invalid, format!("`{text:.40}` is no language"))
-            .hint("write it like `de`, `deu` or `pt-BR`")),
+        None => Err(Failure::new(ErrorCode::Invalid, format!("invalid language `{text:.40}`"))
+            .hint("use a code like `de`, `deu` or `pt-BR`")),
     }
 }

@@ -91,7 +91,7 @@ async fn a_class_writes_from_one_address_up_to_the_limit_of_that() {
         }
         posted += 1;
     };
-    assert_refused(refused, ErrorCode::Limited, "the guests at your address");
+    assert_refused(refused, ErrorCode::Limited, "guests at your IP address");
     assert!(posted >= MESSAGE_BURST_OF_ADDRESS);
 }
 

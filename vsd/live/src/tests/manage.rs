@@ -36,7 +36,7 @@ async fn a_private_stream_does_not_exist_for_other_accounts() {
     assert_eq!(listed(&studio, &studio.ana).await, [WEDDING]);
     assert!(listed(&studio, &studio.ben).await.is_empty());
     for name in [WEDDING, &studio.video.to_string()] {
-        assert_refused(studio.live.get(&studio.ben, name).await, ErrorCode::NotFound, "no stream");
+        assert_refused(studio.live.get(&studio.ben, name).await, ErrorCode::NotFound, "not found");
     }
 }
 

@@ -116,7 +116,7 @@ async fn a_new_key_shuts_out_whoever_has_the_old_one() {
     let changed = studio.control(&studio.ana, StreamAction::SetKey).await.expect("it is set");
     assert_eq!(changed.duration_ms, TAKE_MS);
     let told = connection.await.expect("it has ended");
-    assert_refused(told, ErrorCode::Fenced, "has closed this connection");
+    assert_refused(told, ErrorCode::Fenced, "closed this connection");
 
     let refused = studio.connect(WEDDING).await;
     assert_refused(refused, ErrorCode::Unauthenticated, "the stream key is wrong");
@@ -157,8 +157,8 @@ async fn a_publisher_is_shut_out_when_the_owner_may_no_longer_upload() {
     studio
         .change_ana(AccountChanges { role: Some(AccountRole::Viewer), ..Default::default() })
         .await;
-    assert_refused(stopped(&publication).await, ErrorCode::Denied, "may no longer upload");
-    assert_refused(studio.connect(WEDDING).await, ErrorCode::Denied, "may no longer upload");
+    assert_refused(stopped(&publication).await, ErrorCode::Denied, "no longer allowed to upload");
+    assert_refused(studio.connect(WEDDING).await, ErrorCode::Denied, "no longer allowed to upload");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -59,7 +59,7 @@ pub(super) struct Closed;
 
 impl From<str0m::RtcError> for Closed {
     fn from(error: str0m::RtcError) -> Self {
-        tracing::debug!(%error, "a connection of WebRTC has failed");
+        tracing::debug!(%error, "a WebRTC connection failed");
         Self
     }
 }
@@ -101,7 +101,7 @@ impl Peer {
         });
         if candidates.is_empty() {
             let failure =
-                Failure::new(ErrorCode::NotSupported, "this node knows no address for WebRTC");
+                Failure::new(ErrorCode::NotSupported, "this node has no address for WebRTC");
             return Err(failure.hint("set live.public_address"));
         }
 
@@ -111,10 +111,8 @@ impl Peer {
             .map_err(|error| invalid(error.to_string()))?
             .to_sdp_string();
         if !answer.contains(" H264/90000") {
-            let failure = Failure::new(ErrorCode::MediaRejected, "the offer has no video in H.264");
-            return Err(
-                failure.hint("choose that codec; Firefox needs its OpenH264 plug-in for it")
-            );
+            let failure = Failure::new(ErrorCode::MediaRejected, "the offer has no H.264 video");
+            return Err(failure.hint("use H.264; Firefox requires the OpenH264 plug-in"));
         }
 
         let id = Uuid::new_v4();

@@ -35,7 +35,7 @@ pub enum OpenError {
     #[error("the metadata in {path} is damaged: {why}")]
     Damaged { path: PathBuf, why: String },
     /// Acknowledged entries are missing: the node may only come back as a new one.
-    #[error("the metadata in {path} has lost what it acknowledged: {why}")]
+    #[error("the metadata in {path} is missing acknowledged writes: {why}")]
     Lost { path: PathBuf, why: String },
     /// The node was rolled back, or could not find out whether it was.
     #[error("{0}")]
@@ -86,9 +86,9 @@ impl From<OpenError> for Failure {
                 failure.because(NO_INODES).hint(NO_INODES_HINT)
             }
             _ if code == ErrorCode::NoSpace => failure.hint(
-                "free a few megabytes on that disk, but delete no file of vsd; nothing is lost",
+                "free a few megabytes on that disk, but do not delete any vsd files; nothing is lost",
             ),
-            OpenError::BuildTooOld { .. } => failure.hint("install the newer release again"),
+            OpenError::BuildTooOld { .. } => failure.hint("reinstall the newer release"),
             _ => failure,
         }
     }

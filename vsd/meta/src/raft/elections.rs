@@ -10,6 +10,7 @@ use std::{collections::BTreeSet, time::Duration};
 
 use futures::future::join_all;
 use openraft::ServerState;
+use tokio::sync::watch;
 use vs_core::id::NodeId;
 use vs_wire::v1;
 use vsd_core_state::meta::table::LeaderTerm;
@@ -112,7 +113,7 @@ impl Elections {
                     leader = term.node.0,
                     "lead"
                 );
-                tracing::info!(term = now.current_term, "this node leads");
+                tracing::info!(term = now.current_term, "this node is now the leader");
             }
             self.leadership.count_election(now.current_leader.map(NodeId), now.current_term);
             if metrics.changed().await.is_err() {
@@ -227,6 +228,12 @@ impl Elections {
                 elections.transfer_to(target).await
             };
             let transferred = tokio::time::timeout(TRANSFER_TIMEOUT, transfer).await;
+
+            // The target's answer may arrive before its first heartbeat. Proposals should wait for that.
+            if matches!(transferred, Ok(Ok(()))) {
+                let _ =
+                    tokio::time::timeout(TRANSFER_TIMEOUT, elections.wait_until_deposed()).await;
+            }
             drop(resigning);
             transferred.unwrap_or(Err(MetaError::OutcomeUnknown(TRANSFER_TIMEOUT)))
         });
@@ -252,25 +259,33 @@ impl Elections {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
 
-        // The target may answer late or never. The transfer is done when this node follows it.
+        // The target may answer late or never, so this node also watches whom it follows.
         let peers = self.peers.clone();
-        let asked = tokio::spawn(async move {
+        let (send_answer, answer) = watch::channel(TargetAnswer::Pending);
+        tokio::spawn(async move {
             let elect = v1::ElectRequest {};
             let asked = peers.call(target, TRANSFER_TIMEOUT, elect, |mut to, request| async move {
                 to.elect(request).await
             });
-            asked.await
+            send_answer.send_replace(if asked.await.is_ok() {
+                TargetAnswer::Won
+            } else {
+                TargetAnswer::Failed
+            });
         });
         loop {
-            let has_answered = asked.is_finished();
-            match self.leadership.metrics().current_leader {
-                Some(leader) if leader == target.0 => return Ok(()),
-                // This node still leads, or a third has won the election.
-                Some(_) if has_answered => {
-                    return Err(MetaError::NoTransferTarget { wanted: Some(target) });
-                }
-                _ => tokio::time::sleep(POLL_INTERVAL).await,
+            let answer = *answer.borrow();
+            let leader = self.leadership.metrics().current_leader.map(NodeId);
+            if let Some(outcome) = transfer_outcome(target, answer, leader) {
+                return outcome;
             }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    async fn wait_until_deposed(&self) {
+        while self.leadership.metrics().current_leader == Some(self.leadership.node().0) {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -285,5 +300,54 @@ impl Elections {
                 self.leadership.since_answer(*voter) < self.leadership.contact_timeout()
             })
             .max_by_key(|voter| matched.get(&voter.0).copied().flatten().map(|id| id.index))
+    }
+}
+
+/// What the target of a transfer has answered to the request to campaign.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum TargetAnswer {
+    Pending,
+    Won,
+    /// It has lost the election, or the request has failed.
+    Failed,
+}
+
+/// Returns how a transfer has ended, or `None` while that is open. `leader` comes from the old
+/// leader's metrics, which may lag behind the target's answer.
+fn transfer_outcome(
+    target: NodeId,
+    answer: TargetAnswer,
+    leader: Option<NodeId>,
+) -> Option<Result<(), MetaError>> {
+    if answer == TargetAnswer::Won || leader == Some(target) {
+        return Some(Ok(()));
+    }
+
+    // While no leader is known, the target may still turn out to have won.
+    if answer == TargetAnswer::Failed && leader.is_some() {
+        return Some(Err(MetaError::NoTransferTarget { wanted: Some(target) }));
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OLD_LEADER: Option<NodeId> = Some(NodeId(1));
+    const TARGET: NodeId = NodeId(2);
+
+    #[test]
+    fn a_won_election_counts_while_the_old_leaders_metrics_lag() {
+        assert!(matches!(transfer_outcome(TARGET, TargetAnswer::Won, OLD_LEADER), Some(Ok(()))));
+    }
+
+    #[test]
+    fn a_lost_answer_fails_the_transfer_only_if_another_node_leads() {
+        let outcome = |leader| transfer_outcome(TARGET, TargetAnswer::Failed, leader);
+
+        assert!(matches!(outcome(Some(TARGET)), Some(Ok(()))));
+        assert!(outcome(None).is_none());
+        assert!(matches!(outcome(OLD_LEADER), Some(Err(_))));
     }
 }

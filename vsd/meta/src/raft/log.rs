@@ -79,7 +79,7 @@ pub(crate) enum LogError {
     Entry(u64, codec::DecodeError),
     #[error("{0}")]
     Mark(codec::DecodeError),
-    #[error("an earlier sync failed: the log takes no more writes")]
+    #[error("an earlier sync failed: the log is now read-only")]
     Poisoned,
     #[error("{0}")]
     Sync(io::Error),
@@ -113,7 +113,7 @@ impl RaftLog {
             Some(owner) if owner == node => Ok(()),
             Some(owner) => Err(OpenError::Lost {
                 path: path.clone(),
-                why: format!("the log is that of {owner}, and this node is {node}"),
+                why: format!("the log belongs to {owner}, but this node is {node}"),
             }),
             // durable with the next vote or entry
             None => {
@@ -401,7 +401,7 @@ fn serve(db: &DB, waiters: &mpsc::Receiver<Waiter>, poisoned: &AtomicBool) {
         };
         if let Some(why) = &failure {
             poisoned.store(true, Ordering::SeqCst);
-            tracing::error!(%why, "cannot sync the metadata log: this node takes no more commands");
+            tracing::error!(%why, "cannot sync the metadata log: this node no longer accepts commands");
         }
 
         for waiter in sharing {

@@ -336,8 +336,8 @@ fn create_incarnation(
             FirstMember::New(spec) => register(txn, index, spec, wall_ms)?,
         };
         let known = View::new(txn).node(node)?.filter(|known| !known.removed);
-        let known =
-            known.ok_or_else(|| TableError::Read(format!("{node} is none of its nodes")))?;
+        let known = known
+            .ok_or_else(|| TableError::Read(format!("{node} is not a member of the cluster")))?;
         let addr = known.spec.addr;
 
         let at = LogId::new(CommittedLeaderId::new(term, node.0), index);
@@ -356,7 +356,7 @@ fn register(
     let command = Command::NodeJoin { key: Uuid::from_bytes(rand::random()), spec: spec.clone() };
     match apply(txn, index, &CommandEntry { wall_ms, client: None, command })? {
         Response::Node { node, .. } => Ok(node),
-        other => Err(TableError::Read(format!("the new node is not taken: {other:?}"))),
+        other => Err(TableError::Read(format!("the new node was rejected: {other:?}"))),
     }
 }
 

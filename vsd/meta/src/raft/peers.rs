@@ -259,7 +259,7 @@ impl Peers {
             warned_at: Instant::now(),
         });
         tracing::error!(
-            "the cluster went on as incarnation {incarnation} after a recovery; this node has \
+            "the cluster continued as incarnation {incarnation} after a recovery; this node has \
              incarnation {} and is refused. Stop it and run `{}`: its chunks are kept",
             me.incarnation,
             complete_hint(&format!("vsd serve --join {addr} --data-dir {}", data_dir.display())),
@@ -384,7 +384,7 @@ impl Peers {
         if certified.is_some_and(|node| node != from) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::Denied,
-                format!("the certificate is not that of {from}"),
+                format!("the certificate does not belong to {from}"),
             )));
         }
 
@@ -454,7 +454,7 @@ fn channel(
     threads: &Handle,
 ) -> Result<Channel, PeerError> {
     let endpoint = Endpoint::from_shared(format!("http://{addr}"))
-        .map_err(|_| PeerError::NotSent(format!("`{addr}` is not a HOST:PORT")))?
+        .map_err(|_| PeerError::NotSent(format!("invalid address `{addr}`: expected HOST:PORT")))?
         .initial_stream_window_size(WINDOW_BYTES)
         .initial_connection_window_size(WINDOW_BYTES)
         .http2_keep_alive_interval(KEEPALIVE)
@@ -553,7 +553,7 @@ fn number(metadata: &MetadataMap, name: &str) -> Option<u64> {
 /// Checks that a call is meant for this cluster, incarnation and node. Returns its sender.
 fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     let refused = |why: String| {
-        Failure::new(ErrorCode::Conflict, format!("{} is not the node that was meant", me.node))
+        Failure::new(ErrorCode::Conflict, format!("{} is not the expected node", me.node))
             .because(why)
     };
     if text(metadata, CLUSTER) != me.cluster.to_string() {
@@ -565,7 +565,7 @@ fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     if number(metadata, INCARNATION) != Some(me.incarnation) {
         let theirs = text(metadata, INCARNATION);
         return Err(refused(format!(
-            "it is of incarnation {} of the cluster, the caller of {theirs}",
+            "it has cluster incarnation {}, but the caller has {theirs}",
             me.incarnation
         )));
     }
@@ -574,7 +574,7 @@ fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     }
     number(metadata, FROM)
         .map(NodeId)
-        .ok_or_else(|| refused("the caller does not say who it is".to_owned()))
+        .ok_or_else(|| refused("the caller did not identify itself".to_owned()))
 }
 
 #[cfg(test)]

@@ -105,7 +105,7 @@ impl Rollback {
         let go_on = "`vsd recover --from-disks --accept-loss`";
         match &self.witness {
             Witness::Disk { .. } => {
-                "take what the disks have with `vsd recover --from-disks`".to_owned()
+                "recover the changes from the disks with `vsd recover --from-disks`".to_owned()
             }
             Witness::Peer { .. } if self.divergence == Divergence::Forked => {
                 "to keep the videos of both, follow \"Two histories\" in the guide's \
@@ -113,12 +113,12 @@ impl Rollback {
                     .to_owned()
             }
             Witness::Peer { addr, is_voter: true, .. } => {
-                format!("take the cluster's metadata with `vsd rejoin {addr}`")
+                format!("fetch the cluster's metadata with `vsd rejoin {addr}`")
             }
             // The command for the other machine is not quoted, or it would get this node's flags.
             Witness::Peer { node, addr, .. } => format!(
                 "stop {node}, run its `recover --force-new-cluster` and start it; then run `vsd \
-                 rejoin {addr}` here. If {node} is lost for good: {go_on}"
+                 rejoin {addr}` here. If {node} is permanently lost, run {go_on}"
             ),
             Witness::Tier { place, has_snapshots: true, .. } => format!(
                 "load the tier's newer metadata: `vsd snapshot load {} --key-file FILE`, with the \
@@ -126,11 +126,11 @@ impl Rollback {
                 shell_quote(place)
             ),
             Witness::Tier { .. } => format!(
-                "go on with the older metadata by {go_on}, and restore your backup before you claim \
+                "run {go_on} to continue with the older metadata, and restore your backup before you claim \
                  the tier"
             ),
             Witness::Backup { place } => format!(
-                "run {go_on} and start the node; then take the newer changes with `vsctl backup \
+                "run {go_on} and start the node; then restore the newer changes with `vsctl backup \
                  restore {}`",
                 shell_quote(place)
             ),
@@ -140,15 +140,17 @@ impl Rollback {
 
 impl From<Rollback> for Failure {
     fn from(rollback: Rollback) -> Self {
-        let what =
-            format!("the metadata of the node at {} has gone back in time", rollback.own_addr);
-        let failure = Self::new(ErrorCode::DataDir, what).because(rollback.evidence()).because(
-            "that happens when an image of the system or of a virtual machine is restored",
+        let what = format!(
+            "the metadata of the node at {} was rolled back to an older state",
+            rollback.own_addr
         );
+        let failure = Self::new(ErrorCode::DataDir, what)
+            .because(rollback.evidence())
+            .because("this happens when a system or virtual machine image is restored");
         let failure = match rollback.divergence {
             Divergence::Ahead => failure,
             Divergence::Forked => {
-                failure.because("the node has run since, so each has changes of its own")
+                failure.because("the node has run since, so the two histories have diverged")
             }
         };
         failure.hint(rollback.remedy())

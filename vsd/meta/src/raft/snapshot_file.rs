@@ -97,7 +97,7 @@ fn names(folder: &Path) -> io::Result<Vec<String>> {
         let name = entry?
             .file_name()
             .into_string()
-            .map_err(|_| invalid_archive("a file name that is not text"))?;
+            .map_err(|_| invalid_archive("a file name is not valid UTF-8"))?;
         if is_plain(&name) && !name.starts_with("LOG") && name != "LOCK" {
             names.push(name);
         }
@@ -115,7 +115,7 @@ fn is_plain(name: &str) -> bool {
 /// Reads the header and leaves `from` at the first file.
 pub(crate) fn header(from: &mut impl Read) -> io::Result<Header> {
     if &array::<8>(from)? != MAGIC {
-        return Err(invalid_archive("it is not a snapshot of this format"));
+        return Err(invalid_archive("unrecognized format"));
     }
 
     let length = usize::try_from(u32::from_le_bytes(array(from)?)).map_err(io::Error::other)?;
@@ -170,7 +170,7 @@ fn read<W: Write>(
         return Err(invalid_archive("files are missing"));
     }
     if from.read(&mut [0])? != 0 {
-        return Err(invalid_archive("it goes on after its end"));
+        return Err(invalid_archive("unexpected trailing data"));
     }
     Ok(header)
 }
@@ -184,7 +184,7 @@ fn read_file<W: Write>(
     from.read_exact(&mut name)?;
     let name = String::from_utf8(name).map_err(io::Error::other)?;
     if !is_plain(&name) {
-        return Err(invalid_archive("a file name that leads elsewhere"));
+        return Err(invalid_archive("it contains an unsafe file name"));
     }
 
     let bytes = u64::from_le_bytes(array(from)?);

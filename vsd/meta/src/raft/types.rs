@@ -51,7 +51,7 @@ pub(crate) fn storage_error(
 /// Why a proposal or a read failed.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum MetaError {
-    #[error("this node does not lead the cluster")]
+    #[error("this node is not the leader")]
     NotLeader { leader: Option<NodeId> },
     #[error("{0}")]
     NoQuorum(QuorumReport),
@@ -60,19 +60,19 @@ pub enum MetaError {
     Removed { node: NodeId, member: String },
     /// No other voter can lead.
     #[error(
-        "cannot transfer leadership{}: no voter answers",
+        "cannot transfer leadership{}: no voter is reachable",
         .wanted.map(|node| format!(" to {node}")).unwrap_or_default()
     )]
     NoTransferTarget { wanted: Option<NodeId> },
     /// The command may have been applied, or may be later.
-    #[error("no answer within {0:.1?}: the command may have been applied")]
+    #[error("timed out after {0:.1?}: the command may have been applied")]
     OutcomeUnknown(Duration),
     #[error("too many commands are in flight")]
     Busy,
     #[error("the command is too long: {0} bytes")]
     TooLong(usize),
     /// The process must be restarted.
-    #[error("the metadata of this node has stopped: {0}")]
+    #[error("the metadata service on this node has stopped: {0}")]
     Stopped(String),
     #[error(transparent)]
     Tables(#[from] TableError),
@@ -119,13 +119,13 @@ impl From<MetaError> for Failure {
         let failure = Self::new(code, error.to_string());
         match error {
             MetaError::NotLeader { leader: Some(leader) } => {
-                failure.because(format!("{leader} leads"))
+                failure.because(format!("{leader} is the leader"))
             }
             MetaError::Removed { member, .. } => {
-                failure.because(format!("the cluster goes on at {member}")).hint(format!(
-                    "to take it back with its chunks under a new id, stop it and run `vsd rejoin \
+                failure.because(format!("the cluster is still running at {member}")).hint(format!(
+                    "to re-add it with its chunks under a new id, stop it and run `vsd rejoin \
                      {member}` there, with the --config or --data-dir of its `vsd serve`. With \
-                     TLS, add --token-file with a token of `vsctl node token`"
+                     TLS, add --token-file with a token from `vsctl node token`"
                 ))
             }
             MetaError::NoQuorum(call) => {
@@ -161,7 +161,7 @@ impl std::fmt::Display for QuorumReport {
         } else {
             write!(
                 f,
-                "no quorum: {} of {} voters reachable, and none leads yet",
+                "no quorum: {} of {} voters reachable, but no leader is elected yet",
                 self.reachable, self.voters
             )
         }

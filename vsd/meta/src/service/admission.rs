@@ -39,8 +39,7 @@ pub fn ephemeral_removed() -> Failure {
 
 /// The refusal of a node that has no valid certificate or join token.
 pub fn token_needed() -> Failure {
-    Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token")
-        .hint(JOIN_HINT)
+    Failure::new(ErrorCode::Unauthenticated, "this cluster requires a join token").hint(JOIN_HINT)
 }
 
 impl MetaNode {
@@ -73,7 +72,7 @@ impl MetaNode {
                     "its directory belongs to cluster {}, this is cluster {}",
                     join.cluster_id, me.cluster
                 ))
-                .hint("to join this one, name an empty directory with `--data-dir DIR`"));
+                .hint("to join this one, specify an empty directory with `--data-dir DIR`"));
             }
             if join.without_log {
                 self.rejoin_without_log(&join).await?
@@ -152,7 +151,7 @@ impl MetaNode {
         let token =
             check_token(token, "token", wall_ms()).map_err(|failure| failure.hint(JOIN_HINT))?;
         if !matches!(token.grant, Grant::Join { .. }) {
-            return Err(token_needed().because("this token is one of an account"));
+            return Err(token_needed().because("this is an account token, not a join token"));
         }
 
         let maker = token
@@ -161,7 +160,7 @@ impl MetaNode {
             .transpose()
             .map_err(MetaError::from)?;
         if maker.flatten().is_some_and(|maker| maker.role != AccountRole::Admin) {
-            return Err(token_needed().because("who made this token is no longer an admin"));
+            return Err(token_needed().because("the creator of this token is no longer an admin"));
         }
 
         let command = AccessCommand::TokenUse { hash, key: key_of(join)? };
@@ -202,7 +201,7 @@ impl MetaNode {
         match self.proposals.propose(CommandOrigin::Node, command).await?.into_result()? {
             Response::Node { node, .. } => Ok(node),
             other => {
-                Err(Failure::new(ErrorCode::Internal, format!("an unexpected answer: {other:?}")))
+                Err(Failure::new(ErrorCode::Internal, format!("unexpected response: {other:?}")))
             }
         }
     }
@@ -224,8 +223,8 @@ impl MetaNode {
                 ErrorCode::Conflict,
                 format!("{previous} is running elsewhere"),
             )
-            .because("this directory is a copy of that node's; nothing was changed")
-            .hint("join as a new node with an empty one: `--data-dir DIR`"));
+            .because("this directory is a copy of that node's data directory; nothing was changed")
+            .hint("join as a new node with an empty directory: `--data-dir DIR`"));
         }
 
         self.read_barrier.wait().await?;
@@ -283,12 +282,12 @@ impl MetaNode {
         let why = match refused.code {
             ErrorCode::NotFound => {
                 "it joined after the entry that the cluster was recovered from; its chunks are \
-                 kept, and not used"
+                 kept but not used"
             }
             _ => "its directory was not changed",
         };
         let hint =
-            "keep that directory, and join as a new node with an empty one: `--data-dir DIR`";
+            "keep that directory, and join as a new node with an empty directory: `--data-dir DIR`";
         Err(Failure::from(refused).because(why).hint(hint))
     }
 }
@@ -300,7 +299,7 @@ fn key_of(join: &v1::JoinRequest) -> Result<Uuid, Failure> {
 fn spec_of(join: &v1::JoinRequest) -> Result<NodeSpec, Failure> {
     let roles: Result<_, ()> = join.roles.iter().map(|role| role.parse()).collect();
     let roles = roles.map_err(|()| {
-        Failure::new(ErrorCode::Invalid, "this release does not know one of the roles")
+        Failure::new(ErrorCode::Invalid, "one of the roles is not supported by this release")
     })?;
     Ok(NodeSpec {
         addr: join.addr.clone(),

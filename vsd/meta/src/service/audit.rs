@@ -58,7 +58,7 @@ impl AuditLog {
             lock(&self.changes).push((entry, waiter));
             self.has_changes.notify_one();
         } else {
-            tracing::warn!(facts = ?entry.facts, "the audit log takes no more entries now");
+            tracing::warn!(facts = ?entry.facts, "the audit log cannot accept more entries right now");
         }
         written
     }

@@ -204,11 +204,11 @@ impl ClusterMonitor {
         let mut saved = lock(&self.0.incidents).known().clone();
 
         while refreshes.changed().await.is_ok() {
-            let known = lock(&self.0.incidents).known().clone();
-            if known == saved {
+            if *lock(&self.0.incidents).known() == saved {
                 continue;
             }
-            saved = known.clone();
+            saved = lock(&self.0.incidents).known().clone();
+            let known = saved.clone();
 
             let dir = self.0.meta_dir.clone();
             let written = tokio::task::spawn_blocking(move || incidents::file::save(&dir, known));

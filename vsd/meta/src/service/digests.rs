@@ -35,7 +35,7 @@ impl Meta {
     pub async fn append_mark(&self) -> Result<u64, MetaError> {
         match self.propose(Command::Mark).await? {
             Response::Marked { index } => Ok(index),
-            other => Err(MetaError::Stopped(format!("an unexpected answer: {other:?}"))),
+            other => Err(MetaError::Stopped(format!("unexpected response: {other:?}"))),
         }
     }
 

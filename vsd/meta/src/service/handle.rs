@@ -460,18 +460,18 @@ impl Meta {
         let figures = [
             (
                 "raft_leader",
-                "1 while this node leads.",
+                "1 while this node is the leader.",
                 u64::from(leadership.current_leader() == CurrentLeader::ThisNode),
             ),
             (
                 "raft_has_leader",
-                "1 while this node hears a leader.",
+                "1 while this node is in contact with a leader.",
                 u64::from(leadership.current_leader() != CurrentLeader::Unknown),
             ),
             ("raft_term", "Current term.", metrics.current_term),
             (
                 "raft_elections_total",
-                "Leaders that this node saw elected.",
+                "Leader elections seen by this node.",
                 leadership.election_stats().count,
             ),
             (
@@ -481,10 +481,10 @@ impl Meta {
             ),
             (
                 "raft_committed_index",
-                "Up to where the log is known to be committed.",
+                "Index of the last entry known to be committed.",
                 leadership.committed_index(),
             ),
-            ("raft_applied_index", "Up to where the log is applied.", applied),
+            ("raft_applied_index", "Index of the last applied entry.", applied),
             ("raft_log_bytes_total", "Bytes of entries written.", self.inner.log.written_bytes()),
         ];
         for (name, help, value) in figures {
@@ -494,7 +494,7 @@ impl Meta {
         let timeout = Value::Fraction(leadership.election_timeout().as_secs_f64());
         to.push(
             "raft_election_timeout_seconds",
-            "The shortest one now; it grows on a busy machine.",
+            "Current minimum election timeout; it grows on a busy machine.",
             Vec::new(),
             timeout,
         );

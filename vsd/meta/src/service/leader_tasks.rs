@@ -220,6 +220,7 @@ impl LeaderTasks {
                 && self.leadership.since_answer(node) <= self.leadership.contact_timeout();
             Some(ClusterMember {
                 node,
+                is_leader: node == self.leadership.node(),
                 is_voter: voter,
                 is_learner: learner,
                 is_eligible: wanted,

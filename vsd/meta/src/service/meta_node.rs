@@ -285,7 +285,7 @@ impl MetaNode {
             }
             OpenMode::Bootstrap(command) if !existing => {
                 let Command::Bootstrap { node, .. } = &**command else {
-                    return Err(failed(&"the first command does not begin a cluster"));
+                    return Err(failed(&"the first command does not create a cluster"));
                 };
                 let members = BTreeMap::from([(options.node.0, BasicNode::new(&node.addr))]);
                 self.raft.initialize(members).await.map_err(|error| failed(&error))?;
@@ -401,6 +401,13 @@ impl MetaNode {
         );
         match asked.await {
             Ok(answer) => Ok((leader, NodeId(answer.to))),
+            // The old leader may have handed over without being able to say so.
+            Err(_)
+                if let Some(to) = to
+                    && self.leadership.metrics().current_leader == Some(to.0) =>
+            {
+                Ok((leader, to))
+            }
             Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Conflict => {
                 Err(MetaError::NoTransferTarget { wanted: to })
             }

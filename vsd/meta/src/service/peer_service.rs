@@ -101,7 +101,7 @@ impl PeerAcceptor {
             let served =
                 builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
             if let Ok(Err(error)) = timeout(lifetime, served).await {
-                tracing::debug!(%error, "a connection of another node ended");
+                tracing::debug!(%error, "a connection from another node ended");
             }
         }));
     }
@@ -136,7 +136,7 @@ fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v
 
 fn decode_message<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Status> {
     codec::decode(bytes).map_err(|error| {
-        let failure = Failure::new(ErrorCode::Invalid, "cannot decode a message of another node")
+        let failure = Failure::new(ErrorCode::Invalid, "cannot decode a message from another node")
             .because(error);
         status_from_failure(&failure)
     })
@@ -215,7 +215,7 @@ impl peer_server::Peer for PeerService {
         if !self.0.state.has_room(needed_bytes) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::NoSpace,
-                "no room for a snapshot of the metadata",
+                "not enough space for a metadata snapshot",
             )));
         }
 

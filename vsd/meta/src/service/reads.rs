@@ -16,7 +16,9 @@ impl Meta {
     pub async fn snapshot_file(&self) -> Result<File, Failure> {
         self.inner.snapshot().await?;
         let file = self.inner.state.snapshot_file();
-        file.ok_or_else(|| Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile"))
+        file.ok_or_else(|| {
+            Failure::new(ErrorCode::Busy, "the snapshot was replaced in the meantime")
+        })
     }
 
     /// The state, and for a stale read how many milliseconds old it may be.

@@ -33,7 +33,7 @@ impl Meta {
         let majority = voters.len() / 2 + 1;
         if self.exchange_keys(voters).await? < majority {
             return Err(Failure::new(ErrorCode::NoQuorum, "cannot store the secret now")
-                .because("too few voters have taken the key that seals it")
+                .because("too few voters have received the key that encrypts it")
                 .hint("vsctl status"));
         }
         Ok(seal(&key, secret))
@@ -53,7 +53,7 @@ impl Meta {
         self.exchange_keys(members.collect()).await?;
         own.open(sealed)?.ok_or_else(|| {
             Failure::new(ErrorCode::Config, "its secret has to be entered again")
-                .because(format!("no node that answers has the key in its {SEALING_FILE}"))
+                .because(format!("no reachable node has the key in its {SEALING_FILE}"))
         })
     }
 

@@ -246,7 +246,7 @@ impl NodeTls {
                 format!("cannot use {}", self.data_dir.join(TLS_FILE).display()),
             )
             .because(error)
-            .hint("it belongs to the user of vsd; if it is damaged, copy it from another node")
+            .hint("it must be owned by the vsd user; if it is damaged, copy it from another node")
         })
     }
 

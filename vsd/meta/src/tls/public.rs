@@ -50,7 +50,7 @@ impl PublicCertificate {
             // The two files are not replaced at the same moment, so they may not match yet.
             match load(&self.files) {
                 Ok(new) => *loaded = new,
-                Err(failure) => tracing::warn!(%failure, "keeping the certificate from before"),
+                Err(failure) => tracing::warn!(%failure, "keeping the previous certificate"),
             }
         }
         loaded.1.clone()
@@ -79,8 +79,8 @@ fn load([certificate, key]: &[PathBuf; 2]) -> Result<(Vec<u8>, Arc<CertifiedKey>
         )
         .because(error)
         .hint(
-            "gateway.certificate is the full chain and gateway.key its key, both in PEM and \
-             readable for vsd",
+            "gateway.certificate must be the full chain and gateway.key its key, both in PEM and \
+             readable by vsd",
         )
     })
 }

@@ -104,16 +104,16 @@ impl Client {
         let answer = answer.map_err(|error| match error {
             ExchangeError::Send(failure) => failure,
             ExchangeError::Body(why) => failed(why),
-            ExchangeError::TimedOut => failed(format!("no answer within {} s", timeout.as_secs())),
+            ExchangeError::TimedOut => failed(format!("timed out after {} s", timeout.as_secs())),
         })?;
 
         let status = answer.status();
         let body = answer.into_body();
         match status {
             StatusCode::NOT_FOUND => Err(no_index()),
-            StatusCode::UNAUTHORIZED => {
-                Err(failed("401: it does not accept search.user with search.password_file"))
-            }
+            StatusCode::UNAUTHORIZED => Err(failed(
+                "401: authentication failed; check search.user and search.password_file",
+            )),
             _ if status.is_success() => serde_json::from_slice(&body).map_err(failed),
             _ => Err(failed(format!("{status}: {}", String::from_utf8_lossy(&body)))),
         }
@@ -122,5 +122,5 @@ impl Client {
 
 pub(super) fn failed(why: impl ToString) -> Failure {
     let why: String = why.to_string().chars().take(ERROR_CHARS_MAX).collect();
-    Failure::new(ErrorCode::OtherServer, "the server of search.url has failed").because(why)
+    Failure::new(ErrorCode::OtherServer, "the request to search.url failed").because(why)
 }

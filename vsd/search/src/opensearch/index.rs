@@ -131,7 +131,7 @@ impl Engine for OpenSearchEngine {
     async fn begin_next(&self) -> Result<(), Failure> {
         let unfinished = self.indexes(Generation::Next).await.map_err(|failure| {
             if failure == no_index() {
-                failed("it answers 404, so it may be no search engine")
+                failed("it returned 404, so it may not be a search engine")
             } else {
                 failure
             }
@@ -180,7 +180,7 @@ impl Engine for OpenSearchEngine {
             unpack(&BASE64_STANDARD.decode(&document.source.passages).ok()?)
         };
         let all: Option<_> = block_in_place(|| stored.docs.iter().map(unpacked).collect());
-        all.ok_or_else(|| failed("a document is damaged").hint("vsctl search-index rebuild"))
+        all.ok_or_else(|| failed("a document is corrupt").hint("vsctl search-index rebuild"))
     }
 
     async fn incomplete(&self, count: usize) -> Result<Vec<VideoId>, Failure> {
@@ -199,7 +199,7 @@ impl Engine for OpenSearchEngine {
         Ok(IndexSize {
             videos: self.count(&[true, false]).await?,
             incomplete: self.count(&[false]).await?,
-            bytes: bytes.ok_or_else(|| failed("it tells no size of the index"))?,
+            bytes: bytes.ok_or_else(|| failed("it did not report the index size"))?,
         })
     }
 }

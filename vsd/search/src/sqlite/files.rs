@@ -61,8 +61,8 @@ impl SqliteEngine {
     fn check_room(&self) -> Result<(), Failure> {
         let disk = statvfs(&self.data_dir).map_err(|error| file_error(&self.data_dir, error))?;
         if disk.blocks_available().saturating_mul(disk.fragment_size()) < FREE_BYTES_MIN {
-            return Err(Failure::new(ErrorCode::NoSpace, "no room for the search index")
-                .because(format!("it leaves {} MiB free for the metadata", FREE_BYTES_MIN >> 20)));
+            return Err(Failure::new(ErrorCode::NoSpace, "not enough space for the search index")
+                .because(format!("{} MiB must stay free for metadata", FREE_BYTES_MIN >> 20)));
         }
         Ok(())
     }
@@ -193,7 +193,7 @@ impl Database {
         ) {
             return file_error(&self.folder, error);
         }
-        tracing::warn!(%error, "the search index is damaged, and is built again");
+        tracing::warn!(%error, "the search index is corrupt; rebuilding it");
         self.is_damaged.store(true, Relaxed);
         no_index()
     }

@@ -70,7 +70,7 @@ pub(crate) struct FsckArgs {
     /// Fix what can be fixed safely
     #[arg(long)]
     fix: bool,
-    /// Write one JSON document
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
@@ -155,7 +155,8 @@ fn lock(root: &Path, fix: bool) -> Result<Option<Flock<std::fs::File>>, Failure>
                 failure.why.iter().find_map(|why| why.split("process ").nth(1)?.split(',').next());
             let stop = process
                 .map_or("systemctl stop vsd".to_owned(), |process| format!("kill {process}"));
-            failure.hint(format!("stop it first with `{stop}`; `vsd inspect` works while it runs"))
+            failure
+                .hint(format!("stop it first with `{stop}`; `vsd inspect` works on a running node"))
         }
         _ => failure,
     })
@@ -174,7 +175,8 @@ fn suspect_dirs(
         if !dirs.iter().any(|dir| dir.key == known.key) {
             let severity =
                 if known.state == DirState::Missing { Severity::Note } else { Severity::Attention };
-            let why = format!("last seen at {}, is not among the directories", known.path);
+            let why =
+                format!("last seen at {}, is not among the configured directories", known.path);
             report.findings.push(Finding::new("directory_missing", known.id, severity, why));
         }
         if let Some(reason) = known.uncleared_fault() {
@@ -210,7 +212,7 @@ impl Fsck<'_> {
                 if let Some(reason) = fault
                     && !may_fix
                 {
-                    let why = format!("takes no writes since a sync failed: {reason}");
+                    let why = format!("read-only after a failed sync: {reason}");
                     findings.push(Finding::new("failed_fsync", dir.id, Severity::Attention, why));
                 }
 
@@ -374,8 +376,9 @@ impl Fsck<'_> {
         for (path, seen) in survey.positions() {
             if own.is_sole_voter(disks.owner.node) && own.divergence_of(seen).is_some() {
                 let path = path.display();
-                self.report
-                    .add_metadata_finding(format!("{path} has seen changes that are missing here"));
+                self.report.add_metadata_finding(format!(
+                    "{path} has recorded changes that are missing from the metadata"
+                ));
             }
         }
     }
@@ -388,7 +391,7 @@ impl Fsck<'_> {
             let Some(ChunkKey { asset, .. }) = finding.chunk else { continue };
             let videos = titles.entry(asset).or_insert_with(|| {
                 videos_using(meta, asset).unwrap_or_else(|error| {
-                    unreadable.push(format!("cannot name the videos of {asset}: {error}"));
+                    unreadable.push(format!("cannot look up the videos of {asset}: {error}"));
                     Vec::new()
                 })
             });
@@ -410,7 +413,7 @@ fn failed_fsync_finding(
     after: &CheckReport,
 ) -> Finding {
     let still_faulty = |why: &str| {
-        let why = format!("takes no writes since a sync failed ({reason}): {why}");
+        let why = format!("read-only after a failed sync ({reason}): {why}");
         Finding::new("failed_fsync", dir.id, Severity::Attention, why)
     };
     if !is_fixed {
@@ -426,9 +429,9 @@ fn failed_fsync_finding(
             "failed_fsync",
             dir.id,
             Severity::Attention,
-            format!("a sync had failed: {reason}"),
+            format!("an earlier sync failed: {reason}"),
         )
-        .fixed("read, synced and sealed; takes writes again once vsd starts"),
+        .fixed("read, synced and sealed; writable again once vsd starts"),
     }
 }
 

@@ -220,11 +220,11 @@ impl MetaReport {
             self.log_entries, self.last, self.applied, self.records
         );
         text.push_str(&match (self.chunks_named, self.chunks_missing) {
-            (Some(named), Some(0)) => format!("all {named} chunks of live manifests are here"),
+            (Some(named), Some(0)) => format!("all {named} chunks of live manifests are present"),
             (Some(named), Some(missing)) => {
                 format!("{missing} of {named} chunks of live manifests are missing")
             }
-            _ => "which chunks should be here is known only in a cluster of one".to_owned(),
+            _ => "missing chunks can only be detected in a single-node cluster".to_owned(),
         });
         text
     }
@@ -330,7 +330,7 @@ impl Report {
 
         text.push_str(&match self.attention().count() {
             0 if self.deep => "\nclean: every chunk was read\n".to_owned(),
-            0 => "\nclean, without reading every chunk (--deep does)\n".to_owned(),
+            0 => "\nclean (use --deep to read every chunk)\n".to_owned(),
             1 => "\n1 finding needs attention\n".to_owned(),
             several => format!("\n{several} findings need attention\n"),
         });
@@ -345,7 +345,7 @@ impl Report {
         let mut hints = Vec::new();
         if has(&["withheld", "failed_fsync"]) && !(self.fix && self.deep) {
             hints.push(format!(
-                "{} reads every chunk, and lets the directory take writes again",
+                "{} reads every chunk and makes the directory writable again",
                 again("--deep --fix")
             ));
         } else if has(&["footer_damaged", "header_copy"]) && !self.fix {
@@ -371,12 +371,12 @@ impl Report {
         }
         if has(&["metadata"]) {
             hints.push(format!(
-                "start the node, which rebuilds a damaged state; if it does not start, {}",
+                "start the node to rebuild the damaged state; if it does not start, {}",
                 self.recovery_method.hint()
             ));
         }
         if has(&["newer"]) {
-            hints.push("run the newer release; `vsd --version` shows this one".to_owned());
+            hints.push("run the newer release; `vsd --version` shows the current one".to_owned());
         }
         hints
     }

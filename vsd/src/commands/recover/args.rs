@@ -11,10 +11,10 @@ pub(crate) struct RecoverArgs {
     /// Rebuild the metadata from these chunk directories [default: the configured ones]
     #[arg(long, value_name = "DIR", num_args = 0.., conflicts_with = "force_new_cluster")]
     pub(super) from_disks: Option<Vec<PathBuf>>,
-    /// Go on although changes or directories may be missing
+    /// Continue even if changes or directories may be missing
     #[arg(long, requires = "from_disks", conflicts_with = "force_new_cluster")]
     pub(super) accept_loss: bool,
-    /// Give the files to this user, whom the service runs as
+    /// Make this user (the service user) own the files
     #[arg(
         long,
         value_name = "NAME",

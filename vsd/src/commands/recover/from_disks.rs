@@ -203,7 +203,7 @@ impl Plan {
             .because(&leader.line)
             .because("nothing was changed")
             .hint(format!(
-                "take its metadata with `vsd rejoin {}`",
+                "get the metadata from it with `vsd rejoin {}`",
                 self.summary.addrs[&leader.node]
             )))
     }
@@ -240,7 +240,7 @@ fn stage(
         )
         .because(error)
         .because("nothing was changed")
-        .hint("check that its disk has room, and that this vsd is no older than the library's")
+        .hint("check that the disk has free space, and that this vsd is not older than the one that wrote the library")
     })?;
 
     let summary = staged.summarize(owner.node)?;
@@ -266,20 +266,23 @@ fn identify(survey: &DiskSurvey, are_named: bool) -> Result<OwnDisks, Failure> {
     let disks = survey.own_disks().filter(|_| !(are_named && is_any_absent));
 
     disks.ok_or_else(|| {
-        let mut failure =
-            Failure::new(ErrorCode::DataDir, "these are not the chunk directories of one node");
+        let mut failure = Failure::new(
+            ErrorCode::DataDir,
+            "these chunk directories do not belong to a single node",
+        );
         for dir in &survey.dirs {
             let content = match dir.owner() {
                 Some(owner) => {
                     format!("belongs to {} of cluster {}", owner.node, owner.cluster.short())
                 }
-                None if dir.path.is_dir() => "has no dir.toml that can be read".to_owned(),
-                None => "is not there".to_owned(),
+                None if dir.path.is_dir() => "has no readable dir.toml".to_owned(),
+                None => "does not exist".to_owned(),
             };
             failure = failure.because(format!("{} {content}", dir.path.display()));
         }
-        failure
-            .hint("mount the disks, and name the directories that hold dir.toml and the .vsb files")
+        failure.hint(
+            "mount the disks, and specify the directories that contain dir.toml and the .vsb files",
+        )
     })
 }
 
@@ -300,20 +303,19 @@ fn check_no_loss(losses: &[Loss]) -> Result<(), Failure> {
         None => return Ok(()),
         // Both histories have used the same asset ids, so the chunks of one cannot be kept.
         Some(Loss::Fork) => "copy the data directory and the chunk directories first, because \
-             `--accept-loss` gives up the other history with its chunks"
+             `--accept-loss` discards the other history and its chunks"
             .to_owned(),
         Some(Loss::Witness(rollback)) => rollback.remedy(),
         Some(Loss::OtherVoters) => {
             format!("start them and run `vsd rejoin`; if they are all lost, {go_on}")
         }
         Some(Loss::AbsentDir(_)) => {
-            format!("mount it and name all directories; if it is lost, {go_on}")
+            format!("mount it and specify all directories; if it is lost, {go_on}")
         }
         Some(_) => format!("if no other disk has a newer journal, {go_on}"),
     };
 
-    let failure =
-        Failure::new(ErrorCode::NotConfirmed, "the recovery may not bring everything back");
+    let failure = Failure::new(ErrorCode::NotConfirmed, "recovery may lose data");
     Err(failure.because("nothing was changed").hint(hint))
 }
 
@@ -359,11 +361,13 @@ fn print_start_hint(saved_config: Option<&Path>, names_dirs: bool, is_service: b
         _ if names_dirs => eprintln!("hint: start it with `{start}`"),
         Some(saved) if is_service => {
             eprintln!(
-                "hint: copy its former configuration from {saved} to /etc/vsd.toml, then `{start}`"
+                "hint: copy its previous configuration from {saved} to /etc/vsd.toml, then `{start}`"
             );
         }
         Some(saved) => {
-            eprintln!("hint: start it with its former configuration: `vsd serve --config {saved}`")
+            eprintln!(
+                "hint: start it with its previous configuration: `vsd serve --config {saved}`"
+            )
         }
         None => {
             eprintln!("hint: list the directories in storage.dirs, then start it with `{start}`")
@@ -380,14 +384,14 @@ fn print_later_steps(summary: &StagedSummary, owner: JournalOwner) {
     }
     for name in &summary.tiers {
         eprintln!(
-            "hint: tier {} is only read until you claim it; see `vsctl status`",
+            "hint: tier {} is read-only until you claim it; see `vsctl status`",
             sanitize(name)
         );
     }
     for place in &summary.backups {
         let create = complete_hint(&format!("vsctl backup create {}", shell_quote(place)));
         eprintln!(
-            "hint: a backup pauses until you claim it; `{}` names the steps",
+            "hint: a backup is paused until you claim it; `{}` shows the steps",
             sanitize(&create)
         );
     }

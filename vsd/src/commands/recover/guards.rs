@@ -30,15 +30,15 @@ pub(super) fn confirm(yes: bool, cluster: ClusterId) -> Result<(), Failure> {
     let refused =
         |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
-        return Err(refused("not confirmed, and no terminal to ask on")
-            .hint("add `--yes` to do it without being asked"));
+        return Err(refused("confirmation required, but there is no terminal to prompt on")
+            .hint("add `--yes` to skip the confirmation"));
     }
 
     let wanted: String = cluster.to_string().chars().take(TYPED_CHARS).collect();
     // If the terminal fails, nothing is typed, and that counts as a refusal.
     let _ = write!(
         io::stderr(),
-        "type the first {TYPED_CHARS} characters of the cluster's id to go on: "
+        "type the first {TYPED_CHARS} characters of the cluster id to continue: "
     );
     let _ = io::stderr().flush();
     let mut typed = String::new();

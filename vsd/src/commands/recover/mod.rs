@@ -24,10 +24,10 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         None if args.force_new_cluster => new_cluster::run(args, &config),
         None => Err(Failure::new(
             ErrorCode::Invalid,
-            "`--from-disks` or `--force-new-cluster` is missing",
+            "either `--from-disks` or `--force-new-cluster` is required",
         )
         .hint(
-            "if the metadata of the only voter is lost, damaged or old: `vsd recover --from-disks \
+            "if the only voter's metadata is lost, damaged or outdated: `vsd recover --from-disks \
                  --dry-run`; if other voters are lost: `vsd recover --force-new-cluster --dry-run`",
         )),
     }

@@ -142,7 +142,7 @@ impl RecoveryPlan {
             match called {
                 _ if *voter == self.identity.node => format!("{voter} {addr}  this node, stopped"),
                 Some(called) => called.line.clone(),
-                None => format!("{voter} {addr}  its address is not known"),
+                None => format!("{voter} {addr}  address unknown"),
             }
         };
         voters.iter().map(line).collect()
@@ -161,7 +161,7 @@ impl RecoveryPlan {
         let start = format!("vsd serve --data-dir {}", data_dir.display());
         failure
             .because("nothing was changed")
-            .hint(format!("start this node, and nothing is lost: `{start}`"))
+            .hint(format!("start this node instead, to avoid losing data: `{start}`"))
     }
 }
 
@@ -180,7 +180,7 @@ impl std::fmt::Display for RecoveryPlan {
         for voters in &summary.voters {
             writeln!(
                 f,
-                "voters as {node} knows them ({} answer, {} are needed):",
+                "voters known to {node} ({} reachable, {} needed):",
                 self.reachable_count(voters),
                 voters.len() / 2 + 1
             )?;

@@ -23,11 +23,11 @@ use vsd_store::storage::disk::ReadOnlyDisk;
 /// Why a recovery may not bring everything back. Each needs `--accept-loss`.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Loss {
-    #[error("{} has seen changes until {} that cannot be replayed", .0.display(), rfc3339(.1.wall_ms))]
+    #[error("{} has recorded changes up to {} that cannot be replayed", .0.display(), rfc3339(.1.wall_ms))]
     Gap(PathBuf, LogPosition),
     #[error("the end of the journal is damaged, so its last changes may be missing")]
     DamagedTail,
-    #[error("the journal was ended, and the library went on without it")]
+    #[error("the journal was closed, and the library continued without it")]
     Ended,
     #[error("the Raft log is damaged and there is no journal, so the last changes may be missing")]
     NoLog,
@@ -36,10 +36,10 @@ pub(super) enum Loss {
     #[error("the node has run on older metadata, and only one of its two histories is recovered")]
     Fork,
     #[error(
-        "the chunk directory that was at {0} is absent, with its unmirrored videos and perhaps a newer journal"
+        "the chunk directory that was at {0} is missing, along with its unmirrored videos and possibly a newer journal"
     )]
     AbsentDir(String),
-    #[error("other nodes vote, and may have newer changes")]
+    #[error("there are other voters, which may have newer changes")]
     OtherVoters,
     #[error("{}", .0.evidence())]
     Witness(Box<Rollback>),
@@ -66,13 +66,13 @@ impl<'a> Sources<'a> {
         if journal.is_none() && data_dir.is_none() {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                "these directories hold no complete metadata journal",
+                "no complete metadata journal found in these directories",
             )
             .because(
-                "it lies in at most two chunk directories of a sole voter; nothing was changed",
+                "it is stored in at most two chunk directories, on a sole voter; nothing was changed",
             )
             .hint(
-                "name all chunk directories. Without a journal, use `vsd snapshot load FILE` \
+                "specify all chunk directories. Without a journal, use `vsd snapshot load FILE` \
                      or, in a cluster, `vsd rejoin HOST:PORT`; both keep the chunks",
             ));
         }
@@ -183,13 +183,14 @@ pub(crate) fn check_readable(survey: &DiskSurvey) -> Result<(), Failure> {
     for dir in &survey.dirs {
         let Some(error) = &dir.unreadable else { continue };
         let (code, hint) = match error {
-            ScanError::Key(_) => {
-                (ErrorCode::Config, "name your copy of the key with `--set storage.key_file=FILE`")
-            }
+            ScanError::Key(_) => (
+                ErrorCode::Config,
+                "specify your copy of the key with `--set storage.key_file=FILE`",
+            ),
             ScanError::Newer(_) => (ErrorCode::NotSupported, "run the newer release"),
             ScanError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => (
                 ErrorCode::Denied,
-                "run the command as root; `recover` takes `--user NAME` for the user of vsd",
+                "run the command as root; with `recover`, add `--user NAME` for the user that runs vsd",
             ),
             ScanError::Io(_) | ScanError::HeaderLost | ScanError::Unfinished => continue,
         };

@@ -86,11 +86,14 @@ impl FaultInjector {
     fn set(self: &Arc<Self>, faults: v1::Faults, duration: Duration) -> Result<(), Failure> {
         let invalid = |what: String| Failure::new(ErrorCode::Invalid, what);
         if duration > FAULT_DURATION_MAX {
-            return Err(invalid(format!("faults last {} s at most", FAULT_DURATION_MAX.as_secs())));
+            return Err(invalid(format!(
+                "the fault duration exceeds the maximum of {} s",
+                FAULT_DURATION_MAX.as_secs()
+            )));
         }
         if faults.memory_bytes > MEMORY_MAX {
             return Err(invalid(format!(
-                "at most {} of memory are taken",
+                "the amount of memory exceeds the maximum of {}",
                 human_bytes(MEMORY_MAX)
             )));
         }
@@ -128,10 +131,12 @@ fn millis(ms: u32) -> Duration {
 }
 
 fn link_fault(line: &v1::BadLine) -> Result<(SocketAddr, LinkFault), Failure> {
-    let addr = line
-        .addr
-        .parse()
-        .map_err(|_| Failure::new(ErrorCode::Invalid, format!("`{}` is no IP:PORT", line.addr)))?;
+    let addr = line.addr.parse().map_err(|_| {
+        Failure::new(
+            ErrorCode::Invalid,
+            format!("invalid address `{}`: expected IP:PORT", line.addr),
+        )
+    })?;
     let fault = LinkFault {
         delay: millis(line.delay_ms),
         loss_permille: line.loss_permille.min(PERMILLE),
@@ -238,9 +243,9 @@ impl FaultService {
 
     fn injector(&self) -> Result<&Arc<FaultInjector>, Status> {
         let refused = || {
-            Failure::new(ErrorCode::Denied, format!("{} refuses faults", self.node))
+            Failure::new(ErrorCode::Denied, format!("fault injection is disabled on {}", self.node))
                 .because("it was not started by `vsd dev`")
-                .hint("start a cluster for labs with `vsd dev --nodes 3`")
+                .hint("start a lab cluster with `vsd dev --nodes 3`")
         };
         self.injector.as_ref().ok_or_else(|| status_from_failure(&refused()))
     }
@@ -295,7 +300,7 @@ impl Fault for FaultService {
         if chunks > CORRUPT_MAX {
             let failure = Failure::new(
                 ErrorCode::Invalid,
-                format!("at most {CORRUPT_MAX} chunks are corrupted at a time"),
+                format!("cannot corrupt more than {CORRUPT_MAX} chunks at a time"),
             );
             return Err(status_from_failure(&failure));
         }
@@ -306,7 +311,7 @@ impl Fault for FaultService {
             tokio::task::spawn_blocking(move || corrupt(&store, asset.map(AssetId), count, seed))
                 .await;
         let items = corrupted.map_err(io::Error::other).flatten().map_err(|error| {
-            let failure = Failure::new(ErrorCode::Internal, "a chunk cannot be corrupted");
+            let failure = Failure::new(ErrorCode::Internal, "cannot corrupt a chunk");
             status_from_failure(&failure.because(error))
         })?;
         Ok(Response::new(v1::CorruptChunksResponse { items }))
@@ -323,8 +328,8 @@ pub fn fault_injector(
             ErrorCode::Config,
             "fault injection works on loopback addresses only",
         )
-        .because("a node that takes faults must not be reachable from other machines")
-        .hint("start a cluster for labs with `vsd dev --nodes 3`"));
+        .because("a node with fault injection must not be reachable from other machines")
+        .hint("start a lab cluster with `vsd dev --nodes 3`"));
     }
 
     // the node ends with its `vsd dev`; SIGKILL also ends a frozen one
@@ -332,8 +337,8 @@ pub fn fault_injector(
         rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
     if followed.is_err() || !is_child_of_vsd_dev() {
         return Err(Failure::new(ErrorCode::Config, "fault injection works under `vsd dev` only")
-            .because("`--dev-faults` is for `vsd dev` to start its nodes with")
-            .hint("start a cluster for labs with `vsd dev --nodes 3`"));
+            .because("`--dev-faults` is an internal option of `vsd dev`")
+            .hint("start a lab cluster with `vsd dev --nodes 3`"));
     }
 
     // started as /proc/self/exe, it would be listed as `exe`

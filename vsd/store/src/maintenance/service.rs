@@ -53,7 +53,7 @@ impl MaintenanceService {
 
     fn dir_statuses(&self, job: CareJob) -> Result<Vec<v1::CareStatus>, Failure> {
         let status = match job {
-            CareJob::Unspecified => return Err(invalid("no job named")),
+            CareJob::Unspecified => return Err(invalid("no job specified")),
             CareJob::Scrub => scrub_status,
             CareJob::Compact => compaction_status,
         };
@@ -68,7 +68,7 @@ impl MaintenanceService {
         request: v1::OrderCareRequest,
     ) -> Result<v1::OrderCareResponse, Failure> {
         let action = match request.action() {
-            CareAction::Unspecified => return Err(invalid("no action named")),
+            CareAction::Unspecified => return Err(invalid("no action specified")),
             CareAction::Start => MaintenanceAction::Start,
             CareAction::Pause => MaintenanceAction::Pause,
             CareAction::Resume => MaintenanceAction::Resume,
@@ -79,7 +79,8 @@ impl MaintenanceService {
         let garbage_percent = match request.garbage_percent {
             None => None,
             Some(asked) => Some(
-                percent(asked).ok_or_else(|| invalid("garbage_percent is not between 1 and 99"))?,
+                percent(asked)
+                    .ok_or_else(|| invalid("garbage_percent must be between 1 and 99"))?,
             ),
         };
 
@@ -152,7 +153,7 @@ impl MaintenanceService {
         let complete = |(dir, status): &(_, ScrubStatus)| {
             Some((*dir, status.last.as_ref().filter(|last| last.is_complete).map(ended)?))
         };
-        let help = "When every chunk had been checked last, in seconds since 1970.";
+        let help = "Time of the last complete scrub, in seconds since 1970.";
         to.per_dir("scrub_ended_timestamp_seconds", help, scrubs.iter().filter_map(complete));
 
         let compacting =
@@ -166,14 +167,14 @@ type Counter = (&'static str, &'static str, fn(&ScrubCounters) -> u64);
 
 const COUNTERS: &[Counter] = &[
     ("scrubbed_chunks_total", "Chunks that a scrub checked.", |counts| counts.scrubbed_chunks),
-    ("scrubbed_bytes_total", "Bytes of those chunks.", |counts| counts.scrubbed_bytes),
+    ("scrubbed_bytes_total", "Bytes that a scrub checked.", |counts| counts.scrubbed_bytes),
     ("scrub_damaged_total", "Times that a scrub found a chunk damaged.", |counts| {
         counts.scrub_damaged
     }),
     ("scrub_unreadable_total", "Times that a scrub could not read a chunk.", |counts| {
         counts.scrub_unreadable
     }),
-    ("scrub_passes_total", "Times that every chunk was checked.", |counts| counts.scrub_passes),
+    ("scrub_passes_total", "Completed scrub passes.", |counts| counts.scrub_passes),
 ];
 
 fn invalid(what: &str) -> Failure {
@@ -210,7 +211,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
     let mut notes = Vec::new();
     if let Some(hours) = status.awaited_hours {
         notes.push(format!(
-            "waiting for storage.scrub_hours ({hours}); `vsctl scrub start` checks now"
+            "waiting for storage.scrub_hours ({hours}); run `vsctl scrub start` to scrub now"
         ));
     }
     if status.is_rate_raised {
@@ -221,7 +222,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
     }
     if status.unreadable > 0 {
         notes.push(format!(
-            "the disk did not answer {} times; the log names the chunks",
+            "{} disk reads failed; see the log for the affected chunks",
             status.unreadable
         ));
     }

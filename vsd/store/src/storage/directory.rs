@@ -186,7 +186,7 @@ impl<D: Disk + 'static> Directory<D> {
                 dir = %id,
                 path = %path.display(),
                 %why,
-                "the chunk directory takes no writes"
+                "the chunk directory is read-only"
             );
         }
 
@@ -574,8 +574,11 @@ impl<D: Disk + 'static> Directory<D> {
     /// Lists the directory if it has changed. Otherwise that could wake the disk for nothing.
     fn look_for_removed_files(&self) {
         let metadata = fs::metadata(&self.path);
-        let is_absent =
-            metadata.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
+        let is_absent = match &metadata {
+            // An unmounted mount point stays in place, on the device of its parent.
+            Ok(metadata) => Some(metadata.dev()) != self.device,
+            Err(error) => error.kind() == io::ErrorKind::NotFound,
+        };
         self.is_gone.store(is_absent && self.device.is_some(), Relaxed);
 
         let metadata = metadata.ok().filter(|it| Some(it.dev()) == self.device);
@@ -610,15 +613,15 @@ impl<D: Disk + 'static> Directory<D> {
 
         let mut notes = Vec::new();
         if self.is_slow() {
-            notes.push(format!("{id} ({path}) does not answer in time"));
+            notes.push(format!("{id} ({path}) is responding slowly"));
         }
         if let Some(percent) = self.filling_percent() {
             notes.push(format!("the disk of {id} ({path}) is {percent} % full"));
         }
 
         let removed = [
-            (&self.counters.files_rescued, "were written again"),
-            (&self.counters.files_lost, "count as damaged"),
+            (&self.counters.files_rescued, "were rewritten"),
+            (&self.counters.files_lost, "are marked as damaged"),
         ];
         for (files, outcome) in removed.into_iter().filter(|(files, _)| files.load(Relaxed) > 0) {
             let files = counted(files.load(Relaxed), "chunk file");
@@ -636,10 +639,10 @@ impl<D: Disk + 'static> Directory<D> {
 
         let mut faults = Vec::new();
         if let Some(why) = &self.stats().read_only_reason {
-            faults.push(format!("{id} ({path}) takes no more writes: {why}"));
+            faults.push(format!("{id} ({path}) is now read-only: {why}"));
         }
         if self.is_lost() {
-            faults.push(format!("{id} ({path}) does not answer"));
+            faults.push(format!("{id} ({path}) is not responding"));
         }
         if self.is_gone() {
             faults.push(format!("{id} ({path}) was removed, renamed or unmounted"));
@@ -723,7 +726,7 @@ impl<D: Disk> Writer<D> {
             }
 
             if was_writing && let Some(why) = engine.read_only_reason() {
-                tracing::error!(dir = %self.id, %why, "the chunk directory takes no more writes");
+                tracing::error!(dir = %self.id, %why, "the chunk directory is now read-only");
             }
         }
 
@@ -742,7 +745,7 @@ impl<D: Disk> Writer<D> {
                 dir = %self.id,
                 superblock,
                 is_saved,
-                "a chunk file was removed under the running node"
+                "a chunk file was removed while the node was running"
             );
         }
     }

@@ -29,7 +29,7 @@ const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
 
 /// Why a directory is lost.
 const UNREADABLE: &str = "its chunks cannot be read";
-const SILENT: &str = "its disk has not answered for a long time";
+const SILENT: &str = "its disk has not responded for a long time";
 
 /// Decides whether the chunks of a directory count as lost.
 #[derive(Debug)]

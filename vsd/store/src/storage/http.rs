@@ -220,10 +220,8 @@ async fn get_chunk(
             ([(header::CONTENT_RANGE, content_range)], response).into_response()
         }
         RequestedRange::Unsatisfiable => {
-            let refusal = HttpError::new(
-                StatusCode::RANGE_NOT_SATISFIABLE,
-                "no byte of the chunk is in the range",
-            );
+            let refusal =
+                HttpError::new(StatusCode::RANGE_NOT_SATISFIABLE, "the range is outside the chunk");
             ([(header::CONTENT_RANGE, format!("bytes */{length}"))], refusal).into_response()
         }
     })
@@ -315,7 +313,7 @@ fn parse_chunk_path((asset, hash): &(String, String)) -> Result<(AssetId, ChunkH
         (Ok(asset), Ok(hash)) if is_decimal => Ok((AssetId(asset), hash)),
         _ => Err(HttpError::new(
             StatusCode::BAD_REQUEST,
-            "a chunk is /chunk/{asset number}/{sha256 in hexadecimal}",
+            "invalid path: expected /chunk/{asset number}/{sha256 in hexadecimal}",
         )),
     }
 }
@@ -369,8 +367,9 @@ async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
     let mut length = 0;
     loop {
         let frame = timeout_at(deadline, body.frame()).await;
-        let frame = frame
-            .map_err(|_| HttpError::new(StatusCode::REQUEST_TIMEOUT, "the body took too long"))?;
+        let frame = frame.map_err(|_| {
+            HttpError::new(StatusCode::REQUEST_TIMEOUT, "timed out reading the request body")
+        })?;
         let Some(frame) = frame else { return Ok(buffer.freeze().slice(..length)) };
         let frame =
             frame.map_err(|error| HttpError::new(StatusCode::BAD_REQUEST, error.to_string()))?;
@@ -389,6 +388,6 @@ fn not_found() -> HttpError {
 fn too_long() -> HttpError {
     HttpError::new(
         StatusCode::PAYLOAD_TOO_LARGE,
-        format!("a chunk has at most {CHUNK_BYTES_MAX} bytes"),
+        format!("the chunk exceeds the maximum of {CHUNK_BYTES_MAX} bytes"),
     )
 }

@@ -80,14 +80,14 @@ pub struct FsckMarker {
 /// Why a directory is not used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClaimError {
-    #[error("it was {dir} and is {}; mount its disk, or, if this is a new disk, make the folder, `touch {}` and restart vsd",
-        if *.there { "empty" } else { "not there" }, .path.join(IS_NEW).display())]
+    #[error("it held {dir} but is now {}; mount its disk or, for a new disk, create it, run `touch {}` and restart vsd",
+        if *.there { "empty" } else { "missing" }, .path.join(IS_NEW).display())]
     Missing { dir: DirId, there: bool, path: PathBuf },
-    #[error("it is not there; make it with `mkdir {}`", .0.display())]
+    #[error("it does not exist; create it with `mkdir {}`", .0.display())]
     Absent(PathBuf),
     #[error("it belongs to {node} of cluster {cluster}; nothing was changed")]
     OtherNode { node: NodeId, cluster: ClusterId },
-    #[error("it has files in it and no {IDENTITY} that says whose they are; nothing was changed")]
+    #[error("it is not empty and has no {IDENTITY}; nothing was changed")]
     Foreign,
     #[error(
         "its {IDENTITY} was written by a newer vsd (format {0}, this one reads {FORMAT}); nothing \
@@ -96,7 +96,7 @@ pub enum ClaimError {
     Newer(u32),
     #[error("its {file} is damaged: {why}")]
     Damaged { file: &'static str, why: String },
-    #[error("it is in use, by another process or by another line of storage.dirs")]
+    #[error("it is in use by another process or another entry in storage.dirs")]
     InUse,
     #[error("it has the same key as {}: one of them is a copy", .0.display())]
     Copy(PathBuf),
@@ -190,7 +190,7 @@ impl DirOwner<'_> {
         let is_this = |known: &&DirRecord| Some(known.id) == dir && Path::new(&known.path) == path;
         let key = self.known.iter().find(is_this).ok_or(damage)?.key;
 
-        tracing::warn!(path = %path.display(), "{IDENTITY} was damaged, and is written again");
+        tracing::warn!(path = %path.display(), "{IDENTITY} was damaged and is being rewritten");
         let identity =
             DirIdentity { format: FORMAT, cluster: self.cluster, node: self.node, key, dir };
         identity.write(path)?;
@@ -304,7 +304,7 @@ pub fn flock_dir(path: &Path) -> Result<Flock<File>, ClaimError> {
 fn read<T: DeserializeOwned>(path: &Path, file: &'static str) -> Result<Option<T>, ClaimError> {
     match fs::read(path.join(file)) {
         Ok(bytes) if Integrity::of(&bytes) == Integrity::Damaged => {
-            Err(ClaimError::Damaged { file, why: "it does not match its checksum".to_owned() })
+            Err(ClaimError::Damaged { file, why: "checksum mismatch".to_owned() })
         }
         Ok(bytes) => {
             let parsed = toml::from_str(&String::from_utf8_lossy(&bytes));

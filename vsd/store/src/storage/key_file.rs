@@ -18,7 +18,7 @@ use vsd_core_engine::storage::cipher::{KeyRing, StorageKey};
 const CREDENTIAL: &str = "storage-key";
 
 pub const LOST_KEY_HINT: &str =
-    "if the key is lost for good, go on without what it encrypts: `vsd lost-key`";
+    "if the key is permanently lost, run `vsd lost-key` to continue without the data it encrypts";
 
 /// The key file that the configuration names, or else systemd's credential if there is one.
 pub fn key_file(storage: &StorageConfig) -> Option<PathBuf> {
@@ -73,7 +73,7 @@ pub fn read_keys(file: &Path) -> Result<(String, KeyRing), Failure> {
     }
 
     if keys.is_empty() {
-        Err(refused("it has no key".to_owned()))
+        Err(refused("it contains no key".to_owned()))
     } else {
         Ok((text, KeyRing::new(keys)))
     }

@@ -42,15 +42,15 @@ const METRICS: &[DirMetric] = &[
     metric("tombstones", "Records of deleted chunks that are still needed.", |stats| {
         stats.tombstones
     }),
-    metric("reserve_bytes", "Disk kept for deletes when it is full.", |stats| stats.reserve_bytes),
+    metric("reserve_bytes", "Space reserved for deletes on a full disk.", |stats| {
+        stats.reserve_bytes
+    }),
     metric("corrupt_reads_total", "Reads that found a bad copy.", |stats| stats.corrupt_reads),
     metric("fsyncs_total", "Syncs of superblocks and their directory.", |stats| stats.fsyncs),
     metric("written_bytes_total", "Bytes written to superblocks.", |stats| stats.written_bytes),
     metric("deletes_total", "Chunks deleted.", |stats| stats.deletes),
-    metric("punched_bytes_total", "Bytes given back after deletes and moves.", |stats| {
-        stats.punched_bytes
-    }),
-    metric("moved_bytes_total", "Bytes carried by compaction.", |stats| stats.moved_bytes),
+    metric("punched_bytes_total", "Bytes freed by deletes and moves.", |stats| stats.punched_bytes),
+    metric("moved_bytes_total", "Bytes copied by compaction.", |stats| stats.moved_bytes),
     metric("retired_superblocks_total", "Superblocks removed by compaction.", |stats| {
         stats.retired_superblocks
     }),
@@ -76,9 +76,9 @@ const DIR_COUNTERS: &[DirCounter] = &[
     ("healed_chunks_total", "Damaged copies rewritten from another disk.", |counters| {
         &counters.healed
     }),
-    ("stalls_total", "Times that the disk did not answer in time.", |counters| &counters.stalls),
+    ("stalls_total", "Disk timeouts.", |counters| &counters.stalls),
     ("groups_total", "Groups of changes that shared an fsync.", |counters| &counters.groups),
-    ("grouped_total", "Changes in those groups.", |counters| &counters.grouped),
+    ("grouped_total", "Changes committed in fsync groups.", |counters| &counters.grouped),
 ];
 
 impl<D: Disk + 'static> ChunkStore<D> {
@@ -106,12 +106,12 @@ impl<D: Disk + 'static> ChunkStore<D> {
             || stats.iter().map(|(dir, stats)| (*dir, u64::from(stats.read_only_reason.is_none())));
         let help = "1 while chunks can be stored.";
         to.total("writable", help, writable().map(|(_, one)| one).max().unwrap_or(0));
-        to.per_dir("writable", "1 while the chunk directory takes writes.", writable());
+        to.per_dir("writable", "1 while the chunk directory is writable.", writable());
 
         let slow = self.dirs().iter().map(|dir| (dir.id(), u64::from(dir.is_slow())));
-        to.per_dir("slow", "1 while its disk does not answer in time.", slow);
+        to.per_dir("slow", "1 while the disk is responding slowly.", slow);
         let queued = self.dirs().iter().map(|dir| (dir.id(), dir.queued() as u64));
-        to.per_dir("queued", "Changes that wait for the writer.", queued);
+        to.per_dir("queued", "Changes queued for the writer.", queued);
         to.total(
             "dirs_lost",
             "Chunk directories that are not in use.",
@@ -184,7 +184,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
             to.push(
                 "dir_put_seconds",
-                "From a PUT being queued to its answer.",
+                "Time from queuing a PUT to its response.",
                 vec![("dir", dir.id().0.to_string())],
                 value,
             );

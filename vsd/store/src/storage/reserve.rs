@@ -116,7 +116,7 @@ impl MetaReserve {
     pub fn metrics(&self, to: &mut Metrics) {
         to.total(
             "meta_reserve_bytes",
-            "Disk kept for the metadata; 0 while it is in use or the disk is full.",
+            "Disk space reserved for the metadata; 0 while it is in use or the disk is full.",
             self.held_bytes(),
         );
     }

@@ -371,7 +371,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let reader = dir.reader();
         if reader.locate(key).is_none() {
             ReplicaState::Missing
-        } else if dir.is_lost() {
+        } else if dir.is_lost() || dir.is_gone() {
             ReplicaState::Unknown
         } else if reader.is_known_damaged(key) || reader.is_suspect(key) {
             ReplicaState::Damaged

@@ -106,9 +106,9 @@ fn group(devices: &[BTreeSet<String>]) -> Vec<DiskId> {
 fn unknown_disk(dir: &Path) -> Failure {
     let key = toml::Value::from(dir.display().to_string());
     Failure::new(ErrorCode::Config, format!("cannot tell which disk {} is on", dir.display()))
-        .because("storage.copies = 2 has to keep the two copies on different disks")
+        .because("storage.copies = 2 requires the two copies to be on different disks")
         .hint(format!(
-            "write under [storage]: disk_names = {{ {key} = \"NAME\" }}, with the same name for all directories of one disk"
+            "set under [storage]: disk_names = {{ {key} = \"NAME\" }}, with the same name for all directories of one disk"
         ))
 }
 

@@ -11,7 +11,13 @@ use vs_core::{
 use vs_wire::v1::{self, VideoStatus};
 
 use super::query::query;
-use crate::{cli::resolve::LAST_VIDEO, connect::Client};
+use crate::{
+    cli::{
+        names::{MatchKind, find_matches},
+        resolve::LAST_VIDEO,
+    },
+    connect::Client,
+};
 
 /// Where more videos match, the newest are offered.
 const VIDEOS_MAX: u32 = 100;
@@ -23,9 +29,47 @@ pub fn videos(current: &OsStr) -> Vec<CompletionCandidate> {
     videos_with_status(current, &[])
 }
 
-/// Completes the titles of the videos with one of these statuses, or their ids if no title matches.
+/// Completes the videos with one of these statuses, by their beginning or else by words of their titles.
 #[must_use]
 pub fn videos_with_status(current: &OsStr, statuses: &[VideoStatus]) -> Vec<CompletionCandidate> {
+    let found = videos_by_prefix(current, statuses);
+    if found.is_empty() { videos_by_words(current, statuses) } else { found }
+}
+
+/// Completes the titles that have the typed words anywhere.
+#[must_use]
+pub fn videos_by_words(current: &OsStr, statuses: &[VideoStatus]) -> Vec<CompletionCandidate> {
+    let typed = current.to_string_lossy();
+    if typed.starts_with('-') {
+        return Vec::new();
+    }
+
+    query(async |client| {
+        let list = async |mut request: v1::ListVideosRequest| {
+            request.set_consistency(v1::Consistency::Stale);
+            let page = client.meta().list_videos(request).await;
+            page.map(tonic::Response::into_inner)
+                .map_err(|status| vs_wire::failure_from_status(&status))
+        };
+        let matches = find_matches(&typed, statuses, VIDEOS_MAX as usize, list).await.ok()??;
+        if matches.kind != MatchKind::Words {
+            return None;
+        }
+
+        let mut found =
+            by_name_or_id("", matches.videos.iter().map(|video| (&*video.title, &*video.id)));
+
+        // The shell would replace the word by the beginning that the titles share.
+        if matches.only_video().is_none() {
+            found.push(candidate(&typed, "as typed"));
+        }
+        Some(found)
+    })
+}
+
+/// Completes the titles that begin with the typed text, or ids if no title does.
+#[must_use]
+pub fn videos_by_prefix(current: &OsStr, statuses: &[VideoStatus]) -> Vec<CompletionCandidate> {
     let typed = current.to_string_lossy().into_owned();
     if typed.starts_with('-') {
         return Vec::new();

@@ -14,7 +14,7 @@ _PROGRAM() {
   shift answer
   partial=(${(M)answer:#*[/=]})
   whole=(${answer:#*[/=]})
-  _describe -V value whole -M 'm:{a-zA-Z}={A-Za-z}' -- partial -M 'm:{a-zA-Z}={A-Za-z}' -S ''
+  _describe -V value whole -M 'm:{a-zA-Z}={A-Za-z} l:|=*' -- partial -M 'm:{a-zA-Z}={A-Za-z}' -S ''
 }
 
 # When the file is autoloaded, it has to answer the first tab too.

@@ -186,8 +186,8 @@ impl Ledger {
 fn unusable(path: &Path, error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::LocalFile,
-        format!("cannot keep the list of sent files in {}", path.display()),
+        format!("cannot save the list of uploaded files in {}", path.display()),
     )
     .because(error)
-    .hint("free some space there, or set XDG_STATE_HOME to a folder that you can write to")
+    .hint("free some space there, or set XDG_STATE_HOME to a writable directory")
 }

@@ -90,7 +90,7 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
     // An earlier version would take videos out of the trash.
     if !app.supports(Feature::Library).await? {
         let what =
-            format!("watching a folder needs cluster version {}", Feature::Library.version());
+            format!("watching a folder requires cluster version {}", Feature::Library.version());
         return Err(Failure::new(ErrorCode::NotSupported, what)
             .hint("vsctl cluster upgrade status")
             .into());
@@ -107,8 +107,9 @@ pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> an
         round_began: Instant::now(),
         warnings: HashSet::new(),
     };
-    app.ui.message("watching for new videos; Ctrl-C stops");
-    app.ui.set_interrupt_message(Some("stopped watching; the same command goes on".to_owned()));
+    app.ui.message("watching for new videos; press Ctrl-C to stop");
+    app.ui
+        .set_interrupt_message(Some("stopped watching; run the same command to resume".to_owned()));
 
     let mut recovery = RecoveryCheck::default();
     loop {
@@ -136,7 +137,9 @@ impl Watcher<'_> {
         let mut warnings: HashSet<_> = found.unfinished_warnings(CUT_OFF_QUIET_TIME).collect();
         warnings.extend(found.warnings);
         let gone = roots.iter().filter(|root| !root.is_dir());
-        warnings.extend(gone.map(|root| format!("{} is gone; waiting for it", root.display())));
+        warnings.extend(
+            gone.map(|root| format!("{} is missing; waiting for it to reappear", root.display())),
+        );
 
         let mut inputs = Vec::new();
         for input in found.inputs {
@@ -210,7 +213,7 @@ impl Watcher<'_> {
         } else {
             Err(Failure::new(
                 ErrorCode::Integrity,
-                "it has changed, so it cannot repair its damaged video",
+                "cannot repair the damaged video: the file has changed",
             ))
         };
         match healed {
@@ -344,7 +347,7 @@ impl Watcher<'_> {
         };
 
         if file.artwork.is_some() && !self.app.supports(Feature::Kinds).await? {
-            let what = format!("artwork needs cluster version {}", Feature::Kinds.version());
+            let what = format!("artwork requires cluster version {}", Feature::Kinds.version());
             return Err(
                 Failure::new(ErrorCode::NotSupported, what).hint("vsctl cluster upgrade status")
             );

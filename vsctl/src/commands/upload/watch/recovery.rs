@@ -41,8 +41,8 @@ impl RecoveryCheck {
             if !response.lost.is_empty() {
                 let videos = counted(response.lost.len(), "video");
                 app.ui.message(&format!(
-                    "! a recovery of the library has lost {videos}; the files that are still \
-                     here are sent again"
+                    "! {videos} went missing when the library was recovered; uploading the files \
+                     that are still here again"
                 ));
             }
 

@@ -69,8 +69,8 @@ pub(super) async fn follow(
         Err(failure) if failure.code == ErrorCode::NotConfirmed => {
             let path = shell_quote(if folder.is_top() { "/" } else { folder.as_str() });
             app.ui.message(&sanitize(&format!(
-                "! {}: its video stays in its folder, since more people would see it in the new one; \
-                 to move it all the same: vsctl mv {} {path}",
+                "! {}: video not moved, because more people would see it in the new folder; \
+                 to move it anyway: vsctl mv {} {path}",
                 to.display(),
                 short_id(&video.id)
             )));

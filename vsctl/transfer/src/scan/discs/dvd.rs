@@ -52,7 +52,7 @@ impl Dvd {
                 format!("{} is copy-protected", path.display()),
             )
             .because("its video is scrambled, and would not play")
-            .hint("upload a copy that was made without the protection"));
+            .hint("upload a copy without copy protection"));
         }
         Ok(Some(dvd))
     }
@@ -123,14 +123,14 @@ pub(crate) fn is_disc_file(path: &Path) -> bool {
 }
 
 fn refusal(image: &Path, why: ImageError) -> Failure {
-    let what = format!("no video can be read from {}", image.display());
+    let what = format!("cannot read a video from {}", image.display());
     match why {
         ImageError::NoDvd => Failure::new(ErrorCode::MediaRejected, what)
-            .because("it is not the image of a video DVD")
-            .hint("if it is that of a Blu-ray, mount or unpack it, and upload its folder"),
+            .because("it is not a video DVD image")
+            .hint("if it is a Blu-ray image, mount or unpack it, and upload its folder"),
         ImageError::Damaged => Failure::new(ErrorCode::MediaRejected, what)
-            .because("it is cut off or damaged")
-            .hint("make the image again, or unpack what is left of it, and upload that folder"),
+            .because("it is truncated or damaged")
+            .hint("recreate the image, or unpack what is left of it and upload that folder"),
         ImageError::Unreadable(error) => Failure::new(ErrorCode::LocalFile, what).because(error),
     }
 }

@@ -96,21 +96,21 @@ impl ExportedVideo {
         }
 
         read_with(&path, FILE_MIB_MAX, Self::parse).map(Some).map_err(|why| {
-            Failure::new(ErrorCode::Invalid, "it is not known who may see this video")
+            Failure::new(ErrorCode::Invalid, "cannot determine the visibility of this video")
                 .because(why)
-                .hint("correct that file, or move it away and upload the video with `--private`")
+                .hint("fix that file, or move it away and upload the video with `--private`")
         })
     }
 
     fn parse(text: &str) -> Result<Self, String> {
         let video: Self = serde_json::from_str(text).map_err(|error| error.to_string())?;
         if video.format > EXPORT_FORMAT {
-            return Err("a later release of vsctl has written it".to_owned());
+            return Err("it was written by a newer version of vsctl".to_owned());
         }
         if !video.sidecars.iter().all(|sidecar| {
             matches!(Vec::from_iter(sidecar.file.components())[..], [Component::Normal(_)])
         }) {
-            return Err("it names a file that is not beside the video".to_owned());
+            return Err("it refers to a file that is not next to the video".to_owned());
         }
         Ok(video)
     }
@@ -122,14 +122,13 @@ impl ExportedSidecar {
         let path = video_file.with_file_name(&self.file);
         let metadata = path.symlink_metadata().map_err(|error| error.to_string())?;
         if !metadata.is_file() || metadata.len() > SIDECAR_BYTES_MAX as u64 {
-            return Err("it is no plain file, or is too large".to_owned());
+            return Err("it is not a regular file, or is too large".to_owned());
         }
 
         let data = fs::read(&path).map_err(|error| error.to_string())?;
         if Hash::of(&data).to_string() != self.sha256 {
-            return Err(
-                "it has changed since the export; `vsctl track add` takes it as it is".to_owned()
-            );
+            return Err("it has changed since the export; use `vsctl track add` to add it anyway"
+                .to_owned());
         }
         let artwork =
             Artwork::of_track(&self.track).map(|_| self.track.clone()).unwrap_or_default();

@@ -84,7 +84,7 @@ pub(crate) fn read_info_json(path: &Path) -> Result<Download, String> {
 
 fn parse(text: &str) -> Result<Download, String> {
     let fields: Fields = serde_json::from_str(text)
-        .map_err(|error| format!("it is not the JSON of a video, from line {} on", error.line()))?;
+        .map_err(|error| format!("invalid video JSON at line {}", error.line()))?;
     if fields.kind.as_str().is_some_and(|kind| kind != "video") {
         return Ok(Download::default());
     }

@@ -25,7 +25,7 @@ impl Listings {
                 // Without the folder there is no video either, and its upload says so.
                 if folder.is_dir() {
                     self.warnings.push(sanitize(&format!(
-                        "cannot list {}, so no subtitles or posters are taken from it: {error}",
+                        "cannot list {}, so its subtitles and posters are skipped: {error}",
                         folder.display()
                     )));
                 }

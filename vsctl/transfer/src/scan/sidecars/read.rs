@@ -21,7 +21,7 @@ pub fn read_sidecar(
     let mut name = subtitle_name(path);
     if let Some(given) = language {
         let given_name = SubtitleName::parse_ending(&fold(given))
-            .ok_or_else(|| format!("`{given}` is no language"))?;
+            .ok_or_else(|| format!("unknown language `{given}`"))?;
         name = SubtitleName { flags: &name.flags | &given_name.flags, ..given_name };
     }
     read_file(&SidecarFile::new(path, name), encoding)
@@ -61,5 +61,5 @@ fn read_file(
 }
 
 fn too_much() -> String {
-    format!("a video takes {SIDECARS_MAX} such files and {} MiB", SIDECAR_BYTES_MAX >> 20)
+    format!("a video is limited to {SIDECARS_MAX} such files and {} MiB", SIDECAR_BYTES_MAX >> 20)
 }

@@ -40,7 +40,7 @@ impl Hiding {
                 "it may have been in the trash or the locked folder of Google Photos"
             }
             Self::UnmatchedJson => {
-                "a JSON in its folder that matches no file may mark it as trashed or locked"
+                "an unmatched JSON file in its folder may mark it as trashed or locked"
             }
         }
     }
@@ -108,7 +108,7 @@ impl Findings {
             details: None,
             hiding: folder.has_unmatched_hidden.then_some(Hiding::UnmatchedJson),
             warning: Some(
-                "it has no JSON from Google Takeout, so its date and caption may be missing"
+                "it has no Google Takeout JSON file, so its date and caption may be missing"
                     .to_owned(),
             ),
         }

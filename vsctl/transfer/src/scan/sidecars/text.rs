@@ -15,7 +15,7 @@ pub(crate) fn read_with<T>(
     let read = File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut bytes));
     let parsed = match read {
         Err(error) => Err(error.to_string()),
-        Ok(length) if length as u64 > bytes_max => Err(format!("it is longer than {mib_max} MiB")),
+        Ok(length) if length as u64 > bytes_max => Err(format!("it is larger than {mib_max} MiB")),
         Ok(_) => parse(decode(&bytes, None, None).text.trim_start_matches('\u{feff}')),
     };
     parsed.map_err(|why| format!("{} was not read: {why}", path.display()))

@@ -44,8 +44,7 @@ impl Transfer {
         self.node_knows_in_advance = response.knows_in_advance;
 
         let Some(session) = response.session else {
-            let failure =
-                Failure::new(ErrorCode::Internal, "the server answered without a session");
+            let failure = Failure::new(ErrorCode::Internal, "the server response has no session");
             return self.fail_attempt(failure);
         };
         if !self.session.is_resumed {

@@ -97,7 +97,10 @@ impl Transfer {
         }
 
         let host = NodeId(suspicion.session.node);
-        self.show_note(format!("{host} does not answer: sending to {}", self.situation.node_addr));
+        self.show_note(format!(
+            "{host} is not responding: sending to {}",
+            self.situation.node_addr
+        ));
         self.start_over();
         self.note_progress();
 
@@ -107,7 +110,7 @@ impl Transfer {
             }
             Symptom::Refusal(_) => self.fail_attempt(Failure::new(
                 ErrorCode::Unreachable,
-                "the node with the bytes was removed",
+                "the node that was receiving this upload was removed",
             )),
             Symptom::Silence => {
                 self.steps.push(Step::Show(Display::SendingAgain));

@@ -106,8 +106,7 @@ impl Transfer {
             (State::Aborting(failure), Event::Aborted(result)) => self.on_aborted(failure, result),
 
             (state, event) => {
-                let bug =
-                    Failure::new(ErrorCode::Internal, "the upload has lost track of its calls");
+                let bug = Failure::new(ErrorCode::Internal, "unexpected event during the upload");
                 self.end(Err(bug.because(format!("{event:?} in the state {state:?}"))))
             }
         };
@@ -166,7 +165,7 @@ impl Transfer {
     fn after_previous_file(&mut self, next: AfterPrevious) -> State {
         match self.situation.previous {
             PreviousFile::Running => {
-                self.show_note("waiting for the file before it".to_owned());
+                self.show_note("waiting for the previous file".to_owned());
                 self.steps.push(Step::AwaitPreviousFile);
                 State::AwaitingPrevious(next)
             }

@@ -6,7 +6,7 @@ use tracing::info;
 use vs_core::{
     backoff::Backoff,
     error::{ErrorCode, Failure},
-    unit::human_duration,
+    unit::duration_in_words,
 };
 
 const GIVE_UP_AFTER: Duration = Duration::from_secs(60);
@@ -42,7 +42,7 @@ impl RetryBudget {
                 ErrorCode::NoQuorum => ErrorCode::NoQuorum,
                 _ => ErrorCode::Unreachable,
             };
-            let what = format!("no progress for {}", human_duration(GIVE_UP_AFTER));
+            let what = format!("no progress for {}", duration_in_words(GIVE_UP_AFTER));
             let mut given_up = Failure::new(code, what).because(&failure.what);
             given_up.why.extend(failure.why);
             return Err(given_up);

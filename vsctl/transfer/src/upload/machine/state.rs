@@ -186,5 +186,5 @@ pub(super) enum Symptom {
 }
 
 pub(super) fn batch_stopped() -> Failure {
-    Failure::new(ErrorCode::Partial, "the file before this one has failed")
+    Failure::new(ErrorCode::Partial, "the previous file failed")
 }

@@ -171,7 +171,7 @@ fn the_caller_is_only_named() {
 
     library.saved.accounts.remove(0);
     library.saved.open_tokens = Some(v1::IdList::default());
-    library.assert_plan(&[], &["token revoke", "runs this restore"]);
+    library.assert_plan(&[], &["token revoke", "is running this restore"]);
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn a_role_only_goes_down() {
 fn another_password_is_only_named() {
     let mut library = Recovered::new();
     library.saved.accounts[1].password_hash = Some("other".to_owned());
-    library.assert_plan(&[], &["ben keeps another password"]);
+    library.assert_plan(&[], &["ben keeps their current password"]);
 }
 
 #[test]
@@ -216,14 +216,14 @@ fn a_later_rule_narrows_a_folder() {
 fn a_later_rule_lets_nobody_in() {
     let mut library = Recovered::new();
     library.set_folder(&[], LATE_MS);
-    library.assert_plan(&[], &["other viewers"]);
+    library.assert_plan(&[], &["different viewers"]);
 }
 
 #[test]
 fn a_rule_from_after_the_recovery_stays() {
     let mut library = Recovered::new();
     library.set_folder(&[1, 2], 1);
-    library.assert_plan(&[], &["other viewers"]);
+    library.assert_plan(&[], &["different viewers"]);
 }
 
 #[test]
@@ -262,5 +262,5 @@ fn a_group_that_an_admin_has_changed_since_stays() {
     library.saved.groups = Some(v1::IdList::default());
 
     library.audit(LATE_MS + 1, "admin", "group:kids +ben");
-    library.assert_plan(&[], &["was changed since"]);
+    library.assert_plan(&[], &["has been modified since"]);
 }

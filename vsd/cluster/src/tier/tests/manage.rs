@@ -49,7 +49,7 @@ async fn a_mistyped_bucket_is_refused() {
 
     let added = tiers.add(tiers.settings("cold", "s3://flims/a")).await;
 
-    assert!(refused(added, ErrorCode::Config).contains("no such bucket"));
+    assert!(refused(added, ErrorCode::Config).contains("bucket not found"));
     assert!(tiers.list().await.is_empty());
 }
 
@@ -106,7 +106,7 @@ async fn only_its_own_key_can_be_entered_again_for_a_tier() {
     tiers.add(cold_with_key(&tiers, &KEY)).await.expect("it is added");
 
     let wrong = tiers.service.set_tier(&admin(), cold_with_key(&tiers, &[2; 32])).await;
-    assert!(refused(wrong, ErrorCode::Conflict).contains("not the key"));
+    assert!(refused(wrong, ErrorCode::Conflict).contains("wrong key"));
 
     tiers.service.set_tier(&admin(), cold_with_key(&tiers, &KEY)).await.expect("it is the key");
 }
@@ -195,5 +195,5 @@ async fn only_operators_see_why_a_tier_fails() {
     assert_eq!(tiers.list().await[0].error, "nas is away");
     let of_others =
         tiers.service.list_tiers(&call_of(Caller::Unauthenticated)).await.expect("listed");
-    assert_eq!(of_others.items[0].error, "an operator sees why");
+    assert_eq!(of_others.items[0].error, "details are visible to operators only");
 }

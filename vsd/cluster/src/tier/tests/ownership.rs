@@ -143,7 +143,7 @@ async fn a_tier_gets_another_address_only_once_its_objects_are_there() {
         v1::TierSettings { name: "cold".to_owned(), bucket: Some(bucket), ..Default::default() };
 
     let early = tiers.service.set_tier(&admin(), moved.clone()).await;
-    assert!(refused(early, ErrorCode::Conflict).contains("does not have tier cold"));
+    assert!(refused(early, ErrorCode::Conflict).contains("tier cold not found"));
 
     other.put(MARKER, tiers.bucket.objects()[MARKER].clone());
     let tier = tiers.service.set_tier(&admin(), moved).await.expect("it is changed");

@@ -83,12 +83,12 @@ impl BackgroundWork {
             Self::PlanRenditions => "plan renditions",
             Self::PlanProbes => "look for videos to probe again",
             Self::PlanTranscripts => "look for videos without subtitles",
-            Self::Encode => "begin a rendition",
+            Self::Encode => "start a rendition",
             Self::Index => "look for videos to index",
             Self::ReadParts => "read a manifest part",
             Self::NodeJobs => "check the jobs",
             Self::Migrate => "check pending migrations",
-            Self::Tiers => "look after a tier",
+            Self::Tiers => "maintain a tier",
         }
     }
 

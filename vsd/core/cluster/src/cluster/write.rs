@@ -217,7 +217,7 @@ pub enum MissingReason {
     Down,
     #[error("full")]
     Full,
-    #[error("no answer within {} s", PUT_TIMEOUT.as_secs())]
+    #[error("timed out after {} s", PUT_TIMEOUT.as_secs())]
     NoAnswer,
     #[error("{0}")]
     Failed(String),
@@ -240,7 +240,7 @@ impl From<QuorumError> for Failure {
         let what = if stripe { "stripe" } else { "chunk" };
         let mut failure = Self::new(
             code,
-            format!("a {what} is on {stored} of {locations} nodes (need {quorum})"),
+            format!("a {what} was stored on only {stored} of {locations} nodes (need {quorum})"),
         );
         failure.why = shortened(&missing, |(node, reason)| format!("{node}: {reason}"));
         failure

@@ -5,7 +5,7 @@ use vs_core::error::{ErrorCode, Failure};
 /// Why an original is not derived.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotDerived {
-    #[error("its tracks hold less than a quarter of it")]
+    #[error("its tracks contain less than a quarter of the file")]
     LittleGain,
     #[error("the rebuilt file differs from the uploaded one")]
     Mismatch,

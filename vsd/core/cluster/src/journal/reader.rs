@@ -20,7 +20,7 @@ use super::{
 /// Why nothing of a journal file can be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ScanError {
-    #[error("a crash has interrupted its creation")]
+    #[error("its creation was interrupted by a crash")]
     Unfinished,
     #[error("both copies of its header are damaged")]
     HeaderLost,

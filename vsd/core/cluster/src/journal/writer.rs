@@ -269,7 +269,7 @@ impl<D: Disk> JournalWriter<D> {
         let written = self.write_base(&file, generation, source, context);
         let verified = written.and_then(|()| {
             let tail = self.scan(generation, ScanDepth::Full).ok().and_then(Tail::of);
-            tail.ok_or_else(|| io::Error::other("the journal does not read back as it was written"))
+            tail.ok_or_else(|| io::Error::other("journal verification failed after writing"))
         });
         if verified.is_err() {
             // The first error is the one to report. The next generation removes a leftover.

@@ -50,12 +50,24 @@ impl LayoutDiff {
     /// Adds groups of one asset that moves from the layout `from` to `to`. A node stores a chunk of
     /// several groups once, so a part of a manifest has to be added in one call.
     pub fn add(&mut self, from: &Layout, to: &Layout, groups: &[ChunkGroup]) {
-        let locations = groups.iter().map(|group| group.width).sum();
+        self.add_converted((from, groups), (to, groups));
+    }
+
+    /// Like [`Self::add`], for an asset whose scheme changes too, so that it has other groups in the
+    /// new layout.
+    pub fn add_converted(
+        &mut self,
+        (from, old_groups): (&Layout, &[ChunkGroup]),
+        (to, new_groups): (&Layout, &[ChunkGroup]),
+    ) {
+        let locations = new_groups.iter().map(|group| group.width).sum();
         let mut replicas = HashMap::<(NodeId, ChunkHash), Replica>::with_capacity(locations);
-        for group in groups {
+        for group in old_groups {
             for (node, chunk) in group.replica_locations(from) {
                 replicas.entry((node, chunk.hash)).or_insert(Replica::of(chunk)).is_in_old = true;
             }
+        }
+        for group in new_groups {
             for (node, chunk) in group.replica_locations(to) {
                 replicas.entry((node, chunk.hash)).or_insert(Replica::of(chunk)).is_in_new = true;
             }
@@ -182,7 +194,7 @@ impl fmt::Display for NodeForecast {
                 let goes = human_bytes(outgoing.bytes);
                 write!(
                     f,
-                    "{node} has room for {comes} only after the {goes} that move away are deleted"
+                    "{node} has room for {comes} only after {goes} of outgoing data is deleted"
                 )
             }
             SpaceCheck::Unknown => {

@@ -13,6 +13,7 @@ use vsd_core_state::meta::{
 use super::{
     cluster_state::{LayoutHistory, MisplacedReplicas, PassContext},
     plan::{self, GroupPlacement},
+    scheme_policy,
 };
 use crate::cluster::io::{BackgroundWork, MetaState, NodeHost};
 
@@ -46,8 +47,12 @@ impl<'a> AssetPlacement<'a> {
     /// The index of the [target layout](plan::target_layout) among its layouts.
     pub(crate) fn target_index(&self, context: &PassContext) -> usize {
         let layouts = self.epochs.layouts();
-        let target =
-            plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
+        let state_of = |node| context.node_state(node);
+        let target = if scheme_policy::converts_on_shrink(self.asset) {
+            plan::target_layout_until_converted(self.asset.scheme, layouts, state_of)
+        } else {
+            plan::target_layout(self.asset.scheme, layouts, state_of)
+        };
         let at = target
             .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
         at.filter(|_| self.is_placeable()).unwrap_or(0)

@@ -488,7 +488,7 @@ impl<S: NodeHost> Repairer<S> {
 }
 
 fn not_leader() -> Failure {
-    Failure::new(ErrorCode::NotLeader, "this node does not lead the cluster")
+    Failure::new(ErrorCode::NotLeader, "this node is not the leader")
 }
 
 fn job_kind(target: ActionTarget) -> JobKind {

@@ -308,9 +308,9 @@ impl<S: NodeHost> Repairer<S> {
                 .zip(asset.as_ref())
                 .is_some_and(|(desired, asset)| desired.tier.or(asset.tier()).is_some());
             let (state, line) = if asset.is_some_and(|asset| asset.damaged) {
-                (JobState::Failed, "the asset is damaged, so its scheme was not changed")
+                (JobState::Failed, "the video is damaged, so its redundancy was not changed")
             } else if waits_for_tier {
-                (JobState::Failed, "the move starts again when its tier can be used")
+                (JobState::Failed, "the move will restart when the tier is available")
             } else {
                 (JobState::Done, "no scheme change is needed now")
             };

@@ -76,29 +76,65 @@ fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool)
 }
 
 /// The layout that an asset should use: the newest one with nodes for as many members as its
-/// current one. Nodes that are removed or being removed do not count in the current one; draining
-/// nodes do, so data that fits nowhere else stays. The target must fit enough members for a read:
-/// an asset on too few nodes waits until its scheme changes.
+/// current one. Nodes that are removed, or that the operator [gives up](is_given_up), do not count
+/// in the current one. The target must fit enough members for a read: an asset on too few nodes
+/// waits until its scheme changes.
 #[must_use]
 pub fn target_layout(
     scheme: Scheme,
     layouts: &[Layout],
     state_of: impl Fn(NodeId) -> NodeState,
 ) -> Option<&Layout> {
-    let since = layouts.first()?;
-    let newest = layouts.last()?;
+    newest_with_room(scheme, layouts, state_of, |node| is_given_up(scheme, layouts, node))
+}
 
-    let is_leaving = |id| {
-        newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out)
-    };
+/// Like [`target_layout`], for stripes that become replicas when the cluster shrinks. They keep
+/// their members on a leaving node until then, so that they never have less parity.
+#[must_use]
+pub fn target_layout_until_converted(
+    scheme: Scheme,
+    layouts: &[Layout],
+    state_of: impl Fn(NodeId) -> NodeState,
+) -> Option<&Layout> {
+    newest_with_room(scheme, layouts, state_of, |_| false)
+}
+
+fn newest_with_room(
+    scheme: Scheme,
+    layouts: &[Layout],
+    state_of: impl Fn(NodeId) -> NodeState,
+    is_given_up: impl Fn(NodeId) -> bool,
+) -> Option<&Layout> {
+    let since = layouts.first()?;
     let needed =
-        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_leaving(id))
+        usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_given_up(id))
             .max(scheme.data_count());
 
     let has_room = |layout: &&Layout| {
         usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed
     };
     layouts.iter().rev().find(has_room).or(Some(since))
+}
+
+/// Whether the operator has accepted that a node's members are not replaced: the node is being
+/// removed, or its drain began with too few other nodes for all replicas. If nodes go missing later,
+/// a draining node keeps the data that fits nowhere else.
+fn is_given_up(scheme: Scheme, layouts: &[Layout], node: NodeId) -> bool {
+    let state_in = |layout: &Layout| {
+        layout.nodes.iter().find(|listed| listed.id == node).map(|listed| listed.desired_state)
+    };
+
+    match layouts.last().and_then(state_in) {
+        Some(DesiredState::Out) => true,
+        Some(DesiredState::Draining) if !scheme.is_erasure_coded() => {
+            let draining = layouts
+                .iter()
+                .rev()
+                .take_while(|layout| state_in(layout) == Some(DesiredState::Draining));
+            draining.last().is_some_and(|first| first.width() < scheme.width())
+        }
+        _ => false,
+    }
 }
 
 /// What the intact replicas on nodes that are up amount to.
@@ -374,13 +410,38 @@ mod tests {
         assert_eq!(to_verify(&[1], &[1, 2]), [2].into());
     }
 
+    /// A layout whose first node has this desired state.
+    fn layout_with(epoch: u64, ids: &[u64], desired: DesiredState) -> Layout {
+        let mut nodes = layout(epoch, ids).nodes;
+        nodes[0].desired_state = desired;
+        vs_core::placement::compute_layout(Epoch(epoch), None, nodes)
+    }
+
+    #[test]
+    fn a_draining_node_keeps_its_replicas_if_another_node_goes_missing() {
+        let layouts = [
+            layout_with(1, &[1, 2, 3, 4], DesiredState::In),
+            layout_with(2, &[1, 2, 3, 4], DesiredState::Draining),
+            layout_with(3, &[1, 2, 3], DesiredState::Draining),
+        ];
+
+        let target = target_layout(Scheme::REPLICATED, &layouts, |_| NodeState::Up);
+        assert_eq!(target.map(|layout| layout.epoch), Some(Epoch(2)));
+    }
+
+    #[test]
+    fn stripes_that_await_conversion_stay_on_a_node_that_is_being_removed() {
+        let ids = [1, 2, 3, 4, 5];
+        let layouts =
+            [layout_with(1, &ids, DesiredState::In), layout_with(2, &ids, DesiredState::Out)];
+
+        let target =
+            target_layout_until_converted(Scheme::ERASURE_CODED, &layouts, |_| NodeState::Up);
+        assert_eq!(target.map(|layout| layout.epoch), Some(Epoch(1)));
+    }
+
     #[test]
     fn draining_node_is_read_but_never_written() {
-        let layout_with = |epoch, ids: &[u64], desired: DesiredState| {
-            let mut nodes = layout(epoch, ids).nodes;
-            nodes[0].desired_state = desired;
-            vs_core::placement::compute_layout(Epoch(epoch), None, nodes)
-        };
         let up = |_| NodeState::Up;
         let placed = |scheme, ids: &[u64], desired| {
             let layouts = [layout_with(1, ids, DesiredState::In), layout_with(2, ids, desired)];
@@ -402,7 +463,7 @@ mod tests {
             }
             assert_eq!(
                 placed(scheme, &ids[1..], DesiredState::Draining),
-                old,
+                if scheme.is_erasure_coded() { old } else { new },
                 "{scheme} on one fewer"
             );
             assert_eq!(placed(scheme, &ids[1..], DesiredState::Out), new, "its operator named it");

@@ -92,7 +92,7 @@ pub enum SchemeReason {
 impl fmt::Display for SchemeReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Requested => f.write_str("asked for"),
+            Self::Requested => f.write_str("requested"),
             Self::Assigned => f.write_str("tier.auto"),
             Self::New => f.write_str("new"),
             Self::Cancelled => f.write_str("its migration was cancelled"),
@@ -115,7 +115,7 @@ impl fmt::Display for ErasureDeferral {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "erasure deferred: {} nodes needed, {} up",
+            "erasure coding needs {} nodes ({} up)",
             Scheme::ERASURE_CODED.width(),
             self.nodes
         )
@@ -237,6 +237,13 @@ pub fn temperature(
         None => SchemeReason::Views(views),
     };
     (temperature, reason)
+}
+
+/// Whether an asset's stripes become replicas once the layout is too small for them. Those of a
+/// damaged asset cannot be read.
+#[must_use]
+pub fn converts_on_shrink(asset: &AssetRecord) -> bool {
+    asset.scheme.is_erasure_coded() && asset.redundancy != Redundancy::Erasure && !asset.damaged
 }
 
 /// The scheme of an asset with so many views, on a layout of so many nodes.
@@ -377,7 +384,7 @@ mod tests {
         let replicated = desired(Scheme::Replicate(1));
         assert_eq!(replicated.scheme, Scheme::REPLICATED);
         let report = replicated.deferred.map(|deferred| deferred.to_string());
-        assert_eq!(report.as_deref(), Some("erasure deferred: 5 nodes needed, 3 up"));
+        assert_eq!(report.as_deref(), Some("erasure coding needs 5 nodes (3 up)"));
         assert_eq!(
             (desired(Scheme::ERASURE_CODED).scheme, desired(Scheme::ERASURE_CODED).deferred),
             (Scheme::ERASURE_CODED, None),

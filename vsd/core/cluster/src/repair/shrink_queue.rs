@@ -38,8 +38,7 @@ const TURN_MAX: Duration = Duration::from_secs(60);
 /// time of all others.
 const RETRY_DELAY_FACTOR: u32 = 20;
 
-const WAITING_NOTE: &str =
-    "some videos wait until all their nodes are up and no repair, move or encoding needs them";
+const WAITING_NOTE: &str = "some videos are waiting until all their nodes are up and no repair, move or encoding needs them";
 
 /// What is remembered between turns.
 #[derive(Debug, Default)]
@@ -238,8 +237,7 @@ impl<S: NodeHost> Repairer<S> {
 
                 let why = &why.to_string();
                 self.host.on_event(RepairEvent::NotShrunk { asset, why, is_final: true });
-                self.note(job, &format!("{} stays stored: {why}", self.name_original(asset)?))
-                    .await?;
+                self.note(job, &format!("{} is kept: {why}", self.name_original(asset)?)).await?;
             }
             Err(error) => return Err(error),
         }
@@ -272,7 +270,8 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<(), MigrationError> {
         let why = &failure.to_string();
         self.host.on_event(RepairEvent::NotShrunk { asset, why, is_final: false });
-        self.note(job, &format!("{} is tried again later: {why}", self.name_original(asset)?)).await
+        self.note(job, &format!("{} will be retried later: {why}", self.name_original(asset)?))
+            .await
     }
 
     fn name_original(&self, asset: AssetId) -> Result<String, TableError> {

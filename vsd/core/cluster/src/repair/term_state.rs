@@ -12,6 +12,7 @@ use vs_core::{
     id::{AssetId, NodeId},
     layout::Layout,
     state::NodeState,
+    text::counted,
 };
 use vsd_core_engine::rate::ThroughputWindow;
 use vsd_core_state::meta::table::{JobKind, JobNote, JobRecord, JobState, LeaderTerm};
@@ -63,7 +64,7 @@ pub(crate) fn new_job(kind: JobKind) -> JobRecord {
         JobKind::Drain => "draining a node",
         JobKind::Remove => "removing a node",
         JobKind::Encode => "making renditions",
-        JobKind::Reprocess => "making tracks anew",
+        JobKind::Reprocess => "regenerating tracks",
         JobKind::Probe => "probing an original again",
         JobKind::Shrink => "deriving originals from their tracks",
     };
@@ -426,8 +427,9 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     if survey.totals.short_of_nodes > 0 {
         let nodes = context.current_layout().map_or(0, Layout::width);
         lines.push(format!(
-            "{} assets need more nodes than the {nodes} in the layout",
-            survey.totals.short_of_nodes
+            "{} cannot be moved to only {}",
+            counted(survey.totals.short_of_nodes, "video"),
+            counted(nodes, "node")
         ));
     }
     lines
@@ -435,7 +437,7 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
 
 /// Why so many chunks wait for this node.
 fn node_wait_reason(context: &PassContext, node: NodeId, chunks: u64) -> String {
-    let chunks = format!("{chunks} chunks waiting");
+    let chunks = format!("{} waiting", counted(chunks, "chunk"));
     let silent_ms = context.nodes.get(&node).map_or(0, |node| node.silent_ms);
     let grace_left = Duration::from_millis(context.grace_ms.saturating_sub(silent_ms));
 
@@ -447,7 +449,7 @@ fn node_wait_reason(context: &PassContext, node: NodeId, chunks: u64) -> String 
         }
         _ => format!(
             "{node} is down: {chunks}; it will be replaced in {} if it stays down",
-            vs_core::unit::human_duration(grace_left)
+            vs_core::unit::duration_in_words(grace_left)
         ),
     }
 }

@@ -4,7 +4,6 @@ use proptest::prelude::*;
 use vs_core::{
     hash::Hash,
     id::{Epoch, NodeId, Version},
-    layout::DesiredState,
     manifest::ORIGINAL_TRACK,
     state::NodeState,
 };
@@ -121,12 +120,8 @@ fn another_worker_takes_over_once_the_lease_has_ended() {
 #[test]
 fn an_encoding_does_not_wait_for_a_move_that_repair_will_not_make() {
     let mut meta = with_video();
-    let drain = |node| Command::NodeSetDesiredState {
-        node: NodeId(node),
-        desired_state: DesiredState::Draining,
-    };
-    accept(&mut meta, [request(ASSET, &["360p"], true), drain(3), drain(4), drain(5)]);
-    let layout = desired_layout(meta.view(), Epoch(3), &[1, 2, 3, 4, 5].map(NodeId));
+    accept(&mut meta, [request(ASSET, &["360p"], true)]);
+    let layout = desired_layout(meta.view(), Epoch(3), &[1, 2].map(NodeId));
     accept(&mut meta, [Command::LayoutSet { layout }]);
     let layouts = meta.view().layouts_since(Epoch(2), 9).expect("readable");
     let target = target_layout(meta.asset(ASSET).scheme, &layouts, |_| NodeState::Up);

@@ -134,7 +134,7 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
                 format!("this library does not own {}", self.tier.access.spec.place),
             )
             .because(why)
-            .hint(format!("if no other library uses it: `vsctl tier claim {}`", self.tier.name))
+            .hint(format!("if no other library uses it, run `vsctl tier claim {}`", self.tier.name))
         };
         let cluster = self.host.local_state().view().cluster()?;
         let (Some(cluster), Some(claim)) = (cluster, self.tier.claim) else {

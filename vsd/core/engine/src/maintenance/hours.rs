@@ -20,9 +20,9 @@ pub struct ScrubHours {
 /// Why a text names no [`ScrubHours`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidHours {
-    #[error("write the hours like `01:00-06:00`, or `00:00-24:00` for the whole day")]
+    #[error("expected a time range such as `01:00-06:00`, or `00:00-24:00` for the whole day")]
     Form,
-    #[error("the span must last at least one hour")]
+    #[error("the time range must be at least one hour long")]
     TooShort,
 }
 

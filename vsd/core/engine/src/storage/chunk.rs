@@ -69,13 +69,13 @@ pub struct VerifiedChunk {
 /// Why bytes were not accepted as a chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidChunk {
-    #[error("a chunk has at least one byte")]
+    #[error("the chunk is empty")]
     Empty,
-    #[error("a chunk has at most {CHUNK_BYTES_MAX} bytes")]
+    #[error("the chunk exceeds the maximum of {CHUNK_BYTES_MAX} bytes")]
     TooLong,
-    #[error("the bytes hash to {actual}")]
+    #[error("hash mismatch: got {actual}")]
     Mismatch { actual: ChunkHash },
-    #[error("the bytes do not match their CRC-32C")]
+    #[error("CRC-32C mismatch")]
     WrongCrc,
 }
 

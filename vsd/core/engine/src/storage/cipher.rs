@@ -13,7 +13,7 @@ pub struct KeyRing {
 
 /// A file needs a key that is not in the key ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("it is encrypted with key {0}, which storage.key_file does not have")]
+#[error("it is encrypted with key {0}, which is not in storage.key_file")]
 pub struct MissingKey(pub KeyId);
 
 impl KeyRing {

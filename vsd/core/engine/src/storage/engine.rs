@@ -37,7 +37,7 @@ pub const BATCH_BYTES_MAX: usize = 16 << 20;
 #[derive(Debug, thiserror::Error)]
 pub enum RetireError {
     /// Some of it could not be moved. Plan its compaction again.
-    #[error("{live_chunks} chunks and {tombstones} tombstones of it are still needed")]
+    #[error("{live_chunks} chunks and {tombstones} tombstones in it are still needed")]
     InUse { live_chunks: u64, tombstones: usize },
     #[error(transparent)]
     Write(#[from] WriteError),

@@ -141,10 +141,8 @@ impl SuperblockIssue {
         match self {
             Self::FooterDamaged { .. } => Some("footer rebuilt"),
             Self::Unsealed { .. } => Some("sealed"),
-            Self::EmptyFile { .. } => Some("removed, it held nothing"),
-            Self::DamagedHeaderCopy { .. } => {
-                Some("copy of the file header written again from the other")
-            }
+            Self::EmptyFile { .. } => Some("empty file removed"),
+            Self::DamagedHeaderCopy { .. } => Some("file header restored from its second copy"),
             Self::Recovery(RecoveryFinding::Withheld { .. }) => {
                 Some("records read from the disk, synced and sealed")
             }
@@ -182,13 +180,10 @@ impl fmt::Display for SuperblockIssue {
                 write!(f, "belongs to chunk directory {found}, not to {expected}")
             }
             Self::WrongNumber { found, .. } => {
-                write!(f, "the file header says that it is superblock {found}")
+                write!(f, "the file header identifies it as superblock {found}")
             }
             Self::TooLong { bytes, .. } => {
-                write!(
-                    f,
-                    "{bytes} bytes long, where at most {SUPERBLOCK_BYTES_MAX} are a superblock's"
-                )
+                write!(f, "its size of {bytes} bytes exceeds the maximum of {SUPERBLOCK_BYTES_MAX}")
             }
             Self::Unreadable { why, .. } => write!(f, "cannot be read: {why}"),
         }
@@ -488,7 +483,7 @@ impl<D: Disk> Checker<'_, D> {
     fn add_read_error(&mut self, superblock: u32) {
         self.add_issue(SuperblockIssue::Unreadable {
             superblock,
-            why: "the disk failed to read some of it".to_owned(),
+            why: "disk read error in part of the file".to_owned(),
         });
     }
 

@@ -115,10 +115,10 @@ pub enum WriteError {
     #[error("the disk is full")]
     Full,
     /// Use another directory. An operator has to look at this one.
-    #[error("the directory accepts no writes: {0}")]
+    #[error("the directory is read-only: {0}")]
     ReadOnly(ReadOnlyReason),
     /// This write failed. Others may succeed.
-    #[error("the disk failed to write: {0}")]
+    #[error("disk write failed: {0}")]
     Io(#[source] Arc<io::Error>),
 }
 

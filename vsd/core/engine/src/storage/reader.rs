@@ -291,7 +291,7 @@ pub enum ChunkReadError {
     #[error("the copy in superblock {superblock} at {offset} is damaged")]
     Corrupt { superblock: u32, offset: u64 },
     /// A read error. The replica may be valid.
-    #[error("the disk failed to read: {0}")]
+    #[error("disk read failed: {0}")]
     Io(#[source] io::Error),
 }
 

@@ -102,7 +102,7 @@ impl fmt::Display for RecoveryFinding {
                 write!(f, "superblock {superblock}: cannot be read: {why}")
             }
             Self::Truncated { superblock } => {
-                write!(f, "superblock {superblock}: nothing is left behind the file header")
+                write!(f, "superblock {superblock}: truncated after the file header")
             }
             Self::HeaderLost { superblock } => {
                 write!(f, "superblock {superblock}: the file header is lost")
@@ -163,7 +163,8 @@ pub(crate) fn recover<D: Disk>(
     config: &EngineConfig,
 ) -> Result<RecoveredState<D::File>, OpenError> {
     if config.failed_fsync {
-        let why = "an fsync failed before the restart, and the directory was not checked since";
+        let why =
+            "an fsync failed before the restart, and the directory has not been checked since";
         shared.set_read_only(ReadOnlyReason::FailedFsync(why.to_owned()));
     }
 
@@ -384,7 +385,7 @@ impl<F: Send + Sync> ScannedFiles<F> {
         let obstacle = if !synced {
             Some("an fsync failed")
         } else if scan.incomplete || footer == Footer::Unreadable {
-            Some("the disk failed to read some of it")
+            Some("disk read error in part of the file")
         } else {
             None
         };

@@ -94,8 +94,9 @@ impl Movie {
     pub fn add(&mut self, run: &FrameRun) -> Result<(), Failure> {
         self.frames += run.frames.len();
         if self.frames > FRAMES_MAX {
-            let what = format!("a clip has at most {FRAMES_MAX} frames of video and audio");
-            return Err(Failure::new(ErrorCode::Invalid, what).hint("cut a shorter one"));
+            let what =
+                format!("the clip exceeds the maximum of {FRAMES_MAX} video and audio frames");
+            return Err(Failure::new(ErrorCode::Invalid, what).hint("choose a shorter range"));
         }
 
         let track = &mut self.tracks[run.track];
@@ -127,7 +128,7 @@ impl Movie {
         if self.frames == 0 {
             return Err(Failure::new(
                 ErrorCode::Invalid,
-                "there is no frame between the two marks",
+                "no frames between the start and the end",
             ));
         }
         let ftyp = boxed(b"ftyp", &[b"isom", &[0; 4], b"isomiso4mp41"]);

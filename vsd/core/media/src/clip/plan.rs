@@ -41,12 +41,11 @@ impl ClipPlan {
         let end_us = to_us.map_or(duration_us, |to_us| to_us.min(duration_us));
         if from_us >= duration_us {
             let length = format_position(duration_us / 1_000);
-            return Err(
-                invalid("the start is not in the video").because(format!("that ends at {length}"))
-            );
+            return Err(invalid("the start is past the end of the video")
+                .because(format!("the video ends at {length}")));
         }
         if end_us < from_us + LENGTH_US_MIN {
-            return Err(invalid("the end has to be at least 0.1 s after the start"));
+            return Err(invalid("the end must be at least 0.1 s after the start"));
         }
 
         let picture = presentation.picture();
@@ -98,14 +97,14 @@ fn no_keyframe(keys_us: &[u64], from_us: u64) -> Failure {
 
     let hint = match later.first() {
         Some(next) => format!(
-            "start at {before}, where the one before is, or end after the next one at {}",
+            "start at the previous keyframe ({before}), or end after the next one ({})",
             position(next)
         ),
-        None if earlier.len() > 1 => format!("start at {before}, where the last one is"),
-        None => "it has one only at its start, so only its end can be cut off".to_owned(),
+        None if earlier.len() > 1 => format!("start at the last keyframe ({before})"),
+        None => "the only keyframe is at the start, so only the end can be cut off".to_owned(),
     };
-    invalid("there is no keyframe between the two marks")
-        .because("a clip begins with one, so that nothing has to be encoded again")
+    invalid("no keyframe between the start and the end")
+        .because("a clip must start at a keyframe to avoid re-encoding")
         .hint(hint)
 }
 

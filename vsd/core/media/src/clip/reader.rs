@@ -171,6 +171,6 @@ impl<S: Stream<Item = Result<Bytes, Failure>> + Unpin> TrackReader<S> {
 }
 
 pub(super) fn unknown_form() -> Failure {
-    Failure::new(ErrorCode::Internal, "a track of the video has an unknown form")
-        .hint("`vsctl video reprocess` makes its tracks anew")
+    Failure::new(ErrorCode::Internal, "a track of the video has an unknown format")
+        .hint("run `vsctl video reprocess ID` to rebuild its tracks")
 }

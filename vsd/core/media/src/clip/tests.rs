@@ -152,11 +152,11 @@ fn marks_that_give_no_clip_are_refused_with_what_helps() {
     let video = Video::new(CLOSED_GOP);
     let refusal = |from_ms, to_ms| video.plan(from_ms, to_ms).expect_err("it gives no clip");
 
-    assert_eq!(refusal(6_000, 7_000).why, ["that ends at 0:06"]);
+    assert_eq!(refusal(6_000, 7_000).why, ["the video ends at 0:06"]);
     assert!(refusal(3_000, 2_000).what.contains("after the start"));
     for (from_ms, to_ms, before) in [(2_100, 2_900, "0:02"), (5_500, 6_000, "0:05")] {
         let hint = refusal(from_ms, to_ms).hint.unwrap_or_default();
-        assert!(hint.starts_with(&format!("start at {before},")), "{hint}");
+        assert!(hint.contains(&format!("keyframe ({before})")), "{hint}");
     }
 }
 

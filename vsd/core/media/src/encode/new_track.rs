@@ -70,7 +70,7 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
             .propose(Command::TrackBegin { asset: id, node: node.node_id(), job })
             .await?
             .into_result()?;
-        let gone = || Failure::new(ErrorCode::Conflict, "the video has changed meanwhile");
+        let gone = || Failure::new(ErrorCode::Conflict, "the video was modified concurrently");
         let Response::Pending { version, ballot, scheme, epoch, .. } = begun else {
             return Err(gone());
         };

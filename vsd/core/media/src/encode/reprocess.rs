@@ -124,7 +124,7 @@ async fn make_tracks<W: MediaHost>(
             Failure::new(ErrorCode::Busy, UnplayableCause::Killed.reason(&why))
         }
         Interruption::NewBallot => {
-            Failure::new(ErrorCode::Busy, "a track has failed after a part of it was stored")
+            Failure::new(ErrorCode::Busy, "a track failed after it was partially stored")
         }
     })?;
     // That says nothing about the file, so it must not count as probed.
@@ -224,7 +224,7 @@ async fn replace_original<W: MediaHost>(
     if original.sha256 != old.sha256 {
         return Err(Failure::new(
             ErrorCode::Integrity,
-            "the original was read with another SHA-256",
+            "SHA-256 mismatch while reading the original",
         ));
     }
     Ok(Replaced { original, rest: None })

@@ -25,7 +25,7 @@ const CONFIG: u8 = 0;
 const FRAME: u8 = 1;
 const FRAME_WITHOUT_DELAY: u8 = 3;
 
-const CODECS_HINT: &str = "choose H.264 and AAC; for ffmpeg: `-c:v libx264 -c:a aac`";
+const CODECS_HINT: &str = "use H.264 and AAC; for ffmpeg: `-c:v libx264 -c:a aac`";
 
 /// `None` for a tag that has neither a format nor a frame.
 pub fn parse_tag(kind: u8, time_us: u64, body: Bytes) -> Result<Option<Input>, Failure> {
@@ -60,12 +60,12 @@ fn parse_audio(time_us: u64, body: &Bytes) -> Result<Option<Input>, Failure> {
 }
 
 fn unknown_audio() -> Failure {
-    unsupported("the audio is not AAC or Opus").hint(CODECS_HINT)
+    unsupported("unsupported audio codec: expected AAC or Opus").hint(CODECS_HINT)
 }
 
 fn aac_format(config: &[u8]) -> Result<AudioFormat, Failure> {
     parse_aac(config).ok_or_else(|| {
-        unsupported("the AAC has an unusual profile, rate or layout").hint("send stereo at 48 kHz")
+        unsupported("unsupported AAC profile, sample rate or layout").hint("send stereo at 48 kHz")
     })
 }
 
@@ -75,7 +75,7 @@ fn opus_format(header: &[u8]) -> Result<AudioFormat, Failure> {
 
     match header.get(CHANNELS_AT) {
         None | Some(1 | 2) => Ok(AudioFormat::Opus),
-        _ => Err(unsupported("the Opus is not mono or stereo").hint("send stereo, or AAC")),
+        _ => Err(unsupported("Opus audio must be mono or stereo").hint("send stereo, or AAC")),
     }
 }
 
@@ -98,19 +98,18 @@ fn parse_video(time_us: u64, mut body: Bytes) -> Result<Option<Input>, Failure> 
         HEVC => Some(VideoCodec::Hevc),
         _ => None,
     };
-    let codec = codec
-        .ok_or_else(|| unsupported("the video is not H.264, HEVC or AV1").hint(CODECS_HINT))?;
+    let codec = codec.ok_or_else(|| {
+        unsupported("unsupported video codec: expected H.264, HEVC or AV1").hint(CODECS_HINT)
+    })?;
 
     let has_delay = !is_enhanced || (content == FRAME && codec != VideoCodec::Av1);
     let delay_us = if has_delay { take_delay_us(&mut body) } else { Some(0) };
-    let delay_us = delay_us.ok_or_else(|| unsupported("a frame has an impossible time"))?;
+    let delay_us = delay_us.ok_or_else(|| unsupported("invalid frame timestamp"))?;
 
     match content {
         CONFIG => match parse_video_config(codec, &body) {
             Some(format) => Ok(Some(Input::Video(format))),
-            None => Err(unsupported(
-                "the header of the video is damaged, or its picture is larger than 8K",
-            )),
+            None => Err(unsupported("the video header is corrupt, or the resolution exceeds 8K")),
         },
         FRAME | FRAME_WITHOUT_DELAY => {
             let kind = if frame_type == KEYFRAME { FrameKind::Key } else { FrameKind::Delta };

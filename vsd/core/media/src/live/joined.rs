@@ -53,8 +53,8 @@ impl FragmentExcerpt {
     /// `stored` is what its sources have, in their order.
     pub fn make_of(&self, stored: &[u8]) -> Result<Bytes, Failure> {
         let merged = merge_fragments(stored).ok_or_else(|| {
-            Failure::new(ErrorCode::Internal, "a segment of the recording has an unknown form")
-                .hint("`vsctl download` joins its tracks with ffmpeg")
+            Failure::new(ErrorCode::Internal, "a segment of the recording has an unknown format")
+                .hint("use `vsctl download`, which joins the tracks with ffmpeg")
         })?;
 
         // A slice would keep the whole fragment in memory for as long as a slow client takes.

@@ -184,9 +184,8 @@ impl Recorder {
 
         let mut contents = Vec::new();
         for (track, hash) in tracks.iter().zip(hashes) {
-            let (added, bytes) = slice_of_track(track, parts, hash).ok_or_else(|| {
-                Failure::new(ErrorCode::Internal, "a slice does not have all tracks")
-            })?;
+            let (added, bytes) = slice_of_track(track, parts, hash)
+                .ok_or_else(|| Failure::new(ErrorCode::Internal, "a slice is missing a track"))?;
             slice.tracks.push(added);
             contents.push(bytes);
         }
@@ -288,8 +287,8 @@ fn explain_full_disks(failure: Failure) -> Failure {
     if failure.code != ErrorCode::NoSpace {
         return failure;
     }
-    let what = "the disks have no space for the stream".to_owned();
-    Failure { what, ..failure }.hint("purge videos or add a disk, and then send again")
+    let what = "not enough disk space for the stream".to_owned();
+    Failure { what, ..failure }.hint("purge videos or add a disk, then restart the stream")
 }
 
 fn span(ranges: impl Iterator<Item = Range<u64>>) -> Option<Range<u64>> {

@@ -183,7 +183,7 @@ impl Sequencer {
     fn check_limits(&self) -> Result<(), Failure> {
         if self.latest_us() - self.last_picture_us > STILL_US_MAX {
             return Err(unsupported(format!(
-                "no picture has come for {} s",
+                "no video frames received for {} s",
                 STILL_US_MAX / 1_000_000
             )));
         }
@@ -194,7 +194,7 @@ impl Sequencer {
             || frames > SEGMENT_FRAMES_MAX
         {
             let what = format!(
-                "no keyframe has come within {} s or {} MiB",
+                "no keyframe received within {} s or {} MiB",
                 SEGMENT_US_MAX / 1_000_000,
                 SEGMENT_BYTES_MAX >> 20
             );

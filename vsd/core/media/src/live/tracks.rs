@@ -14,7 +14,7 @@ use crate::{
 pub(super) const VIDEO_TRACK: &str = "v0";
 pub(super) const AUDIO_TRACK: &str = "a0";
 
-const NEW_STREAM_HINT: &str = "send it as before, or create another stream";
+const NEW_STREAM_HINT: &str = "use the previous settings, or create a new stream";
 
 /// The video, and the audio if there is any. They have only their init segments.
 pub(super) fn empty_tracks(format: &Format) -> Vec<Track> {
@@ -55,7 +55,7 @@ pub fn check_video_fits(recorded: &Format, sent: &VideoFormat) -> Result<(), Fai
         return Ok(());
     }
     let what = format!(
-        "the stream began as {}, and cannot go on as {}",
+        "the stream started as {} and cannot switch to {}",
         recorded.video.codec.name(),
         sent.codec.name()
     );
@@ -71,10 +71,10 @@ pub fn audio_conversion<'a>(
         Some(recorded) if recorded.is_like(sent) => Ok(None),
         Some(recorded) if recorded.can_be_encoded() => Ok(Some(recorded)),
         Some(_) => {
-            Err(unsupported("the stream began with HE-AAC, and cannot go on with other audio")
+            Err(unsupported("the stream started with HE-AAC and cannot change audio format")
                 .hint(NEW_STREAM_HINT))
         }
-        None => Err(unsupported("the stream began without audio, and cannot go on with it")
+        None => Err(unsupported("cannot add audio to a stream that started without it")
             .hint(NEW_STREAM_HINT)),
     }
 }

@@ -327,7 +327,7 @@ impl Presentation {
         kinds.dedup();
         (!kinds.is_empty()).then(|| {
             let kinds = kinds.join(" and ");
-            format!("most browsers cannot play its {kinds} as it is, so the library converts it for them")
+            format!("most browsers cannot play its {kinds} directly, so it is transcoded for them")
         })
     }
 

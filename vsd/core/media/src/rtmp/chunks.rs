@@ -71,7 +71,8 @@ impl Reader {
 
             let stream = self.streams.entry(id).or_default();
             let missing = header.length.checked_sub(stream.body.len());
-            let missing = missing.ok_or_else(|| violation("a message has changed its length"))?;
+            let missing = missing
+                .ok_or_else(|| violation("the length of a message changed between chunks"))?;
             let Some(data) = rest.split_off(..missing.min(self.chunk_bytes)) else {
                 return Ok(None);
             };
@@ -85,7 +86,7 @@ impl Reader {
             let body = Bytes::from(std::mem::take(&mut stream.body));
             match (header.kind, u32_at(&body, 0)) {
                 (SET_CHUNK_SIZE, Some(bytes @ 1..)) => self.chunk_bytes = bytes as usize,
-                (SET_CHUNK_SIZE, _) => return Err(violation("the size of chunks is 0")),
+                (SET_CHUNK_SIZE, _) => return Err(violation("the chunk size is 0")),
                 (ABORT, Some(id)) => {
                     self.streams.entry(id).and_modify(|it| it.body = Vec::new());
                 }
@@ -176,5 +177,5 @@ pub(super) fn write(to: &mut Vec<u8>, lane: Lane, kind: u8, body: &[u8]) {
 }
 
 pub(super) fn violation(why: impl std::fmt::Display) -> Failure {
-    Failure::new(ErrorCode::Invalid, "the publisher has broken the rules of RTMP").because(why)
+    Failure::new(ErrorCode::Invalid, "RTMP protocol error from the publisher").because(why)
 }

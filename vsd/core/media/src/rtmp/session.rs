@@ -87,7 +87,7 @@ impl Session {
     pub fn receive(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.received_bytes += bytes.len() as u64;
         if self.stage != Stage::Publishing && self.received_bytes > STRANGER_BYTES_MAX {
-            return Err(violation("it has sent too much before its key"));
+            return Err(violation("too much data before the stream key"));
         }
         self.input.extend_from_slice(bytes);
 
@@ -150,7 +150,7 @@ impl Session {
     fn shake_hands(&mut self) -> Result<bool, Failure> {
         if self.stage == Stage::Greeting {
             if self.input.first().is_some_and(|version| *version != VERSION) {
-                return Err(violation("its first byte is not that of a handshake"));
+                return Err(violation("invalid first byte of the handshake"));
             }
             let Some(greeting) = self.input.get(1..=HANDSHAKE_BYTES) else { return Ok(false) };
 
@@ -214,8 +214,9 @@ impl Session {
             (Stage::Commands, "publish", [_, Text(path), ..]) => Some(Event::Publish(key_in(path))),
             (Stage::Publishing, "deleteStream" | "closeStream", _) => Some(Event::End),
             (_, "play", _) => {
-                let failure = Failure::new(ErrorCode::NotSupported, "RTMP is only for sending");
-                return Err(failure.hint("`vsctl live show` says where to watch"));
+                let failure =
+                    Failure::new(ErrorCode::NotSupported, "RTMP playback is not supported");
+                return Err(failure.hint("see `vsctl live show` for where to watch"));
             }
             _ => None,
         })

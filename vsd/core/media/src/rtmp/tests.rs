@@ -98,8 +98,8 @@ fn a_stranger_meets_a_limit_on_everything() {
 
     assert!(refusal_of(&header(4, 0, OPEN_BYTES_MAX + 1)).contains("longer than 8 MiB"));
     assert!(refusal_of(&many_streams).contains("more than 16 chunk streams"));
-    assert!(refusal_of(&shrinking).contains("changed its length"));
-    assert!(refusal_of(&flood).contains("before its key"));
+    assert!(refusal_of(&shrinking).contains("length of a message changed"));
+    assert!(refusal_of(&flood).contains("before the stream key"));
     assert!(refusal_of(&long_command).contains("too long"));
 
     let nested = |depth| (1..depth).fold(Value::Null, |inner, _| Value::Object(vec![("a", inner)]));

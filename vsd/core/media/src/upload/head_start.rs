@@ -109,12 +109,12 @@ pub async fn make_head_start<W: MediaHost>(
     let recipes = converted.map_err(|interruption| match interruption {
         Interruption::Failed(failure) => failure,
         Interruption::Killed(why) => given_up(&why),
-        Interruption::NewBallot => given_up("a track has to be made again"),
+        Interruption::NewBallot => given_up("a track must be regenerated"),
     })?;
 
     // That may be the doing of a slow client, and not of the file.
     if conversion.was_stopped || conversion.had_read_errors || !conversion.lost.is_empty() {
-        return Err(given_up("ffmpeg has not read all of the file"));
+        return Err(given_up("ffmpeg did not read the whole file"));
     }
     let parts = writer.into_held_parts();
     Ok(HeadStart { target, disks, probed, plan, conversion, parts, recipes })

@@ -165,7 +165,7 @@ impl<W: MediaHost> OriginalFile<'_, W> {
             sources: reader.list_each(version, sources).await?,
         };
         if !has_same_chunks(&listed, &inputs) {
-            let what = "the manifest lists other chunks than the original was rebuilt from";
+            let what = "the manifest does not match the chunks used to rebuild the original";
             return Err(Failure::new(ErrorCode::Internal, what).into());
         }
 

@@ -40,7 +40,7 @@ pub fn sidecar_tracks(sidecars: &[Sidecar], first_subtitle: usize) -> Result<Vec
     let total_bytes: usize = sidecars.iter().map(|sidecar| sidecar.data.len()).sum();
     if sidecars.len() > SIDECARS_MAX || total_bytes > SIDECAR_BYTES_MAX {
         return invalid(format!(
-            "the limits are {SIDECARS_MAX} files and {SIDECAR_BYTES_MAX} bytes together"
+            "the limits are {SIDECARS_MAX} files and {SIDECAR_BYTES_MAX} bytes in total"
         ));
     }
     empty_tracks(sidecars, first_subtitle)
@@ -69,7 +69,7 @@ pub(super) fn empty_tracks(
                 ..Track::new(name, TrackKind::Subtitle, "webvtt")
             });
         } else {
-            return invalid(format!("number {at} is neither WebVTT in UTF-8 nor the only poster"));
+            return invalid(format!("sidecar {at} must be UTF-8 WebVTT or the only poster"));
         }
     }
     Ok(tracks)

@@ -95,6 +95,6 @@ pub fn single_copy_warning(
 
     let narrowest =
         view.layouts_since(asset.placement_epoch, u32::MAX)?.iter().map(Layout::width).min();
-    let warning = "it is stored with one copy, and gets more when the other storage nodes are back";
+    let warning = "only one copy is stored; more are added when the other storage nodes are back";
     Ok((narrowest == Some(1)).then(|| warning.to_owned()))
 }

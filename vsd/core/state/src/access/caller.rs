@@ -6,7 +6,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, NodeId},
-    unit::human_duration,
+    unit::duration_in_words,
 };
 
 use super::routes::Need;
@@ -19,7 +19,7 @@ use crate::meta::{
 };
 
 /// The hint for a caller who has to log in.
-pub const LOGIN_HINT: &str = "log in: `vsctl login --user NAME`, or with a token `vsctl login`";
+pub const LOGIN_HINT: &str = "log in with `vsctl login --user NAME`, or `vsctl login` for a token";
 
 /// Who makes a request.
 #[derive(Clone, Debug, Default)]
@@ -81,15 +81,16 @@ pub fn check_token(
     let refused =
         |what: &str| Failure::new(ErrorCode::Unauthenticated, format!("the {noun} {what}"));
     let token = token.ok_or_else(|| {
-        refused("is not known to this library").because("it is wrong, or has ended long ago")
+        refused("is not recognized").because("it is incorrect or expired long ago")
     })?;
 
     match token.ended_ms(now_ms) {
         None => Ok(token),
         Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),
         Some(at_ms) => {
-            let ago = human_duration(Duration::from_millis(now_ms - at_ms));
-            Err(refused("has expired").because(format!("{ago} ago, by the clock of the server")))
+            let ago = duration_in_words(Duration::from_millis(now_ms - at_ms));
+            Err(refused("has expired")
+                .because(format!("{ago} ago, according to the server's clock")))
         }
     }
 }
@@ -156,15 +157,13 @@ impl Caller {
     /// # Errors
     /// `Unauthenticated` without a token, and `Denied` with one that does not allow it.
     pub fn require(&self, need: Need) -> Result<(), Failure> {
-        let denied = |why: String| Failure::new(ErrorCode::Denied, "not allowed").because(why);
+        let denied =
+            |why: String| Failure::new(ErrorCode::Denied, "permission denied").because(why);
         let TokenHolder { token, account } = match (self, need) {
             (Self::AuthDisabled | Self::Node(_), _) | (_, Need::Nothing) => return Ok(()),
             (Self::Unauthenticated, _) => {
-                return Err(Failure::new(
-                    ErrorCode::Unauthenticated,
-                    "this library needs a log-in",
-                )
-                .hint(LOGIN_HINT));
+                return Err(Failure::new(ErrorCode::Unauthenticated, "authentication required")
+                    .hint(LOGIN_HINT));
             }
             (Self::Token(holder), _) => &**holder,
         };
@@ -174,28 +173,27 @@ impl Caller {
             (link, Need::Play) if link.is_link() => return Ok(()),
             (link, Need::Download) if link.is_link_with_downloads() => return Ok(()),
             (Grant::Link { .. }, _) => {
-                return Err(denied("the link is only for watching its video".to_owned()));
+                return Err(denied("this link only allows watching its video".to_owned()));
             }
             (Grant::FolderLink { .. }, _) => {
-                return Err(denied("the link is only for watching its folder".to_owned()));
+                return Err(denied("this link only allows watching its folder".to_owned()));
             }
             (Grant::ChannelLink { .. }, _) => {
-                return Err(denied("the link is only for watching its channel".to_owned()));
+                return Err(denied("this link only allows watching its channel".to_owned()));
             }
             (Grant::PlaylistLink { .. }, _) => {
-                return Err(denied("the link is only for watching its playlist".to_owned()));
+                return Err(denied("this link only allows watching its playlist".to_owned()));
             }
             (Grant::Phone { .. }, Need::WebDav) => return Ok(()),
             (Grant::Phone { .. }, _) => {
-                return Err(denied("the password of a phone only adds videos".to_owned()));
+                return Err(denied("a phone password only allows uploading videos".to_owned()));
             }
             (Grant::Join { .. }, _) => {
-                return Err(
-                    denied("this token is for `vsd serve --join`".to_owned()).hint(LOGIN_HINT)
-                );
+                return Err(denied("this token is only valid for `vsd serve --join`".to_owned())
+                    .hint(LOGIN_HINT));
             }
             (_, Need::Nothing | Need::Account) => return Ok(()),
-            (_, Need::Node) => return Err(denied("only nodes of the cluster do this".to_owned())),
+            (_, Need::Node) => return Err(denied("only cluster nodes can do this".to_owned())),
             (_, Need::Play | Need::Download | Need::WebDav) => Scope::Read,
             (_, Need::Scope(scope)) => scope,
         };
@@ -208,13 +206,14 @@ impl Caller {
         let role = account.role;
         let needed = scope.lowest_role();
         if self.is_screen() {
-            Err(denied("this TV is only for watching".to_owned()).hint("use a phone or a computer"))
+            Err(denied("this TV has watch-only access".to_owned())
+                .hint("use a phone or a computer"))
         } else if role < needed {
-            Err(denied(format!("this needs the role {needed}, and {name} is {role}"))
-                .hint(format!("ask an admin for `vsctl user set {name} --role {needed}`")))
+            Err(denied(format!("this requires the role {needed}, but {name} has the role {role}"))
+                .hint(format!("ask an admin to run `vsctl user set {name} --role {needed}`")))
         } else {
             Err(denied(format!("the token is missing the scope {scope}"))
-                .hint(format!("make another: `vsctl token create --scope {scope}`")))
+                .hint(format!("create a new token: `vsctl token create --scope {scope}`")))
         }
     }
 

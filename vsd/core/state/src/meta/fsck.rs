@@ -173,7 +173,7 @@ fn check_pair(pair: &KvPair) -> Result<(), TableError> {
     let Some((_, check)) = TABLES.iter().find(|(known, _)| Some(known) == tag) else {
         return Err(damaged_error(
             &pair.0,
-            DecodeError::Damaged("of a table that this release does not know".to_owned()),
+            DecodeError::Damaged("its table is unknown to this release".to_owned()),
         ));
     };
     check(pair)
@@ -259,6 +259,6 @@ mod tests {
         let records =
             check_metadata(&tables, &mut |issue| issues.push(issue.to_string()), &mut |_, _| {});
         assert_eq!((records, issues.len()), (Ok(4), 4), "{issues:?}");
-        assert!(issues[3].contains("990102") && issues[3].contains("does not know"), "{issues:?}");
+        assert!(issues[3].contains("990102") && issues[3].contains("is unknown"), "{issues:?}");
     }
 }

@@ -5,6 +5,8 @@
 //! - A voter that is down is replaced when another node is ready; the set never shrinks for it. It
 //!   shrinks for a removed voter when no node is ready.
 //! - A new voter is added before the old one goes.
+//! - The leader keeps its vote unless it is removed. A leader without a vote would be a second node
+//!   that the cluster cannot lose.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -13,10 +15,17 @@ use vs_core::id::NodeId;
 /// The numbers of voters that a cluster settles at, the largest first.
 const VOTER_COUNTS: [usize; 3] = [5, 3, 1];
 
+/// Returns how many nodes vote once a cluster with so many eligible nodes has settled.
+#[must_use]
+pub fn settled_voter_count(eligible: usize) -> Option<usize> {
+    VOTER_COUNTS.into_iter().find(|&count| count <= eligible)
+}
+
 /// A node as the leader sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterMember {
     pub node: NodeId,
+    pub is_leader: bool,
     pub is_voter: bool,
     pub is_learner: bool,
     /// Has the metadata role and is not removed.
@@ -78,7 +87,7 @@ fn next_voters(members: &[ClusterMember], grace_ms: u64) -> Option<BTreeSet<Node
     let ready: BTreeSet<_> = ids(members.iter().filter(|member| member.is_ready()));
     let kept = members.iter().filter(|member| member.is_voter && member.is_eligible);
     let kept_count = kept.clone().count();
-    let target = VOTER_COUNTS.into_iter().find(|&count| count <= kept_count + ready.len())?;
+    let target = settled_voter_count(kept_count + ready.len())?;
     let grown = |by: usize| voters.iter().chain(ready.iter().take(by)).copied().collect();
 
     let is_between = !VOTER_COUNTS.contains(&voters.len());
@@ -93,7 +102,7 @@ fn next_voters(members: &[ClusterMember], grace_ms: u64) -> Option<BTreeSet<Node
     // Without a replacement for a removed voter the set shrinks, and keeps nodes that are up first.
     if any_removed && ready.is_empty() {
         let mut best: Vec<_> = kept.collect();
-        best.sort_by_key(|member| (!member.is_up, member.node));
+        best.sort_by_key(|member| (!member.is_up, !member.is_leader, member.node));
         return Some(ids(best.into_iter().take(target)));
     }
 
@@ -118,6 +127,7 @@ fn without_least_useful(
             Reverse(member.is_removed()),
             Reverse(member.is_lost(grace_ms)),
             member.is_up,
+            member.is_leader,
             Reverse(member.node),
         )
     };
@@ -156,6 +166,7 @@ mod tests {
         (part, prop::bool::weighted(0.8), down, prop::bool::weighted(0.7)).prop_map(
             |((voter, learner), wanted, down, caught_up)| ClusterMember {
                 node: NodeId(0),
+                is_leader: false,
                 is_voter: voter,
                 is_learner: learner,
                 is_eligible: wanted,
@@ -300,9 +311,30 @@ mod tests {
     }
 
     #[test]
+    fn the_leader_keeps_its_vote_when_the_set_shrinks() {
+        for (nodes, expected) in [(3, &[2][..]), (5, &[1, 2, 4])] {
+            let member = |id| ClusterMember {
+                node: NodeId(id),
+                is_leader: id == nodes - 1,
+                is_voter: true,
+                is_learner: false,
+                is_eligible: id != nodes,
+                is_up: true,
+                down_ms: 0,
+                is_caught_up: true,
+            };
+            let members: Vec<_> = (1..=nodes).map(member).collect();
+
+            let expected = expected.iter().copied().map(NodeId).collect();
+            assert_eq!(next_voters(&members, GRACE_MS), Some(expected));
+        }
+    }
+
+    #[test]
     fn lost_voter_is_replaced_in_two_steps() {
         let new = |id| ClusterMember {
             node: NodeId(id),
+            is_leader: id == 1,
             is_voter: id == 1,
             is_learner: false,
             is_eligible: true,

@@ -81,7 +81,7 @@ impl Change {
             Self::Ended { headline, .. } => Announcement {
                 subject: format!("V-Stack, resolved: {headline}"),
                 body: format!(
-                    "This problem has ended: {headline}\n\n`vsctl status` lists any others."
+                    "This problem is resolved: {headline}\n\nRun `vsctl status` to check for others."
                 ),
                 is_urgent: false,
             },

@@ -41,7 +41,7 @@ impl Channel {
                 Endpoint::new(url, secret, authorities_pem).map(Self::Heartbeat)
             }
             _ if is_heartbeat => {
-                Err(invalid("a heartbeat address begins with http:// or https://"))
+                Err(invalid("a heartbeat address must start with http:// or https://"))
             }
             Some(("http" | "https", _)) => Endpoint::new(url, secret, authorities_pem)
                 .and_then(Endpoint::with_topic)
@@ -49,10 +49,10 @@ impl Channel {
             Some(("smtp" | "smtps", _)) => {
                 Mailer::new(url, secret, authorities_pem).map(|mailer| Self::Mail(Box::new(mailer)))
             }
-            _ => Err(invalid("it has to begin with https://, http://, smtp:// or smtps://")),
+            _ => Err(invalid("it must start with https://, http://, smtp:// or smtps://")),
         };
         parsed.map_err(|failure| {
-            Failure { what: "the address is not valid".to_owned(), ..failure }
+            Failure { what: "invalid address".to_owned(), ..failure }
                 .hint("vsctl notify add --help")
         })
     }
@@ -62,7 +62,7 @@ impl Channel {
         let mut unsealed = [None, None];
         for (sealed, text) in [&spec.query, &spec.secret].into_iter().zip(&mut unsealed) {
             let Some(sealed) = sealed else { continue };
-            let hint = format!("`vsctl notify rm {}`, and add it again", spec.name);
+            let hint = format!("run `vsctl notify rm {}`, then add it again", spec.name);
             *text = Some(meta.unseal(sealed).await.map_err(|failure| failure.hint(hint))?);
         }
 
@@ -81,7 +81,7 @@ impl Channel {
     }
 
     pub(crate) async fn send_test(&self, meta: &Meta) -> Result<(), Failure> {
-        let body = "Messages arrive here. You get one when a problem begins, and one when it ends.";
+        let body = "Notifications work. You will get one when a problem starts and one when it is resolved.";
         let test = Announcement {
             subject: "V-Stack: test".to_owned(),
             body: body.to_owned(),
@@ -112,7 +112,7 @@ impl Channel {
             }
         };
         timeout(SEND_TIMEOUT, Box::pin(sending)).await.unwrap_or_else(|_| {
-            let what = format!("the server did not answer within {} s", SEND_TIMEOUT.as_secs());
+            let what = format!("the server timed out after {} s", SEND_TIMEOUT.as_secs());
             Err(Failure::new(ErrorCode::OtherServer, what))
         })
     }
@@ -121,17 +121,19 @@ impl Channel {
 impl Endpoint {
     fn new(url: &str, token: Option<String>, authorities_pem: &str) -> Result<Self, Failure> {
         if url.split('/').nth(2).is_some_and(|authority| authority.contains('@')) {
-            return Err(invalid("it has a login; give an access token with `--secret-file FILE`"));
+            return Err(invalid(
+                "it contains credentials; pass an access token with `--secret-file FILE`",
+            ));
         }
         let Address::Webhook(url) = Address::parse(url)? else {
-            return Err(invalid("it is no web address"));
+            return Err(invalid("it is not an HTTP URL"));
         };
         Ok(Self { client: HttpClient::new(&url, authorities_pem)?, url, token })
     }
 
     fn with_topic(self) -> Result<Self, Failure> {
         if self.url.path() == "/" {
-            Err(invalid("it has no topic, as in https://ntfy.sh/TOPIC"))
+            Err(invalid("missing topic: expected a URL like https://ntfy.sh/TOPIC"))
         } else {
             Ok(self)
         }
@@ -148,14 +150,14 @@ impl Endpoint {
         let path = self.url.path_and_query().map_or("/", |path| path.as_str());
         let request = request.uri(path).body(Bytes::from(body));
         let request = request.map_err(|_| {
-            Failure::new(ErrorCode::Invalid, "the token does not fit into a header")
+            Failure::new(ErrorCode::Invalid, "the token is not a valid HTTP header value")
         })?;
 
         let status = self.client.send(request).await?.status();
         if status.is_success() {
             Ok(())
         } else {
-            Err(Failure::new(ErrorCode::OtherServer, format!("the server answered {status}")))
+            Err(Failure::new(ErrorCode::OtherServer, format!("the server returned {status}")))
         }
     }
 }

@@ -52,7 +52,7 @@ impl Mailer {
         check_is_plain(url)?;
         let (scheme, rest) = url.split_once("://").unwrap_or_default();
         let pieces = Pieces::split(rest).map_err(|_| {
-            invalid("write USER@HOST, and give the password with `--secret-file FILE`")
+            invalid("use USER@HOST, and pass the password with `--secret-file FILE`")
         })?;
         let options: MailOptions =
             serde_urlencoded::from_str(&pieces.query.replace('+', "%2B")).map_err(invalid)?;
@@ -143,7 +143,7 @@ impl Mailer {
 
 fn mail_address(text: &str) -> Result<lettre::Address, Failure> {
     text.parse().map_err(|_| {
-        invalid("a mail address is missing or wrong; write smtp://HOST/you@example.org")
+        invalid("missing or invalid email address: expected smtp://HOST/you@example.org")
     })
 }
 
@@ -154,9 +154,9 @@ fn credentials(
 ) -> Result<Option<Credentials>, Failure> {
     match (user, password) {
         (None, None) => Ok(None),
-        (Some(_), None) => Err(invalid("its user needs a password: add `--secret-file FILE`")),
-        (None, Some(_)) => Err(invalid("a password needs a user: write USER@HOST")),
-        _ if security == Security::Plain => Err(invalid("a password is never sent without TLS")),
+        (Some(_), None) => Err(invalid("the user requires a password: add `--secret-file FILE`")),
+        (None, Some(_)) => Err(invalid("a password requires a user: use USER@HOST")),
+        _ if security == Security::Plain => Err(invalid("refusing to send a password without TLS")),
         (Some(user), Some(password)) => Ok(Some(Credentials::new(user, password))),
     }
 }

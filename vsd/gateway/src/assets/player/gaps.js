@@ -48,6 +48,6 @@ export class Gaps {
   get notice() {
     if (!this.#last) return '';
     const { startS, endS } = this.#last;
-    return `${clockTime(startS)} to ${clockTime(endS)} of this video is damaged, and is skipped.`;
+    return `${clockTime(startS)} to ${clockTime(endS)} of this video is damaged and was skipped.`;
   }
 }

@@ -42,12 +42,12 @@ export class Gateways {
     const signal = AbortSignal.timeout(SILENCE_MS);
     const answer = await fetch(this.origins[used] + path, { ...options, signal }).catch(() => {
       this.#leave(used);
-      throw new Refusal('the library does not answer', 0);
+      throw new Refusal('the server is not responding', 0);
     });
     if (answer.ok) return answer;
     if (answer.status >= 500) this.#leave(used);
 
-    const { title } = await answer.json().catch(() => ({ title: 'the library does not answer' }));
+    const { title } = await answer.json().catch(() => ({ title: 'the server is not responding' }));
     throw new Refusal(title, answer.status);
   }
 

@@ -45,8 +45,8 @@ import {
 /** The class of hls.js, which its script has put there. */
 export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));
 
-const NO_ANSWER = 'The library does not answer. Trying again…';
-const NOT_MADE = 'The library cannot deliver this part just now. Trying again…';
+const NO_ANSWER = 'The server is not responding. Retrying…';
+const NOT_MADE = 'This part of the video is not available right now. Retrying…';
 /** A video that changes more often than this is gone. */
 const CHANGE_MS_MIN = 10_000;
 const PROGRESS_POLL_MS = 20_000;
@@ -65,7 +65,7 @@ export function showTrouble(text) {
  */
 export function showRefusal(info) {
   const advice = info.needsConversion
-    ? 'It plays here once the library has converted it. Until then, try another browser.'
+    ? 'It will play here once it has been converted. Until then, try another browser.'
     : 'Try another browser, or a player such as VLC.';
   showTrouble(`This browser cannot play the video. ${advice}`);
 }
@@ -408,10 +408,10 @@ export class Stream {
     } else if (response?.code === 422) {
       showTrouble('The library cannot convert the video. Try a player such as VLC.');
     } else if (response?.code === 404) {
-      showTrouble('The video has changed. Load the page again.');
+      showTrouble('The video has changed. Reload the page.');
     } else if (response?.code === 401 || response?.code === 403) {
       const hasLink = location.pathname.startsWith('/s/');
-      showTrouble(hasLink ? 'The link has ended.' : 'You were logged out. Load the page again.');
+      showTrouble(hasLink ? 'The link is no longer valid.' : 'You were logged out. Reload the page.');
     } else {
       showTrouble(response?.code === 503 ? NOT_MADE : NO_ANSWER);
       setTimeout(() => {

@@ -15,11 +15,11 @@ const CONNECT_MS = 8000;
 const QUICK_START = 'x-google-start-bitrate=1500;';
 
 const NEEDS_HTTPS =
-  'Browsers allow camera and screen only over HTTPS, or on the machine that runs the library. ' +
-  'Open this page by its https:// address, or send from OBS.';
+  'Browsers allow camera and screen capture only over HTTPS or on the server itself. ' +
+  'Open this page at its https:// address, or stream from OBS.';
 const NEEDS_H264 =
-  'This browser cannot send H.264. In Firefox, turn on the plug-in OpenH264 under about:addons. ' +
-  'Otherwise use another browser, or send from OBS.';
+  'This browser cannot send H.264. In Firefox, enable the OpenH264 plug-in in about:addons. ' +
+  'Otherwise use another browser, or stream from OBS.';
 
 const { id } = need('#studio', HTMLElement).dataset;
 const gateways = new Gateways([]);
@@ -39,7 +39,7 @@ let problem = '';
  */
 async function capture(what) {
   const media = await source.start(what).catch((error) => {
-    problem = `The browser has given no picture: ${reasonOf(error)}.`;
+    problem = `The browser could not capture video: ${reasonOf(error)}.`;
     return null;
   });
   if (media) {
@@ -67,7 +67,7 @@ async function goLive(what) {
 
       // A camera that was refused must not go on air later, when the other publisher leaves.
       if (error instanceof Refusal && (error.isFinal || error.status === CONFLICT)) stop();
-      problem = `Not sending: ${reasonOf(error)}.`;
+      problem = `Not streaming: ${reasonOf(error)}.`;
     });
   }
 }
@@ -83,7 +83,7 @@ function showButtons() {
   need('#camera', HTMLElement).hidden = onAir !== null && !source.isScreen;
   need('#rehearse', HTMLElement).hidden = source.media !== null;
   need('#screen', HTMLElement).hidden = !('getDisplayMedia' in navigator.mediaDevices);
-  const textContent = onAir ? 'Stop sending' : 'Turn the camera off';
+  const textContent = onAir ? 'Stop streaming' : 'Turn the camera off';
   Object.assign(need('#stop', HTMLElement), { textContent, hidden: !source.media });
 }
 
@@ -125,10 +125,10 @@ async function send(media) {
 function whyUnreachable() {
   const isLoopback = /^(localhost|127\.|\[::1\])/.test(location.hostname);
   const remedy =
-    ', and Firefox never reaches it at a loopback address. Use another browser, or let the library ' +
-    'listen on an address of your network';
+    ', and Firefox cannot use a loopback address. Use another browser, or have the server ' +
+    'listen on a local network address';
   const isFirefox = navigator.userAgent.includes('Firefox/');
-  return `the UDP port of the library cannot be reached${isLoopback && isFirefox ? remedy : ''}`;
+  return `the server's UDP port is unreachable${isLoopback && isFirefox ? remedy : ''}`;
 }
 
 /** Says why this browser cannot send, before it is asked for a camera. It is empty if it can. */
@@ -142,15 +142,15 @@ function whyUnable() {
 /** @param {StreamStatus} stream */
 function describe({ state, reconnecting, on_break, viewers, trouble }) {
   if (state === 'ended') return 'The stream has ended.';
-  if (on_break && !reconnecting) return 'Viewers are told of a break, but still see what is sent.';
-  if (on_break && !onAir) return 'Viewers are told of a break. It ends when you send again.';
+  if (on_break && !reconnecting) return 'Viewers see a break notice and your stream.';
+  if (on_break && !onAir) return 'Viewers see a break notice until you resume streaming.';
   if (state === 'live' && !reconnecting) return `Live, with ${counted(viewers, 'viewer')}.`;
-  if (trouble) return `Not sending: ${trouble}.`;
+  if (trouble) return `Not streaming: ${trouble}.`;
   if (onAir) return 'Connecting…';
-  if (reconnecting) return 'Nothing is being sent. The stream ends unless you go on soon.';
+  if (reconnecting) return 'Not streaming. The stream will end unless you resume soon.';
   return source.media
-    ? 'Only you see this. Nothing is being sent yet.'
-    : 'Nothing is being sent yet.';
+    ? 'Only you can see this. You are not live yet.'
+    : 'You are not live yet.';
 }
 
 /**
@@ -192,7 +192,7 @@ async function keepReporting() {
     need('#breaks', HTMLElement).hidden = stream?.state !== 'live' || !!stream.on_break;
     need('#resume', HTMLElement).hidden = !stream?.on_break || stream.reconnecting;
 
-    const text = problem || (stream ? describe(stream) : 'The library does not answer.');
+    const text = problem || (stream ? describe(stream) : 'The server is not responding.');
     const line = need('#sending', HTMLElement);
     if (line.textContent !== text) line.textContent = text;
   }
@@ -217,7 +217,7 @@ window.addEventListener('beforeunload', (event) => onAir && event.preventDefault
 
 source.onEnded = stop;
 source.onError = (/** @type {unknown} */ error) => {
-  need('#device-trouble', HTMLElement).textContent = `A device cannot be used: ${reasonOf(error)}.`;
+  need('#device-trouble', HTMLElement).textContent = `Cannot use a device: ${reasonOf(error)}.`;
 };
 source.onReplaced = (/** @type {MediaStreamTrack} */ track) => {
   need('#device-trouble', HTMLElement).textContent = '';

@@ -166,13 +166,13 @@ export class Source {
   }
 
   #loseMicrophone() {
-    this.onError(new Error('the microphone has gone, so choose another'));
+    this.onError(new Error('the microphone was disconnected; choose another'));
     this.#listDevices();
   }
 
   #applyMute() {
     for (const track of this.media?.getAudioTracks() ?? []) track.enabled = !this.#isMuted;
-    need('#mute', HTMLElement).textContent = this.#isMuted ? 'Muted: turn the audio on' : 'Mute';
+    need('#mute', HTMLElement).textContent = this.#isMuted ? 'Muted: turn on audio' : 'Mute';
   }
 }
 

@@ -63,10 +63,10 @@ export class StatusFollower {
 export function wordsFor({ state, reconnecting, on_break, starts_at }) {
   if (state === 'ended') return ['Ended', 'The stream has ended.'];
   if (state === 'scheduled') {
-    const when = starts_at ? `is scheduled for ${momentText(starts_at)}` : 'has not begun yet';
-    return ['Scheduled', `The stream ${when}. It starts here by itself.`];
+    const when = starts_at ? `is scheduled for ${momentText(starts_at)}` : 'has not started yet';
+    return ['Scheduled', `The stream ${when}. It will play automatically.`];
   }
-  if (on_break) return ['Break', 'There is a break. The stream goes on here by itself.'];
+  if (on_break) return ['Break', 'The stream is on a break and will resume automatically.'];
   return reconnecting ? ['Reconnecting', 'The stream is reconnecting…'] : ['Live', ''];
 }
 
@@ -76,7 +76,7 @@ export function wordsFor({ state, reconnecting, on_break, starts_at }) {
  * @param {StreamStatus} stream
  */
 export function countdownOf({ state, starts_at, break_ends_at }) {
-  const [verb, moment] = state === 'scheduled' ? ['Starts', starts_at] : ['Goes on', break_ends_at];
+  const [verb, moment] = state === 'scheduled' ? ['Starts', starts_at] : ['Resumes', break_ends_at];
   if (!moment || state === 'ended') return '';
 
   const leftMs = Date.parse(moment) - Date.now();

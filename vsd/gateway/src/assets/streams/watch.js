@@ -196,7 +196,7 @@ need('#unmute', HTMLElement).addEventListener('click', () => {
 Object.assign(follower, { isAtLiveEdge: true, seek: begin, onStream: follow });
 follower.onError = (/** @type {unknown} */ error) => {
   const isFinal = error instanceof Refusal && error.isFinal;
-  showTrouble(isFinal ? `You cannot watch on: ${reasonOf(error)}.` : 'The page is reconnecting…');
+  showTrouble(isFinal ? `Playback stopped: ${reasonOf(error)}.` : 'Reconnecting…');
 };
 follower.follow(POLL_MS);
 setInterval(showCountdown, COUNTDOWN_MS);

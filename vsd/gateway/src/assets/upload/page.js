@@ -61,7 +61,7 @@ async function choose(chosen) {
  */
 function explainFailure(error) {
   if (!(error instanceof Refusal) || error.mayPass) {
-    summary.textContent = 'The library does not answer. Trying again…';
+    summary.textContent = 'The server is not responding. Retrying…';
     return true;
   }
   if (error.status === LOGGED_OUT) {
@@ -100,8 +100,8 @@ function offer(videos, leftOut, exports = []) {
 function refusalOfExport(folder) {
   const subject = folder ? `The folder “${folder}” is` : 'These files are from';
   return (
-    `${subject} an export whose JSON files say who may see its videos. This page cannot read them, ` +
-    'so upload the folder in a terminal: vsctl upload -r FOLDER'
+    `${subject} an export whose JSON files set who can see its videos. This page cannot read them, ` +
+    'so upload the folder from a terminal: vsctl upload -r FOLDER'
   );
 }
 
@@ -180,7 +180,7 @@ function tally() {
     unplayable > 0 && `${unplayable} stored but not playable`,
     trashed > 0 && `${trashed} left in the trash`,
     failed > 0 && `${failed} not uploaded`,
-    guessed > 0 && `${counted(guessed, 'date')} of recording guessed`,
+    guessed > 0 && `${counted(guessed, 'recording date')} guessed`,
   ]
     .filter(Boolean)
     .join(', ');
@@ -210,7 +210,7 @@ async function keepAlbums() {
       line.textContent = `Kept as playlists: ${items.map(({ name }) => name).join(', ')}`;
   } catch (error) {
     const why = error instanceof Refusal ? error.message : 'upload them again';
-    line.textContent = `Not all folders that repeat clips are playlists now: ${why}.`;
+    line.textContent = `Some folders with duplicate clips were not saved as playlists: ${why}.`;
   }
 }
 
@@ -220,7 +220,7 @@ async function chooseSharedFiles() {
   if (files.length > 0) await choose(files.map((file) => ({ file, path: file.name })));
   else
     summary.textContent =
-      'The shared videos have not arrived. Share them again, or choose them here.';
+      'The shared videos were not received. Share them again, or choose them here.';
 }
 
 function listenToFields() {
@@ -252,7 +252,7 @@ function listenToDrops() {
 
     fromDrop(event.dataTransfer).then(choose, (error) => {
       choose([]);
-      summary.textContent = `That could not be read. ${error.message}`;
+      summary.textContent = `Cannot read the selection. ${error.message}`;
     });
   });
 }

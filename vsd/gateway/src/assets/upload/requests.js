@@ -33,9 +33,9 @@ export function loginLink() {
 
 /** @param {number} status */
 function ofProxy(status) {
-  if (status >= 500) return `The library does not answer (HTTP ${status})`;
+  if (status >= 500) return `The server is not responding (HTTP ${status})`;
   const what = status === TOO_LARGE ? 'even small pieces as too large' : 'the upload';
-  return `A proxy in front of the library refuses ${what} (HTTP ${status}). Tell the person who runs it`;
+  return `A proxy in front of the library rejected ${what} (HTTP ${status}). Contact its administrator`;
 }
 
 /**

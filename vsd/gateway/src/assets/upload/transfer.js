@@ -117,7 +117,7 @@ export class Transfer {
       const session = await this.#session();
       if (session.state === 'receiving') {
         const sent = session.durable_bytes;
-        this.#show(`${this.#amount(sent)}. Upload the same file to go on.`, sent);
+        this.#show(`${this.#amount(sent)}. Upload the same file to resume.`, sent);
         return true;
       }
 
@@ -148,12 +148,12 @@ export class Transfer {
     if (error instanceof DOMException) {
       this.#end('The file cannot be read. It may have been moved or changed');
     } else if (!(error instanceof Refusal)) {
-      this.#show('The library does not answer. Trying again…');
+      this.#show('The server is not responding. Retrying…');
     } else if (error.status === LOGGED_OUT) {
-      this.#show('You were logged out. The upload goes on once you are back. ');
+      this.#show('You were logged out. The upload resumes when you log in. ');
       need('p', HTMLElement, this.row).append(loginLink());
     } else if (error.mayPass) {
-      this.#show(`${error.message}. Trying again…`);
+      this.#show(`${error.message}. Retrying…`);
     } else {
       this.#end(error.message);
       // The library still has what was sent, for when the proxy is fixed.
@@ -203,7 +203,7 @@ export class Transfer {
 
     const parts = [
       video?.folder && `in ${video.folder}`,
-      video?.audience && `seen by ${video.audience.summary}`,
+      video?.audience && `visible to ${video.audience.summary}`,
     ];
     this.#place = parts.filter(Boolean).join(', ');
   }
@@ -251,7 +251,7 @@ export class Transfer {
       const isTooMuch = error instanceof Refusal && [400, TOO_LARGE].includes(error.status);
       const dropped = isTooMuch && video.companions.pop();
       if (!dropped) throw error;
-      this.#remarks.push(`${dropped.file.name} was too much to send along`);
+      this.#remarks.push(`${dropped.file.name} was too large to include`);
     }
   }
 
@@ -292,8 +292,8 @@ export class Transfer {
   async #addToKnownVideo(session, video) {
     this.#remarks = [
       session.is_of_another
-        ? 'it was in the library already, from somebody else'
-        : 'it was in the library already',
+        ? 'it was already uploaded by someone else'
+        : 'it was already in the library',
     ];
     const { subtitles } = video;
     if (subtitles.length === 0 || session.is_of_another || session.is_trashed) return;
@@ -332,7 +332,7 @@ export class Transfer {
     this.#remarks = [];
     this.#place = '';
     this.#end(
-      `Not added: it is in the trash as “${title}”, and stays there. Keep your file if you still want it`,
+      `Not added: it is in the trash as “${title}” and was not restored. Keep your file if you still want it`,
     );
     this.row.dataset.outcome = 'trashed';
 
@@ -345,7 +345,7 @@ export class Transfer {
         await this.#findPlace(video);
         this.#end('Restored from the trash', true);
       } catch (error) {
-        this.#show(error instanceof Refusal ? error.message : 'The library does not answer');
+        this.#show(error instanceof Refusal ? error.message : 'The server is not responding');
       }
     });
   }
@@ -356,7 +356,7 @@ export class Transfer {
 
     // An upload that cannot be cancelled now expires by itself.
     await request(this.url, { method: 'DELETE' }).catch((error) => {
-      if (error.status === 409) this.#show('It is in the library already');
+      if (error.status === 409) this.#show('It is already in the library');
     });
   }
 

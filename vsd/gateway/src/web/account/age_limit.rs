@@ -38,7 +38,7 @@ impl<'a> AgeFields<'a> {
         html! {
             .age-limit.fields {
                 label {
-                    "Videos up to the age of"
+                    "Maximum age rating"
                     input type="number" name="age" min="0" max=(AGE_MAX) value=[&self.age] placeholder="Any";
                 }
                 fieldset.audience {
@@ -82,7 +82,7 @@ fn note_on_old_limit(person: &v1::Account, clips: &[v1::Video]) -> Markup {
             p {
                 strong { (seen_by::person(&person.name, &person.display_name)) }
                 " still sees all clips that have no age rating. "
-                "To hide them, choose the folders that may have such videos below, and save."
+                "To hide them, choose below which folders allow unrated videos, then save."
             }
             ul {
                 @for clip in clips.iter().take(CLIPS_NAMED_MAX) {

@@ -19,24 +19,24 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 
     let content = html! {
         p {
-            "You can try apps that were made for Jellyfin with this library: Jellyfin for Android TV, "
+            "You can try Jellyfin apps with this library: Jellyfin for Android TV, "
             "Findroid on an Android phone, or Swiftfin on an iPhone or an Apple TV."
         }
         @if let Some(address) = address {
             .panel {
-                p { "If the app does not find the library by itself, type this as its server:" }
+                p { "If the app does not find the library automatically, enter this server address:" }
                 p { strong #app-address { (address) } }
                 @if is_local {
-                    p { "Only apps on the library's own machine reach this address, and no TV or phone." }
+                    p { "This address only works on the server itself. TVs and phones cannot reach it." }
                 }
             }
             p {
                 "Log in with your name and password, or choose “Quick Connect” and "
-                a href="/code" { "type its code here" } "."
+                a href="/code" { "enter the code here" } "."
             }
         } @else {
             p {
-                "They are turned off at present. Whoever runs the library turns them on with "
+                "Jellyfin apps are disabled. An administrator can enable them with "
                 code { "--set gateway.jellyfin_listen=0.0.0.0:8096" } "."
             }
         }

@@ -43,7 +43,7 @@ use crate::{
     },
 };
 
-const APPROVAL_TITLE: &str = "Log a TV in";
+const APPROVAL_TITLE: &str = "Log in a TV";
 
 /// Where the TV goes once it is logged in.
 #[derive(Default, Deserialize, JsonSchema)]
@@ -126,12 +126,12 @@ pub(crate) async fn code_page(
     };
     let content = html! {
         .pairing {
-            h1 { "Log in by a code" }
+            h1 { "Log in with a code" }
             (content)
             p { a href=(with_query("/login", &[("next", &next)])) { "Use a password instead" } }
         }
     };
-    let page = Frame { is_live, ..Frame::titled("Log in by a code") }.around(&call, content);
+    let page = Frame { is_live, ..Frame::titled("Log in with a code") }.around(&call, content);
     Ok((NOT_STORED, page).into_response())
 }
 
@@ -141,9 +141,9 @@ fn instructions(site: &str, code: Code) -> Markup {
         .steps data-waiting {
             (qr_code(&with_query(&address, &[("code", &code.to_string())])))
             div {
-                p { "Scan the picture with a phone that is logged in, or open " b { (address) } " there and type:" }
+                p { "Scan the QR code with a logged-in phone, or open " b { (address) } " on it and enter:" }
                 p #code { (code) }
-                p.muted { "This page goes on by itself. The code lasts for " (span(CODE_LIFETIME)) "." }
+                p.muted { "This page continues automatically. The code is valid for " (span(CODE_LIFETIME)) "." }
             }
         }
     }
@@ -174,7 +174,7 @@ pub(crate) async fn approval_page(
     let content = html! {
         .panel {
             p { strong { (asking.device) } }
-            p.muted { "It asked " (ago) " ago, from the address " (asking.address) "." }
+            p.muted { "Requested " (ago) " ago from " (asking.address) "." }
         }
         form.fields method="post" action="/code" {
             input type="hidden" name="code" value=(form.code);
@@ -184,7 +184,7 @@ pub(crate) async fn approval_page(
             (buttons("Sign in", "/"))
         }
     };
-    Ok(Frame::titled("Log this device in?").narrow(&call, content))
+    Ok(Frame::titled("Log in this device?").narrow(&call, content))
 }
 
 /// A TV is for the whole household, so an admin can add the others to it.
@@ -210,18 +210,18 @@ async fn account_field(gateway: &Gateway, call: &Call, own: &str) -> Result<Mark
 
 fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
     let all = if is_app {
-        "Watch and download all, also private videos"
+        "Watch and download everything, including private videos"
     } else {
-        "Do all that the account can"
+        "Do everything the account can"
     };
     html! {
         fieldset.audience {
-            legend { "Whoever uses that device can" }
+            legend { "Anyone using that device can" }
             @if has_screens {
-                label.row { input type="radio" name="rights" value="watch" checked; "Watch, but no private video or folder" }
+                label.row { input type="radio" name="rights" value="watch" checked; "Watch, except private videos and folders" }
             }
             @if has_screens && !is_app {
-                label.row { input type="radio" name="rights" value="watch_private"; "Watch, also what is private" }
+                label.row { input type="radio" name="rights" value="watch_private"; "Watch, including private videos" }
             }
             label.row { input type="radio" name="rights" value="all" checked[!has_screens]; (all) }
         }
@@ -252,7 +252,7 @@ pub(crate) async fn approve(
         Ok(approval) => {
             let content = html! {
                 p { (approval.device) " is now logged in as " b { (approval.account) } "." }
-                p.muted { "To end that, log it out under " a href="/devices" { "Devices" } "." }
+                p.muted { "You can log it out under " a href="/devices" { "Devices" } "." }
                 a.button href="/" { "Back to the library" }
             };
             Frame::titled("The device is logged in").narrow(&call, content)
@@ -265,10 +265,10 @@ fn ask_for_code(call: &Call, typed: &str, note: Markup) -> Response {
     let content = html! {
         (note)
         form.fields method="get" action="/code" {
-            p { "Open this library in the browser of the TV, and choose “Log in by a code” there." }
+            p { "Open this library in the TV's browser and choose “Log in with a code”." }
             p { "In a " a href="/apps" { "Jellyfin app" } ", choose “Quick Connect”." }
             label {
-                "The code that it shows"
+                "Code shown on the device"
                 input name="code" value=(typed) required autofocus autocomplete="off"
                     autocapitalize="characters" spellcheck="false";
             }

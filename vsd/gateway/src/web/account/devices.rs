@@ -35,10 +35,10 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let sections = [
         ("Shared TVs", TokenKind::Screen),
         ("Apps", TokenKind::App),
-        ("With all rights", TokenKind::Session),
+        ("Full access", TokenKind::Session),
     ];
     let content = html! {
-        p { "These are logged in besides this browser. " a href="/code" { "Log a TV in" } "." }
+        p { "These devices are logged in, in addition to this browser. " a href="/code" { "Log in a TV" } "." }
         @for (title, kind) in sections {
             @let listed = Vec::from_iter(logins.iter().filter(|login| login.kind() == kind && Some(&login.id) != own.as_ref()));
             @if !listed.is_empty() {

@@ -65,7 +65,7 @@ pub(crate) async fn page(
     let group =
         all.iter().find(|group| group.name == name).ok_or_else(|| not_found("such group"))?;
     let people = gateway.access.list_accounts().await?;
-    Ok(Frame::titled(&format!("The group {name}")).narrow(&call, group_form(group, &people)))
+    Ok(Frame::titled(&format!("Group {name}")).narrow(&call, group_form(group, &people)))
 }
 
 pub(crate) async fn change(
@@ -83,9 +83,9 @@ pub(crate) async fn change(
             let question = Question {
                 title: &format!("Remove the group {name}?"),
                 consequence: if name.starts_with(PROVIDER_PREFIX) {
-                    "its members no longer see what is shared with it, until they log in again"
+                    "its members will lose access to what is shared with it until they log in again"
                 } else {
-                    "its members no longer see what is shared with it"
+                    "its members will lose access to what is shared with it"
                 },
                 yes: "Remove",
                 back: PAGE,
@@ -103,7 +103,7 @@ pub(crate) async fn change(
 pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
     html! {
         h2 #groups { "Groups" }
-        p.muted { "A video or a folder that is for a group is for all who are in it, now or later." }
+        p.muted { "Videos and folders shared with a group are visible to all current and future members." }
         @for group in groups {
             p.panel {
                 a href=(with_query("/people/groups", &[("name", &group.name)])) dir="auto" { (group.name) }
@@ -114,7 +114,7 @@ pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
             summary { "Add a group" }
             form.fields method="post" action="/people/groups" aria-label="Add a group" {
                 label {
-                    "Name of the group, of the letters a to z and digits"
+                    "Group name (letters a to z and digits)"
                     input name="name" pattern="[a-zA-Z0-9._@\\-]+" autocapitalize="none" autocomplete="off" required;
                 }
                 (member_fields(&[], people))
@@ -130,7 +130,7 @@ fn group_form(group: &v1::Group, people: &[v1::Account]) -> Markup {
         form.fields method="post" action="/people/groups" {
             input type="hidden" name="name" value=(group.name);
             @if is_of_provider {
-                p { "Single sign-on has reported these members: " (group.members.join(", ")) }
+                p { "Members reported by single sign-on: " (group.members.join(", ")) }
             } @else {
                 (member_fields(&group.members, people))
             }

@@ -114,15 +114,15 @@ fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Respo
             h1 { "Log in" }
             (note)
             @if let Some(holder) = holder {
-                p { "You are logged in as " b { (holder.account.name) } " already." }
+                p { "You are already logged in as " b { (holder.account.name) } "." }
                 a.button.primary href=(on_this_site(&form.next)) autofocus { "Go to the library" }
             }
-            button form="by-code" { "On a TV? Log in by a code" }
+            button form="by-code" { "On a TV? Log in with a code" }
             @if let Some(provider) = provider {
                 // The cookie has to be set for the host that the provider sends the browser back to.
                 @let path = with_query("/auth/oidc/login", &[("next", &form.next)]);
                 a.button.primary href={ (provider.site) (path) } { "Log in with " (provider.config.name) }
-                p.muted { "Or use a password of this library:" }
+                p.muted { "Or use your library password:" }
             }
             input type="hidden" name="next" value=(form.next);
             label {

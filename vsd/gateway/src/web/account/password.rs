@@ -44,7 +44,7 @@ pub(crate) struct PasswordForm {
 
 pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure> {
     if password != again {
-        return Err(invalid("the two passwords differ").hint("type the same one twice"));
+        return Err(invalid("the passwords do not match").hint("enter the same password twice"));
     }
     Ok(password.to_owned())
 }
@@ -83,7 +83,7 @@ fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
     let content = html! {
         form.fields.login method="post" {
             h1 { "Welcome" }
-            p { "Choose a password. With it and this name, you can log in on any device." }
+            p { "Choose a password. You can then log in with this name on any device." }
             (note)
             label { "Name" input value=(name) autocomplete="username" readonly; }
             (new_password_fields(call, "Save"))
@@ -131,7 +131,7 @@ pub(crate) async fn change(
         }
         a.button href="/" { "Back to the library" }
     };
-    Frame::titled("Your password is changed").narrow(&call, content)
+    Frame::titled("Password changed").narrow(&call, content)
 }
 
 fn show_change(call: &Call, note: Markup) -> Response {
@@ -158,7 +158,7 @@ pub(super) fn new_password_fields(call: &Call, button: &str) -> Markup {
                 required;
         }
         label {
-            "Once more" input type="password" name="again" autocomplete="new-password" required;
+            "Confirm password" input type="password" name="again" autocomplete="new-password" required;
         }
         button.primary { (button) }
         (tls_note(call))

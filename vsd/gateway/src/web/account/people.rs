@@ -44,9 +44,9 @@ const SUBFOLDERS_MAX: u32 = 8;
 const ROLES: [(&str, &str); 5] = [
     ("viewer", "Viewer: watches"),
     ("uploader", "Uploader: watches, uploads and shares"),
-    ("editor", "Editor: also changes and shares all videos that they see"),
+    ("editor", "Editor: also edits and shares any video they can see"),
     ("operator", "Operator: manages all videos and the machines"),
-    ("admin", "Admin: manages everything, people too"),
+    ("admin", "Admin: manages everything, including people"),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
@@ -220,7 +220,7 @@ async fn apply(
         PersonAction::Add if before.is_some() => {
             let name = name.to_ascii_lowercase();
             return Err(
-                invalid(format!("{name} has an account already")).hint("choose another name")
+                invalid(format!("{name} already has an account")).hint("choose another name")
             );
         }
         PersonAction::Add => {
@@ -229,7 +229,8 @@ async fn apply(
         }
         PersonAction::Invite => return invite(gateway, call, name, &[]).await,
         PersonAction::Remove if !form.confirmed => {
-            let consequence = "they can no longer log in, and their links end. Their videos stay";
+            let consequence =
+                "they can no longer log in, and their links are revoked. Their videos are kept";
             let question = Question {
                 title: &format!("Remove {name}?"),
                 consequence,
@@ -268,7 +269,7 @@ fn quota_text(person: &v1::Account) -> String {
 
 fn parse_age(text: &str) -> Result<Option<u32>, Failure> {
     let typed = Some(text.trim()).filter(|text| !text.is_empty());
-    typed.map(str::parse).transpose().map_err(|_| invalid("the age is no number"))
+    typed.map(str::parse).transpose().map_err(|_| invalid("the age must be a number"))
 }
 
 /// Parses a quota into bytes. An empty text gives 0, which stands for no quota in a request.
@@ -276,7 +277,10 @@ fn parse_quota(text: &str) -> Result<u64, Failure> {
     match parse_bytes(text.trim()) {
         _ if text.trim().is_empty() => Ok(0),
         Ok(bytes @ 1..) if text.contains(char::is_alphabetic) => Ok(bytes),
-        _ => Err(invalid("the limit is no size").hint("write it like 500 GB, or leave it empty")),
+        _ => {
+            Err(invalid("invalid upload limit")
+                .hint("enter a size such as 500 GB, or leave it empty"))
+        }
     }
 }
 
@@ -295,8 +299,8 @@ async fn invite(
     let content = html! {
         (notes(warnings))
         p {
-            "Give this link only to " (name) ", who chooses a password with it. "
-            "It works once, within " (span(INVITATION_LIFETIME)) "."
+            "Give this link only to " (name) ", who can use it to choose a password. "
+            "It works once and expires in " (span(INVITATION_LIFETIME)) "."
         }
         (caveat_note(call, &base))
         (link_box(name, &base.invitation(secret)))
@@ -318,8 +322,8 @@ fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Ma
         (note)
         (household.notes_on_old_limits)
         @for person in &household.people { (person_form(person, &household.folders)) }
-        h2 { "Invite somebody" }
-        form.fields method="post" aria-label="Invite somebody" {
+        h2 { "Invite someone" }
+        form.fields method="post" aria-label="Invite someone" {
             label {
                 "Name"
                 input name="name" value=[typed.map(|form| &form.name)] autocapitalize="none"
@@ -353,20 +357,20 @@ fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
             form.fields method="post" aria-label=(person.name) {
                 input type="hidden" name="name" value=(person.name);
                 label {
-                    "Shown as"
+                    "Display name"
                     input name="display_name" value=(person.display_name) autocomplete="off" dir="auto";
                 }
                 (role_field(&person.role))
                 (reach_fields(person.only.is_some(), tickable, folders, ""))
                 (AgeFields::of(person).markup(tickable))
                 label {
-                    "Limit for uploads"
+                    "Upload limit"
                     input name="quota" value=(quota_text(person))
-                        placeholder="None, or such as 500 GB";
+                        placeholder="Optional, e.g. 500 GB";
                 }
                 .row {
                     button.primary name="action" value="save" { "Save" }
-                    button name="action" value="invite" { "Link for a new password" }
+                    button name="action" value="invite" { "Password reset link" }
                     button name="action" value="remove" { "Remove" }
                     a.button href=(preview::url(&person.name, 0)) { "See what they see" }
                     @if person.age_limit.is_some() {
@@ -381,10 +385,10 @@ fn person_form(person: &v1::Account, tickable: &[String]) -> Markup {
 fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed: &str) -> Markup {
     html! {
         fieldset.audience {
-            legend { "What they may see" }
+            legend { "What they can see" }
             label.row {
                 input type="radio" name="reach" value="everything" checked[!is_limited];
-                "All that is not private"
+                "Everything that is not private"
             }
             label.row {
                 input type="radio" name="reach" value="limited" checked[is_limited];
@@ -394,8 +398,8 @@ fn reach_fields(is_limited: bool, tickable: &[String], ticked: &[String], typed:
                 @for path in BTreeSet::from_iter(tickable.iter().chain(ticked)) {
                     label.row { input type="checkbox" name="folder" value=(path) checked[ticked.contains(path)]; bdi { (path) } }
                 }
-                label { "Other folders, one on each line" textarea name="only" rows="1" { (typed) } }
-                p.muted { "They also see the videos for which you choose them by name." }
+                label { "Other folders, one per line" textarea name="only" rows="1" { (typed) } }
+                p.muted { "They also see videos that are shared with them by name." }
             }
         }
     }

@@ -63,8 +63,8 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let private_audience = gateway.access.private_phone_seen_by(&call.caller)?;
     let content = html! {
         p {
-            "An app that backs up to WebDAV can send a phone's videos here by itself. "
-            "Its password only adds to one folder, and cannot watch or delete anything."
+            "An app that backs up to WebDAV can upload a phone's videos here automatically. "
+            "Its password allows uploads to one folder, but not watching or deleting."
         }
         (deletion_warning())
         @if !phones.is_empty() {
@@ -72,7 +72,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         }
         h2 { "Add a phone" }
         form.fields method="post" data-once {
-            label { "Name of the phone" input name="name" required maxlength=(PHONE_NAME_CHARS_MAX); }
+            label { "Phone name" input name="name" required maxlength=(PHONE_NAME_CHARS_MAX); }
             fieldset.audience {
                 legend { "Who sees its videos" }
                 label.row {
@@ -82,17 +82,17 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
                 @if !phones.is_empty() {
                     label.row {
                         input type="radio" name="destination" value="same";
-                        "As before, for a phone that gets a new password"
+                        "Same as before (new password for an existing phone)"
                     }
                 }
                 label.row {
                     input type="radio" name="destination" value="folder";
-                    "Whoever sees the folder that I choose"
+                    "Anyone who can see the folder I choose"
                 }
                 .chosen { (folder) }
             }
-            p.muted { "To give a phone a new password, use its name again. It then keeps the list of what it has sent." }
-            .row { button.primary { "Make its password" } }
+            p.muted { "To give a phone a new password, enter the same name again. Its upload history is kept." }
+            .row { button.primary { "Create password" } }
         }
     };
     Ok(Frame::titled("Phones").narrow(&call, content))
@@ -139,9 +139,9 @@ fn line_of(phone: &v1::Phone) -> Markup {
                 strong dir="auto" { (phone.name) }
                 p.muted {
                     (phone.account) " · into " bdi { (FolderPath::of_tag(&phone.folder)) } " · "
-                    @if phone.last_sent_at_ms == 0 { "has sent nothing yet" } @else { "last sent " (ago(phone.last_sent_at_ms)) }
+                    @if phone.last_sent_at_ms == 0 { "no uploads yet" } @else { "last upload " (ago(phone.last_sent_at_ms)) }
                 }
-                p.muted { "Its videos are seen by " (phone.seen_by) "." }
+                p.muted { "Its videos are visible to " (phone.seen_by) "." }
                 (report_line("refused", phone.last_refusal.as_ref()))
                 (report_line("stored", phone.last_notice.as_ref()))
                 @if phone.removed_count > 0 { (removed_files(phone)) }
@@ -170,12 +170,12 @@ pub(crate) async fn add(
         if phone.seen_by != gateway.access.private_phone_seen_by(&call.caller)? {
             let folder = FolderPath::of_tag(&phone.folder);
             let question = Question {
-                title: "Share all that this phone sends?",
+                title: "Share everything this phone uploads?",
                 consequence: &format!(
-                    "it sends to {folder}, where each video is at once seen by {}",
+                    "it uploads to {folder}, where each video is immediately visible to {}",
                     phone.seen_by
                 ),
-                yes: "Make its password",
+                yes: "Create password",
                 back: "/phones",
             };
             return Ok(question.ask(&call, &PhoneForm { confirmed: true, ..form }));
@@ -186,7 +186,7 @@ pub(crate) async fn add(
     let phone = new.phone.unwrap_or_default();
 
     let content = html! {
-        p data-address="/phones" { "Choose WebDAV in the app, and type this. The password is shown only now." }
+        p data-address="/phones" { "Choose WebDAV in the app and enter these details. The password is shown only once." }
         @for warning in &new.warnings { p.note.sentence { (with_code(warning)) } }
         .fields {
             @for (label, value) in [("Address", &new.url), ("User name", &phone.account), ("Password", &new.password)] {
@@ -194,7 +194,7 @@ pub(crate) async fn add(
             }
         }
         p {
-            "Its videos go into " bdi { (FolderPath::of_tag(&phone.folder)) } ", and are seen by " (phone.seen_by) "."
+            "Its videos go into " bdi { (FolderPath::of_tag(&phone.folder)) } " and are visible to " (phone.seen_by) "."
         }
         p { "Set the app to send only videos, and only from the phone to the server. Photos are not stored here." }
         (deletion_warning())
@@ -211,8 +211,8 @@ pub(crate) async fn revoke(
 ) -> Reply {
     if !confirmed {
         let question = Question {
-            title: "Revoke its password?",
-            consequence: "the phone then sends nothing more, and its videos stay",
+            title: "Revoke this phone's password?",
+            consequence: "the phone can no longer upload. Its videos are kept",
             yes: "Revoke",
             back: "/phones",
         };

@@ -70,7 +70,7 @@ pub(crate) async fn page(
         format!("What {} sees", account.holder().map_or(&*name, |it| it.account.shown_name()));
     let content = html! {
         .heading { h1 dir="auto" { (title) } a.button href="/people" { "Back to People" } }
-        p { (counted(videos.total, "video")) " in all, the newest first." }
+        p { (counted(videos.total, "video")) " in total, newest first." }
         p.row {
             @for folder in folders.folders() {
                 span.badge dir="auto" { (folder.path) ": " (counted(folder.videos, "video")) }

@@ -58,10 +58,10 @@ fn show(call: &Call, name: &str, note: Markup) -> Response {
             h1 { "Create an account" }
             (note)
             label {
-                "Name, of letters and digits without spaces"
+                "Name (letters and digits, no spaces)"
                 input name="name" value=(name) autocomplete="username" autocapitalize="none" required autofocus;
             }
-            (new_password_fields(call, "Create the account"))
+            (new_password_fields(call, "Create account"))
             p { "Have an account? " a href="/login" { "Log in" } "." }
         }
     };

@@ -73,7 +73,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
         (people(about))
         div.row.closing {
             @if call.caller.viewer().is_some() { (keep_buttons(&call, film, &detail, &format!("/film/{}", film.id))) }
-            @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open its folder" } }
+            @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open folder" } }
             @if state.may_change(&call.caller, &film.id) {
                 a.button href={ "/share?video=" (film.id) } { "Share" }
                 a.button href={ "/edit/" (film.id) } { "Edit" }

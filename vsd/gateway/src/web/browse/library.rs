@@ -159,8 +159,8 @@ async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> R
     let content = html! {
         .heading {
             h1 {
-                @if params.q.is_empty() { (title) } @else { "Videos with “" (params.q) "”" }
-                @if !params.owner.is_empty() { " of " (params.owner) }
+                @if params.q.is_empty() { (title) } @else { "Results for “" (params.q) "”" }
+                @if !params.owner.is_empty() { " by " (params.owner) }
             }
             @if !listed.items.is_empty() {
                 @if !is_trash {
@@ -172,7 +172,7 @@ async fn all_videos(gateway: &Gateway, call: &Call, params: &LibraryParams) -> R
             }
         }
         @if is_trash {
-            p.muted { "Videos stay here for " (keep) ", and are then deleted for good." }
+            p.muted { "Videos stay here for " (keep) " and are then permanently deleted." }
         }
         (Cards::new(call, Purpose::Playing).of_videos(&listed.items))
         @if listed.items.is_empty() && next.is_none() { (why_empty(call, params)) }
@@ -215,9 +215,9 @@ fn why_empty(call: &Call, params: &LibraryParams) -> Markup {
     html! {
         .empty {
             @if !params.q.is_empty() {
-                p { "No video has all these words." }
+                p { "No matches." }
             } @else if !params.owner.is_empty() {
-                p { "You see no such video of " (params.owner) "." }
+                p { "No matching videos by " (params.owner) "." }
             } @else if params.tab == TRASH_TAB {
                 p { "The trash is empty." }
             } @else {

@@ -171,7 +171,7 @@ fn way_to(folder: &FolderPath) -> Markup {
     }
 
     html! {
-        nav.crumbs aria-label="Folders around this one" {
+        nav.crumbs aria-label="Parent folders" {
             a href="/browse/folders" { "Folders" }
             @for folder in around.iter().rev() {
                 " › " a href=(urls::folder_page(folder.as_str())) { (folder.name()) }

@@ -79,11 +79,11 @@ pub(crate) async fn page(
         } @else {
             p.empty {
                 "There is nothing here yet."
-                @if playlist.may_add { " The page of each video has buttons that add it." }
+                @if playlist.may_add { " Add videos with the buttons on each video's page." }
             }
         }
         @if playlist.has_link {
-            p.note { "It is shared by a link, which plays what you add unless that is private or not yours to share." }
+            p.note { "This playlist has a shared link. It includes videos you add, unless they are private or not yours to share." }
         }
         (Cards::new(&call, Purpose::Playlist(id)).of_list(&listed))
         (more_button(listed.next_offset(from).map(url)))

@@ -49,15 +49,15 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, text: &str, offset: u64
 
     let content = html! {
         .heading {
-            h1 { "Videos with “" (text) "”" }
+            h1 { "Results for “" (text) "”" }
             @if found.total > 0 { (selection_bar(call, &url_from(offset), false)) }
         }
         @if !found.notice.is_empty() { p.note role="status" { (found.notice) } }
         @if found.is_by_letters && found.total > 0 {
-            p.muted { "No video has all these words. These titles have their letters:" }
+            p.muted { "No exact matches. Similar titles:" }
         }
         (Cards::new(call, Purpose::Browsing).of_list(&found))
-        @if found.total == 0 { .empty { p { "No video has all these words." } } }
+        @if found.total == 0 { .empty { p { "No matches." } } }
         (more_button(next_offset.map(url_from)))
     };
     Ok(Frame { search: text, ..Frame::titled("Search") }.around(call, content))

@@ -65,7 +65,7 @@ pub(super) async fn page(gateway: &Gateway, call: &Call, name: &str, from: u64) 
         (related(call, "Extras", &Vec::from_iter(extras.videos())))
         (people(about))
         .row.closing {
-            @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open its folder" } }
+            @if !folder.is_top() { a.button href=(urls::folder_page(folder.as_str())) { "Open folder" } }
             (selection_bar(call, &url(from), false))
         }
     };

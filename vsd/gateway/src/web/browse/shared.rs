@@ -51,7 +51,7 @@ pub(crate) async fn page(
     Params(params): Params<SharedFolderParams>,
 ) -> Reply {
     let shared =
-        urls::shared_folder(&call).ok_or_else(|| not_found("shared folder without its link"))?;
+        urls::shared_folder(&call).ok_or_else(|| not_found("shared folder at this URL"))?;
     let subfolder = params.folder.as_deref().unwrap_or_default();
     let folder = shared.join(subfolder);
 

@@ -97,10 +97,10 @@ impl WallView {
     ) -> Result<Self, Failure> {
         let sort = if sort.is_empty() { "name" } else { sort };
         let order = ORDERS.iter().position(|(_, name, _)| *name == sort);
-        let order = order.ok_or_else(|| invalid("there is no such order"))?;
+        let order = order.ok_or_else(|| invalid("invalid sort order"))?;
         let years = Years::parse(year);
         if years.is_none() && !year.is_empty() {
-            return Err(invalid("a year is written like 1994 or 1990s"));
+            return Err(invalid("invalid year: expected a value such as 1994 or 1990s"));
         }
 
         let genre = Some(genre.to_owned()).filter(|genre| !genre.is_empty());
@@ -159,7 +159,7 @@ impl Wall {
             @if listed.total == 0 {
                 .empty {
                     @if is_filtered {
-                        p { "Nothing fits these filters." }
+                        p { "Nothing matches these filters." }
                         a.button href=(self.path) { "Show all" }
                     } @else {
                         p { (self.how_to_fill) }

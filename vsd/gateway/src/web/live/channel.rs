@@ -147,12 +147,12 @@ impl Action {
     fn question(self) -> Option<(&'static str, &'static str)> {
         match self {
             Self::NewKey => Some((
-                "Make a new key",
-                "The old key stops working, and whoever is sending is disconnected",
+                "Create a new key",
+                "The old key stops working, and anyone streaming with it is disconnected",
             )),
             Self::Remove => Some((
                 "Remove the channel",
-                "Its key, its address and its links stop working, and its live stream ends. Its videos stay",
+                "Its key, address and links stop working, and its live stream ends. Its videos are kept",
             )),
             Self::GoLive | Self::Schedule | Self::Save => None,
         }
@@ -162,7 +162,7 @@ impl Action {
 async fn own_channel(gateway: &Gateway, call: &Call, name: &str) -> Result<v1::Channel, Failure> {
     let channel = gateway.node.live.channel(call, name).await?;
     if !channel.may_change {
-        return Err(Failure::new(ErrorCode::Denied, "this is somebody else's channel"));
+        return Err(Failure::new(ErrorCode::Denied, "this channel belongs to someone else"));
     }
     Ok(channel)
 }
@@ -179,8 +179,8 @@ fn show(gateway: &Gateway, call: &Call, channel: &v1::Channel, key: Option<Secre
                 a.button target="_blank" href=(urls::channel_page(&channel.id)) { "Watch" }
                 a.button target="_blank" href={ "/share?channel=" (channel.id) } { "Share" }
             }
-            h2 { "Send from OBS" }
-            p { "Set it up once. Each time that you begin to send, a new video begins." }
+            h2 { "Stream from OBS" }
+            p { "Set it up once. Each time you start streaming, a new video is created." }
             (fields::encoder_settings(&channel.rtmp_servers, &channel.warnings, key))
         }
         (schedule_form(&action, &zone))
@@ -212,16 +212,16 @@ fn settings_form(action: &str, channel: &v1::Channel) -> Markup {
             h2 { "Settings" }
             label { "Name" input name="name" value=(channel.name) required; }
             label { "Description" textarea name="description" dir="auto" { (channel.description) } }
-            label { "Folder for its new videos" input name="folder" value=(channel.folder); }
+            label { "Folder for new videos" input name="folder" value=(channel.folder); }
             label {
-                "A stream ends when nothing was sent for"
+                "End a stream after no signal for"
                 select name="grace_ms" {
                     option value="" { (in_words(channel.grace_ms)) }
                     @for ms in others { option value=(ms) { (in_words(ms)) } }
                 }
             }
             label {
-                "Who reads and writes messages"
+                "Who can read and post messages"
                 select name="chat" {
                     @for (mode, label) in chat::MODES { option value=(mode.name()) selected[mode == channel.chat()] { (label) } }
                 }

@@ -10,7 +10,7 @@ pub(super) fn private(call: &Call) -> Markup {
         @if call.caller.account().is_some() {
             label.row {
                 input type="checkbox" name="private" value="true";
-                "Private: only for me, those who run the library, and whoever gets a link"
+                "Private: only me, library administrators and anyone with a link"
             }
         }
     }
@@ -40,11 +40,11 @@ pub(super) fn encoder_settings(
         @if let Some(key) = key {
             // It is folded away, since this page may be on the screen that is being sent.
             details #key {
-                summary { "Show the stream key, which is here only now" }
+                summary { "Show the stream key (shown only once)" }
                 input readonly form="none" aria-label="Stream key" value=(key.reveal());
             }
         } @else {
-            .row { button name="action" value="new_key" { "Make a new key" } }
+            .row { button name="action" value="new_key" { "Create a new key" } }
         }
         @for warning in warnings { p.note.sentence { (warning) "." } }
     }

@@ -37,7 +37,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
                         p.muted { (state_of(stream, &zone)) }
                     }
                     @if stream.state().is_open() && library.may_change(&call.caller, &stream.video) {
-                        a.button href={ "/live/" (stream.video) } { "Send or end" }
+                        a.button href={ "/live/" (stream.video) } { "Manage stream" }
                     }
                 }
             }
@@ -49,11 +49,11 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
 fn new_stream_form(call: &Call, zone: &TimeZone, folder: Markup) -> Markup {
     html! {
         form.panel.fields method="post" action="/live" {
-            label { "Title of a new stream" input name="title" required; }
+            label { "New stream title" input name="title" required; }
             (folder)
             (fields::start(zone, false))
             (fields::private(call))
-            .row { button.primary { "Go live" } span.muted { "Nothing is sent yet." } }
+            .row { button.primary { "Go live" } span.muted { "This does not start streaming yet." } }
         }
     }
 }
@@ -64,7 +64,7 @@ fn new_channel_form(call: &Call) -> Markup {
             summary { "Add a channel" }
             form.fields method="post" action="/channel" {
                 p.muted { "A channel keeps the same stream key and address for all its streams." }
-                label { "Name of the channel" input name="name" required; }
+                label { "Channel name" input name="name" required; }
                 label { "Folder for its videos" input name="folder" list="folders" placeholder="Optional"; }
                 (fields::private(call))
                 .row { button.primary { "Add the channel" } }
@@ -108,7 +108,7 @@ fn state_of(stream: &v1::Stream, zone: &TimeZone) -> String {
             let ended = format!("Ended · {}", format_length(stream.duration_ms));
             match stream.peak_viewers {
                 0 => ended,
-                peak => format!("{ended} · at most {} at a time", counted(peak, "viewer")),
+                peak => format!("{ended} · peak of {}", counted(peak, "viewer")),
             }
         }
     }

@@ -46,7 +46,7 @@ pub(crate) async fn create(
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let stream = gateway.node.live.get(&call, &name).await?;
     if !gateway.library().local().may_change(&call.caller, &stream.video) {
-        return Err(Failure::new(ErrorCode::Denied, "this is somebody else's stream").into());
+        return Err(Failure::new(ErrorCode::Denied, "this stream belongs to someone else").into());
     }
     Ok(if stream.state().is_open() {
         studio_page(&gateway, &call, &stream, None)
@@ -81,8 +81,8 @@ pub(crate) async fn control(
     let (action, title, consequence) = match form.action {
         StudioAction::NewKey => (
             StreamAction::SetKey,
-            "Make a new key",
-            "The old key stops working, and whoever is sending is disconnected",
+            "Create a new key",
+            "The old key stops working, and anyone streaming with it is disconnected",
         ),
         StudioAction::End if stream.state() == StreamState::Scheduled => (
             StreamAction::Remove,
@@ -90,7 +90,7 @@ pub(crate) async fn control(
             "Nothing was recorded. Its links stop working",
         ),
         StudioAction::End => {
-            (StreamAction::End, "End the stream", "It becomes a video, and cannot go on")
+            (StreamAction::End, "End the stream", "It is saved as a video and cannot be resumed")
         }
     };
     if !form.confirmed {
@@ -127,12 +127,12 @@ fn studio_page(
         (seen_by::audience(audience.as_ref()))
         #studio data-id=(id) {
             video muted playsinline autoplay hidden {}
-            p #sending.note.sentence role="status" { "Sending from a browser needs JavaScript." }
+            p #sending.note.sentence role="status" { "Streaming from a browser requires JavaScript." }
             p.row {
-                button #camera.primary hidden { "Send the camera" }
-                button #rehearse hidden { "Try the camera" }
-                button #screen hidden { "Send the screen" }
-                button #stop hidden { "Stop sending" }
+                button #camera.primary hidden { "Stream camera" }
+                button #rehearse hidden { "Test camera" }
+                button #screen hidden { "Stream screen" }
+                button #stop hidden { "Stop streaming" }
             }
             (device_controls())
             (break_controls())
@@ -144,12 +144,12 @@ fn studio_page(
                 a.button target="_blank" href={ "/share?video=" (id) } { "Share" }
                 button name="action" value="end" { "End the stream" }
             }
-            h2 { "Or send from OBS" }
+            h2 { "Or stream from OBS" }
             @if stream.channel.is_empty() {
                 (encoder_settings(&stream.rtmp_servers, &stream.warnings, key))
             } @else {
                 p {
-                    "OBS sends with the key of "
+                    "OBS uses the stream key of "
                     a target="_blank" href=(urls::channel_settings(&stream.channel)) { "its channel" } "."
                 }
             }
@@ -169,7 +169,7 @@ fn device_controls() -> Markup {
             label #camera-choice { "Camera" select #videoinput {} }
             label { "Microphone" select #audioinput {} }
             .row {
-                meter #level max="1" high="0.95" optimum="0.5" aria-label="Level of the audio" {}
+                meter #level max="1" high="0.95" optimum="0.5" aria-label="Audio level" {}
                 button #mute { "Mute" }
             }
             p #device-trouble.sentence role="alert" {}
@@ -182,7 +182,7 @@ fn break_controls() -> Markup {
     html! {
         p #breaks.row hidden {
             button #call-break { "Take a break" }
-            select aria-label="Length of the break" {
+            select aria-label="Break length" {
                 option value="0" { "of up to an hour" }
                 @for minutes in BREAK_MINUTES { option value=(minutes * 60_000) { "of " (minutes) " minutes" } }
             }

@@ -58,10 +58,10 @@ pub(super) async fn audience_fields(
     let is_chosen = audience == Some(Audience::Chosen);
     Ok(html! {
         fieldset.audience {
-            legend { "Who may see it" }
+            legend { "Who can see it" }
             label.row {
                 input type="radio" name="audience" value="everyone" checked[!is_chosen];
-                "Everyone with an account" @if has_limits { ", as far as their own limits allow" }
+                "Everyone with an account" @if has_limits { ", subject to their own restrictions" }
             }
             label.row {
                 input type="radio" name="audience" value="chosen" checked[is_chosen];
@@ -69,13 +69,13 @@ pub(super) async fn audience_fields(
             }
             .chosen {
                 @for v1::Group { name, .. } in &groups {
-                    (choice(&format!("{GROUP_PREFIX}{name}"), html! { "The group " bdi { (name) } }))
+                    (choice(&format!("{GROUP_PREFIX}{name}"), html! { "Group " bdi { (name) } }))
                 }
                 @for account in &accounts {
                     (choice(&account.name, person(&account.name, &account.display_name)))
                 }
                 p.muted {
-                    "Whoever has uploaded a video, and those who run the library, always see it."
+                    "The uploader and library administrators can always see a video."
                 }
             }
         }

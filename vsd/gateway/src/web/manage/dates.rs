@@ -32,11 +32,11 @@ enum Correction {
 }
 
 const CORRECTIONS: [(Correction, &str, &str); 3] = [
-    (Correction::Set, "set", "Give all this date, such as 1987, 1987-06 or 1987-06-21"),
+    (Correction::Set, "set", "Set all to this date, such as 1987, 1987-06 or 1987-06-21"),
     (
         Correction::Starting,
         "starting",
-        "The camera's clock was wrong: the earliest is from this day, and the others follow",
+        "Fix a wrong camera clock: move the earliest to this date and shift the rest to match",
     ),
     (Correction::Shift, "shift", "Shift all by this much, such as -2h or 1y3d"),
 ];
@@ -101,5 +101,6 @@ fn show(call: &Call, form: &DatesForm, note: Markup) -> Response {
             (buttons("Change", on_this_site(&form.back)))
         }
     };
-    Frame::titled(&format!("Date {}", counted(form.video.len(), "video"))).narrow(call, content)
+    Frame::titled(&format!("Change the date of {}", counted(form.video.len(), "video")))
+        .narrow(call, content)
 }

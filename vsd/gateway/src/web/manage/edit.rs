@@ -87,7 +87,7 @@ pub(crate) async fn save(
             let consequence = related
                 .iter()
                 .any(|video| video.is_narrower)
-                .then_some("a video that is more private stays so");
+                .then_some("videos with stricter privacy settings keep them");
             return Ok(RelatedQuestion {
                 title: "Show it to more people",
                 consequence,
@@ -121,8 +121,11 @@ async fn apply(
     form: &VideoForm,
 ) -> Result<(), Failure> {
     if form.revision != video.revision {
-        return Err(Failure::new(ErrorCode::Conflict, "somebody has changed this video meanwhile")
-            .hint("save again to replace their changes with yours, or cancel"));
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            "someone else changed this video while you were editing",
+        )
+        .hint("save again to overwrite their changes, or cancel"));
     }
 
     let before = VideoForm::of(video);
@@ -214,7 +217,7 @@ fn ask_about_shortfall(
         let moved = VideoForm { folder, audience, viewer, confirmed: true, ..form.clone() };
         html! {
             form.fields method="post" {
-                p { "It works if you move the video " (place) ". It is then for " (people) "." }
+                p { "To apply this, move the video " (place) ". It will then be visible to " (people) "." }
                 (hidden_fields(&moved))
                 .row { button.primary { "Move it" } }
             }
@@ -222,7 +225,7 @@ fn ask_about_shortfall(
     });
 
     let content = html! {
-        p { "“" bdi { (form.title) } "” is not changed yet: " (shortfall.what) "." }
+        p { "“" bdi { (form.title) } "” has not been changed: " (shortfall.what) "." }
         (offer.unwrap_or_default())
         form.row method="post" {
             (hidden_fields(&VideoForm { anyway: true, ..form }))
@@ -230,7 +233,7 @@ fn ask_about_shortfall(
             a.button href=(back) { "Cancel" }
         }
     };
-    Frame::titled("That would not work").narrow(call, content)
+    Frame::titled("Cannot apply this change").narrow(call, content)
 }
 
 pub(crate) async fn remove_track(
@@ -243,11 +246,11 @@ pub(crate) async fn remove_track(
     let back = &format!("/edit/{video}#files");
     if !confirmed {
         let title = match Artwork::of_track(&track) {
-            Some(_) => "Remove this picture?",
+            Some(_) => "Remove this image?",
             None if track == POSTER_TRACK => "Remove the poster?",
             None => "Remove these subtitles?",
         };
-        let consequence = "to get it back, you will need its file";
+        let consequence = "you will need the original file to add it again";
         let question = Question { title, consequence, yes: "Remove", back };
         return Ok(question.ask(&call, &[("track", track.as_str()), ("confirmed", "true")]));
     }
@@ -286,11 +289,11 @@ async fn forms(
             label { "Title" input name="title" value=(form.title) required; }
             // Browsers drop the first line break of a text area.
             label { "Description" textarea name="description" rows="3" { "\n" (form.description) } }
-            label { "Tags, one on each line" textarea name="tags" rows="2" { (form.tags) } }
+            label { "Tags, one per line" textarea name="tags" rows="2" { (form.tags) } }
             (folder)
             (fact_fields(form, video))
             (audience)
-            @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
+            @if is_limited_by_folder { p.muted { "Its folder is private, so the folder's restrictions also apply." } }
             (seen_by)
             @if exposed > 0 {
                 p.note {
@@ -300,7 +303,7 @@ async fn forms(
             }
             @if !related.is_empty() {
                 details {
-                    summary { "A new folder and new viewers also apply to " (counted(related.len(), "related video")) }
+                    summary { "Folder and viewer changes also apply to " (counted(related.len(), "related video")) }
                     (related_list(&related))
                     label.row {
                         input type="checkbox" name="with_related" value="false" checked[form.with_related == Some(false)];
@@ -324,9 +327,9 @@ fn picture_label(track: &str) -> &'static str {
         None => "Poster",
         Some(Artwork::Backdrop) => "Backdrop",
         Some(Artwork::Thumb) => "Still",
-        Some(Artwork::SeriesPoster) => "Poster of the series",
-        Some(Artwork::SeasonPoster) => "Poster of the season",
-        Some(Artwork::SeriesBackdrop) => "Backdrop of the series",
+        Some(Artwork::SeriesPoster) => "Series poster",
+        Some(Artwork::SeasonPoster) => "Season poster",
+        Some(Artwork::SeriesBackdrop) => "Series backdrop",
     }
 }
 
@@ -352,11 +355,11 @@ fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
         } }
         form.fields method="post" action={ "/videos/" (id) "/tracks" } enctype="multipart/form-data" {
             label {
-                "A picture, or subtitle files"
+                "Image or subtitle files"
                 input type="file" name="files" multiple required;
             }
             p.muted {
-                "The name of a subtitle file gives its language, as in holiday.de.srt."
+                "The subtitle language is taken from the file name, as in holiday.de.srt."
                 @if tracks.iter().any(|track| track.name == POSTER_TRACK) {
                     " To change the poster, remove it first."
                 }

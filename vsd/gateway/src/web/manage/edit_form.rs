@@ -262,7 +262,7 @@ pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
         (Field::Kind, "kind"),
         (Field::Series, "series"),
         (Field::Edition, "edition"),
-        (Field::ExtraOf, "film of this extra"),
+        (Field::ExtraOf, "main film"),
         (Field::Year, "year"),
         (Field::Season, "season"),
         (Field::Episode, "episode"),
@@ -281,7 +281,7 @@ pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
     html! {
         .columns {
             label {
-                "Date of recording"
+                "Recording date"
                 input name="recorded" placeholder="1987, 1987-06 or 1987-06-21" value=(form.recorded);
             }
             (number_field("Year", "year", form.year))
@@ -301,9 +301,9 @@ pub(super) fn fact_fields(form: &VideoForm, video: &v1::Video) -> Markup {
                         label.row {
                             input type="checkbox" name="clear" value=(field.name())
                                 checked[form.clear.iter().any(|name| name == field.name())];
-                            "Take the " (words) " from the "
+                            "Reset the " (words) " from the "
                             @if field != Field::RecordedAt { "name of the " }
-                            "file again"
+                            "file"
                         }
                     }
                 }
@@ -318,11 +318,11 @@ fn detail_fields(form: &VideoForm) -> Markup {
         .columns {
             label { "Edition" input name="edition" value=(form.edition); }
             label { "Extra of" input name="extra_of" value=(form.extra_of); }
-            label { "Set of films" input name="set" value=(form.set); }
+            label { "Film collection" input name="set" value=(form.set); }
         }
-        label { "Genres, one on each line" textarea name="genres" rows="2" { (form.genres) } }
-        label { "Directors, one on each line" textarea name="directors" rows="2" { (form.directors) } }
-        label { "Cast, as Name or Name=Role on each line" textarea name="cast" rows="3" { (form.cast) } }
+        label { "Genres, one per line" textarea name="genres" rows="2" { (form.genres) } }
+        label { "Directors, one per line" textarea name="directors" rows="2" { (form.directors) } }
+        label { "Cast, one Name or Name=Role per line" textarea name="cast" rows="3" { (form.cast) } }
         .columns {
             label { "Rating, from 0 to 10" input type="number" name="rating" min="0" max="10" step="0.1" value=(form.rating); }
             label { "Age rating" input name="age_rating" value=(form.age_rating); }

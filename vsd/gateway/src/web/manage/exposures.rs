@@ -24,8 +24,9 @@ use crate::{
 };
 
 pub(super) const TRASHED: &str =
-    "What you have chosen is in the trash. Other videos have the same content.";
-pub(super) const TRIMMED: &str = "The video is trimmed. Other videos still have the uncut content.";
+    "Your selection was moved to the trash. Other videos have the same content.";
+pub(super) const TRIMMED: &str =
+    "The video was trimmed. Other videos still have the uncut content.";
 
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(crate) struct ExposuresForm {
@@ -86,7 +87,7 @@ pub(crate) async fn show_or_return(
             }
             .row {
                 @if exposures.iter().any(|it| !it.remedy.is_empty()) { button.primary { "Apply selected" } }
-                a.button href=(back) { "Change nothing more" }
+                a.button href=(back) { "Skip" }
             }
         }
     };
@@ -100,7 +101,7 @@ pub(crate) async fn close(
     Fields(form): Fields<ExposuresForm>,
 ) -> Reply {
     if form.also.len() > PAGE_ITEMS_MAX as usize {
-        return Err(invalid(format!("the form names more than {PAGE_ITEMS_MAX} videos")).into());
+        return Err(invalid(format!("the form lists more than {PAGE_ITEMS_MAX} videos")).into());
     }
     let first = gateway.library().find(&call.caller, &name).await?.id.to_string();
     let back = form.back.unwrap_or_else(|| urls::watch_page(&call, &first));

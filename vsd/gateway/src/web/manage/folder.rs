@@ -143,7 +143,7 @@ async fn consequences(
         if left > 0 {
             let videos = counted(left, "video");
             consequences.push(format!(
-                "the folder would be split in two, since {videos} of other people would stay in {}",
+                "the folder would be split in two, because {videos} owned by others would stay in {}",
                 request.from
             ));
         }
@@ -155,7 +155,7 @@ async fn consequences(
         let request = v1::SetFolderViewersRequest { folder, dry_run: true, ..request };
         if let Some(shortfall) = library.set_folder_viewers(call, request).await?.shortfall {
             consequences.push(shortfall.what);
-            let remedy = |path| format!("it would work with the path {path}");
+            let remedy = |path| format!("to avoid this, use the path {path}");
             consequences.extend(shortfall.move_to.map(remedy));
         }
     }

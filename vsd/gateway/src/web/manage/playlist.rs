@@ -91,7 +91,7 @@ pub(crate) async fn page(
     let Some(playlist) = listed.playlist.as_ref().filter(|playlist| playlist.may_change) else {
         return Err(Failure::new(
             ErrorCode::Denied,
-            "only its owner or an operator changes a playlist",
+            "only the owner or an operator can change a playlist",
         )
         .into());
     };
@@ -156,12 +156,12 @@ async fn details_form(
     } else {
         let choices = [
             ("everyone", Audience::Everyone, "Everyone with an account"),
-            ("chosen", Audience::Chosen, "It is private"),
+            ("chosen", Audience::Chosen, "Private"),
         ];
         html! {
             @for name in &ticked { input type="hidden" name="viewer" value=(name); }
             fieldset {
-                legend { "Who may see it" }
+                legend { "Who can see it" }
                 @for (value, choice, label) in choices {
                     label.row { input type="radio" name="audience" value=(value) checked[audience == choice]; (label) }
                 }
@@ -205,7 +205,7 @@ async fn contributor_fields(
             @for name in groups.chain(accounts).filter(|name| *name != playlist.owner) {
                 label.row {
                     input type="checkbox" name="contributor" value=(name) checked[playlist.contributors.contains(&name)];
-                    (name.replace(GROUP_PREFIX, "The group ")) " may add"
+                    (name.replace(GROUP_PREFIX, "Group ")) " can add"
                 }
             }
         }
@@ -227,7 +227,7 @@ pub(crate) async fn change(
     };
     let confirmed = PlaylistForm { confirmed: true, ..form.clone() };
     if matches!(form.action, Action::Delete) && !form.confirmed {
-        let consequence = "its links end, and its videos stay in the library";
+        let consequence = "its links are revoked, but its videos stay in the library";
         return Ok(Question {
             title: "Delete this playlist?",
             consequence,

@@ -69,7 +69,7 @@ pub(crate) async fn page(
         h1 { "Playlists" }
         (Cards::new(&call, Purpose::Browsing).of_list(&listed))
         (more_button(listed.next_offset(params.from).map(url)))
-        details.panel { summary { "Make a playlist" } (new_playlist_form(&call, &[])) }
+        details.panel { summary { "Create a playlist" } (new_playlist_form(&call, &[])) }
     };
     Ok(Frame::titled("Playlists").around(&call, content))
 }
@@ -101,7 +101,7 @@ pub(super) async fn ask_about(
                 }
             }
         }
-        h2 { "A new playlist" }
+        h2 { "New playlist" }
         (new_playlist_form(call, video))
         p { a.button href=(back) { "Cancel" } }
     };
@@ -130,11 +130,11 @@ fn new_playlist_form(call: &Call, videos: &[String]) -> Markup {
     html! {
         form.fields method="post" action="/playlist" data-once {
             @for video in videos { input type="hidden" name="video" value=(video); }
-            label { "Name of the playlist" input name="name" required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
+            label { "Playlist name" input name="name" required maxlength=(PLAYLIST_NAME_CHARS_MAX); }
             @if call.caller.account().is_some() {
-                label.row { input type="checkbox" name="private" value="true" checked; "Other accounts do not see it" }
+                label.row { input type="checkbox" name="private" value="true" checked; "Hide from other accounts" }
             }
-            .row { button.primary { "Make the playlist" } }
+            .row { button.primary { "Create playlist" } }
         }
     }
 }

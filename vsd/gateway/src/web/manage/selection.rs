@@ -95,7 +95,7 @@ pub(crate) async fn act(
     }
     if !(1..=PAGE_ITEMS_MAX as usize).contains(&selection.video.len()) {
         let what = format!("select between 1 and {PAGE_ITEMS_MAX} videos");
-        return Err(invalid(what).hint("go back, and tick the videos first").into());
+        return Err(invalid(what).hint("go back and select the videos first").into());
     }
 
     if matches!(selection.action, Action::Watched | Action::Unwatched) {
@@ -120,7 +120,7 @@ pub(crate) async fn act(
         let others = counted(selection.video.len() - own.len(), "video");
         let question = Question {
             title: &format!("Continue with {}?", counted(own.len(), "video")),
-            consequence: &format!("you cannot change {others} that somebody else has uploaded"),
+            consequence: &format!("you cannot change {others} uploaded by someone else"),
             yes: "Continue",
             back: &selection.back,
         };
@@ -148,7 +148,11 @@ async fn ask_about_series(
     let (is_watched, state) = match selection.action {
         Action::Watched => (true, "watched"),
         Action::Unwatched => (false, "not watched"),
-        _ => return Err(invalid("a whole series can only be marked").into()),
+        _ => {
+            return Err(
+                invalid("a whole series can only be marked as watched or not watched").into()
+            );
+        }
     };
 
     let mut video = Vec::new();
@@ -168,7 +172,7 @@ async fn ask_about_series(
 
     let question = Question {
         title: &format!("Mark {} as {state}?", counted(video.len(), "episode")),
-        consequence: &format!("the library then forgets how far you were in {series}"),
+        consequence: &format!("this clears your progress in {series}"),
         yes: "Mark them",
         back: &selection.back,
     };
@@ -178,8 +182,8 @@ async fn ask_about_series(
 async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
     if selection.begun {
         let question = Question {
-            title: "Change the mark?",
-            consequence: "the library then forgets where you have stopped",
+            title: "Change watched status?",
+            consequence: "this clears your playback position",
             yes: "Change it",
             back: &selection.back,
         };
@@ -251,7 +255,7 @@ async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply 
             return move_to(gateway, call, selection, folder.trim()).await;
         }
         (Action::Purge, _) if !selection.confirmed => {
-            let title = &format!("Delete {} for good?", counted(selection.video.len(), "video"));
+            let title = &format!("Permanently delete {}?", counted(selection.video.len(), "video"));
             let question =
                 Question { title, consequence: "this cannot be undone", yes: "Delete", back };
             return Ok(question.ask(call, &Selection { confirmed: true, ..selection.clone() }));

@@ -46,7 +46,7 @@ const LIFETIMES: [(u32, &str); 5] = [
     (7, "For a week"),
     (30, "For a month"),
     (365, "For a year"),
-    (0, "Until I end it"),
+    (0, "Until I revoke it"),
 ];
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -218,7 +218,7 @@ impl ShareForm {
 
 fn wrong_count() -> Failure {
     invalid(format!("share between 1 and {PAGE_ITEMS_MAX} videos at a time"))
-        .hint("to share more, make a playlist and share that")
+        .hint("to share more, create a playlist and share that")
 }
 
 fn new_nonce() -> String {
@@ -256,12 +256,12 @@ async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
         } @else if has_several {
             form.fields method="post" action="/share" {
                 (what_is_shared(form, &target.title))
-                (buttons("Make the playlist", &target.page))
+                (buttons("Create playlist", &target.page))
             }
         } @else {
             p {
-                "This library has no accounts, so whoever can open this address can see and "
-                "change all of it."
+                "This library has no accounts, so anyone who can open this address can see and "
+                "change everything in it."
             }
             (caveat_note(call, &base))
             (link_box(&target.title, &format!("{}{}", base.url, target.page)))
@@ -282,7 +282,7 @@ fn what_is_shared(form: &ShareForm, title: &str) -> Markup {
         input type="hidden" name="nonce" value=(new_nonce());
         @if form.video.len() > 1 {
             label {
-                "They become a playlist, which is called"
+                "Share them as a playlist named"
                 input name="name" value=(title) maxlength=(PLAYLIST_NAME_CHARS_MAX);
             }
         }
@@ -295,13 +295,13 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
 
     html! {
         p {
-            "Whoever has the link can watch, without an account."
+            "Anyone with the link can watch without an account."
             @if form.kind() == SharedKind::Folder {
-                " It also shows videos that are added later, but none that is marked as private "
-                "itself."
+                " It also shows videos that are added later, except those individually marked "
+                "as private."
             }
             @if form.kind() == SharedKind::Channel {
-                " It shows what is live or comes next, and the last recording."
+                " It shows the current or next stream and the latest recording."
             }
             @if form.kind() == SharedKind::Playlist { " It also shows videos that are added later." }
         }
@@ -317,7 +317,7 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
                 }
             }
             label {
-                "Whom it is for, to find it again"
+                "Who it is for (to find it later)"
                 input name="whom" maxlength="40" placeholder="Optional";
             }
             label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
@@ -330,8 +330,8 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
             }
             @if form.kind() != SharedKind::Folder {
                 label {
-                    "Web sites that may show its player"
-                    input name="sites" placeholder="All, or for example school.example" autocapitalize="none";
+                    "Websites allowed to embed it"
+                    input name="sites" placeholder="Any, or e.g. school.example" autocapitalize="none";
                 }
             }
             (buttons("Create link", &target.page))
@@ -344,7 +344,7 @@ fn related_fields(related: &[v1::RelatedVideo]) -> Markup {
     html! {
         @if !related.is_empty() {
             fieldset #related {
-                legend { "Share together with it, as a playlist" }
+                legend { "Also share these, as a playlist" }
                 @for video in related {
                     label.row {
                         input type="checkbox" name="video" value=(video.id)
@@ -386,7 +386,7 @@ pub(crate) async fn create(
         nonce => gateway.access.issue_once(&call, nonce, new).await?,
     };
     if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
-        let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
+        let ended = Failure::new(ErrorCode::Conflict, "this link has expired or was revoked");
         return Err(ended.hint("choose Share again for a new one").into());
     }
 
@@ -399,7 +399,7 @@ pub(crate) async fn create(
     let url = format!("{}/s/{}", base.url, secret.reveal());
     let start = if form.t > 0 { format!("?t={}", form.t) } else { String::new() };
     let content = html! {
-        p { "Copy it now, because it is shown only once. You can always make another." }
+        p { "Copy it now, because it is shown only once. You can always create another." }
         @for note in &target.notes { p.note.sentence { (note) "." } }
         (caveat_note(&call, &base))
         (link_box(&target.title, &format!("{url}{start}")))
@@ -414,14 +414,14 @@ pub(crate) async fn create(
 /// What somebody should know who puts the player of a link into a site.
 fn notes_on_embedding(link: &v1::TokenInfo) -> Vec<String> {
     let mut notes = vec![
-        "Whoever sees that site has the link, and so any chat that is open to guests.".to_owned(),
+        "Anyone who visits that site gets the link, including any chat open to guests.".to_owned(),
     ];
     if !link.frame_sites.is_empty() {
-        notes.push(format!("The player shows only in {}.", link.frame_sites.join(", ")));
+        notes.push(format!("The player can only be embedded on {}.", link.frame_sites.join(", ")));
     }
     if let Some(until) = link.expires_at_ms.and_then(|at_ms| date(at_ms, DAY)) {
         notes.push(format!(
-            "It stops working on {until}. For a site, make a link that works until you end it."
+            "It stops working on {until}. For a website, create a link that does not expire."
         ));
     }
     notes
@@ -466,11 +466,11 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                     }
                     @if link.scopes == ["download"] { " · with downloads" }
                     @if !link.frame_sites.is_empty() { " · in " (link.frame_sites.join(", ")) }
-                    @if link.status() == TokenStatus::Suspended { " · does not work at present" }
+                    @if link.status() == TokenStatus::Suspended { " · suspended" }
                 }
             }
-            button name="id" value=(link.id) aria-label={ "End the link to " (link.label) } {
-                "End"
+            button name="id" value=(link.id) aria-label={ "Revoke the link to " (link.label) } {
+                "Revoke"
             }
         }
     }
@@ -482,9 +482,9 @@ pub(crate) async fn end(
     Fields(EndedLink { id, confirmed }): Fields<EndedLink>,
 ) -> Reply {
     if !confirmed {
-        let consequence = "whoever has it can no longer watch. This cannot be undone";
+        let consequence = "anyone who has it can no longer watch. This cannot be undone";
         let question =
-            Question { title: "End this link?", consequence, yes: "End", back: "/links" };
+            Question { title: "Revoke this link?", consequence, yes: "Revoke", back: "/links" };
         return Ok(question.ask(&call, &[("id", id.as_str()), ("confirmed", "true")]));
     }
 

@@ -138,7 +138,7 @@ fn show(call: &Call, screen: &Screen, form: &TrimForm, note: Markup) -> Response
                 }
                 label.row {
                     input type="radio" name="replace" value="false" checked[!form.replace];
-                    "Make a new video, and leave this one as it is"
+                    "Create a new video and leave this one unchanged"
                 }
                 label #clip-title {
                     "Title of the new video"
@@ -168,13 +168,13 @@ fn mark(name: &str, label: &str, value: &str, placeholder: &str, button: &str) -
 /// Says what would be kept, since that is not always what was asked for.
 fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply {
     let mut sentences = vec![format!(
-        "It keeps {} to {}",
+        "This keeps {} to {}",
         format_position(plan.start_ms),
         format_position(plan.end_ms)
     )];
     if plan.start_moved_ms > 0 {
         let seconds = plan.start_moved_ms as f64 / 1_000.0;
-        sentences.push(format!("That begins {seconds} s after your mark, at the next keyframe"));
+        sentences.push(format!("It starts {seconds} s after your mark, at the next keyframe"));
     }
     sentences.extend(plan.warnings.iter().map(|warning| format!("Note that {warning}")));
     if form.replace {
@@ -187,7 +187,7 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
             .map_err(Failure::from)?;
         let kept = span(Duration::from_millis(kept_ms));
         sentences.push(format!(
-            "The uncut video goes to the trash, and is removed for good after {kept}"
+            "The uncut video goes to the trash and is permanently deleted after {kept}"
         ));
     }
 
@@ -196,7 +196,7 @@ fn ask(gateway: &Gateway, call: &Call, plan: &v1::Clip, form: TrimForm) -> Reply
     let (title, yes) = if form.replace {
         ("Trim the video?", "Trim")
     } else {
-        ("Make the clip?", "Make the clip")
+        ("Create the clip?", "Create clip")
     };
     let question = Question {
         title,

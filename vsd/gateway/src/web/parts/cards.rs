@@ -360,7 +360,7 @@ fn state_of(video: &v1::Video) -> String {
             format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
         }
         VideoStatus::Ready | VideoStatus::Trashed => format_length(video.duration_ms),
-        _ => "Being prepared".to_owned(),
+        _ => "Processing".to_owned(),
     }
 }
 

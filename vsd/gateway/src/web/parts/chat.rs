@@ -6,7 +6,7 @@ use vs_wire::v1::{ChatMode, StreamState};
 use vsd_base::call::Call;
 
 pub(crate) const MODES: [(ChatMode, &str); 3] = [
-    (ChatMode::Everyone, "Everybody, also guests with a link"),
+    (ChatMode::Everyone, "Everyone, including guests"),
     (ChatMode::Accounts, "People with an account"),
     (ChatMode::Off, "Nobody"),
 ];
@@ -34,8 +34,8 @@ pub(crate) fn markup(call: &Call, stream: StreamState) -> Markup {
             }
             p #refusal.sentence aria-live="polite" {}
             details #rules hidden {
-                summary { "Who may write" }
-                select aria-label="Who may write" {
+                summary { "Who can post" }
+                select aria-label="Who can post" {
                     @for (mode, label) in MODES { option value=(mode.name()) { (label) } }
                 }
                 p #muted.row {}

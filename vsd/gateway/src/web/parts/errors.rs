@@ -86,7 +86,7 @@ fn explain(failure: &Failure) -> (String, Vec<String>) {
 
     let (what, advice) = in_general(failure.code);
     if failure.code == ErrorCode::Timeout || failure.may_have_applied {
-        let warning = "if you were changing something, look first whether it was saved";
+        let warning = "if you were changing something, first check whether it was saved";
         return (what.to_owned(), vec![advice.to_owned(), warning.to_owned()]);
     }
 
@@ -111,15 +111,15 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
         }
         ErrorCode::Invalid => ("that did not work", "check what you have entered, and try again"),
         ErrorCode::Conflict => {
-            ("that cannot be done right now", "load the page again, or try later")
+            ("that cannot be done right now", "reload the page or try again later")
         }
         ErrorCode::Unauthenticated => {
             ("you are not logged in", "try again, or ask for an invitation")
         }
-        ErrorCode::Denied => ("you may not do that", ask),
+        ErrorCode::Denied => ("you do not have permission to do that", ask),
         ErrorCode::OtherServer => ("a service that the library needs has failed", ask),
         ErrorCode::NoSpace => ("the library is full", ask),
-        ErrorCode::NotSupported => ("this has to wait until an upgrade is finished", ask),
+        ErrorCode::NotSupported => ("this is not available until the upgrade is finished", ask),
         _ if code.is_retryable() => ("the library is not ready right now", "try again in a minute"),
         _ => ("something went wrong in the library", ask),
     }

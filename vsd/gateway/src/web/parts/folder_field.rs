@@ -20,7 +20,7 @@ pub(crate) async fn folder_field(
         label {
             "Folder"
             input name=(name) value=(value) list="folders" autocomplete="off"
-                placeholder="None, or such as Holidays/2024";
+                placeholder="Optional, e.g. Holidays/2024";
         }
         datalist #folders { @for folder in known { option value=(folder) {} } }
     })

@@ -34,7 +34,7 @@ impl<S: Sync, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> for Fi
             axum::body::to_bytes(request.into_body(), BYTES_MAX).await.map_err(invalid)?
         };
         let parsed = serde_html_form::from_bytes(&bytes);
-        Ok(Self(parsed.map_err(|error| invalid("the form is not valid").because(error))?))
+        Ok(Self(parsed.map_err(|error| invalid("invalid form data").because(error))?))
     }
 }
 

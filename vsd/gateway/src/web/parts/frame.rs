@@ -40,7 +40,7 @@ const MENU_PAGES: [Destination; 5] = [
 ];
 /// The pages that only a library with accounts has.
 const ACCOUNT_PAGES: [Destination; 7] = [
-    ("Log a TV in", "/code", Scope::Read),
+    ("Log in a TV", "/code", Scope::Read),
     ("Devices", "/devices", Scope::Read),
     ("Apps", "/apps", Scope::Read),
     ("Phones", "/phones", Scope::Upload),
@@ -162,7 +162,7 @@ impl<'a> Frame<'a> {
         let name = call.caller.holder().map(|holder| holder.account.shown_name());
         html! {
             header {
-                a.skip href="#main" { "Skip to the content" }
+                a.skip href="#main" { "Skip to content" }
                 a.brand href="/" aria-label="V-Stack" { (brand) }
                 nav.tabs aria-label="Main" { (self.links(call, &MAIN_PAGES)) }
                 form role="search" action="/" {
@@ -175,7 +175,7 @@ impl<'a> Frame<'a> {
                         (self.links(call, &MENU_PAGES))
                         @if let Some(name) = name {
                             @if call.caller.is_screen() {
-                                form method="post" action="/who" { button { "Switch person" } }
+                                form method="post" action="/who" { button { "Switch user" } }
                             } @else {
                                 (self.links(call, &ACCOUNT_PAGES))
                             }

@@ -23,12 +23,12 @@ impl RelatedQuestion<'_> {
     pub(crate) fn ask(&self, call: &Call, form: &impl Serialize) -> Response {
         let content = html! {
             @if let Some(consequence) = self.consequence { p.note.sentence { (consequence) "." } }
-            p { "By their names, these videos belong to what you have chosen:" }
+            p { "Based on their names, these videos are related to your selection:" }
             (related_list(self.related))
             form.row method="post" {
                 (hidden_fields(form))
                 button.primary name="with_related" value="true" { "All " (self.chosen + self.related.len()) " videos" }
-                button name="with_related" value="false" { "Only what I have chosen" }
+                button name="with_related" value="false" { "Only my selection" }
                 a.button href=(self.back) { "Cancel" }
             }
         };

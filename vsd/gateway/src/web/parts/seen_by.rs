@@ -13,9 +13,9 @@ pub(crate) fn audience(audience: Option<&v1::Audience>) -> Markup {
     let Some(audience) = audience else { return Markup::default() };
     html! {
         details #seen-by {
-            summary { "Seen by " (audience.summary) }
+            summary { "Visible to " (audience.summary) }
             .scroll tabindex="0" { table {
-                tr { th { "Person" } th { "Sees it" } th { "Why" } }
+                tr { th { "Person" } th { "Access" } th { "Why" } }
                 @for account in &audience.accounts {
                     tr {
                         td { (person(&account.name, &account.display_name)) }
@@ -39,10 +39,10 @@ pub(crate) fn placements(audiences: &v1::GetAudiencesResponse) -> Markup {
                 @for placement in shown {
                     p {
                         (counted(placement.videos, "video")) " in "
-                        bdi { (FolderPath::of_tag(&placement.folder)) } ": seen by " (placement.seen_by) "."
+                        bdi { (FolderPath::of_tag(&placement.folder)) } ": visible to " (placement.seen_by) "."
                     }
                 }
-                @if further > 0 { p { "The page of each other video says who sees it." } }
+                @if further > 0 { p { "For the other videos, see each video's page." } }
             }
         }
     }

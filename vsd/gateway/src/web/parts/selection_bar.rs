@@ -9,7 +9,7 @@ use vsd_core_state::meta::table::Scope;
 pub(crate) fn selection_bar(call: &Call, back: &str, is_trash: bool) -> Markup {
     let mut actions = Vec::new();
     if is_trash {
-        actions.extend([("restore", "Restore"), ("purge", "Delete for good")]);
+        actions.extend([("restore", "Restore"), ("purge", "Delete forever")]);
     } else {
         if call.caller.has(Scope::Upload) {
             actions.extend([

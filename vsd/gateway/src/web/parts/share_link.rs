@@ -32,11 +32,11 @@ pub(crate) fn link_box(title: &str, url: &str) -> Markup {
 pub(crate) fn embed_box(title: &str, url: &str, notes: &[String]) -> Markup {
     html! {
         details.panel.embed-code {
-            summary { "Put " bdi { (title) } " into a web site" }
+            summary { "Embed " bdi { (title) } " in a website" }
             .fields {
-                label { "HTML for that site" input readonly value=(iframe_html(url, title, PlayerSize::USUAL)); }
+                label { "Embed code" input readonly value=(iframe_html(url, title, PlayerSize::USUAL)); }
                 @for note in notes { p.muted { (note) } }
-                .row { button data-copy hidden aria-live="polite" { "Copy the HTML" } }
+                .row { button data-copy hidden aria-live="polite" { "Copy code" } }
             }
         }
     }
@@ -70,7 +70,7 @@ pub(crate) fn caveat_note(call: &Call, base: &LinkBase) -> Markup {
             p.sentence {
                 (caveat.what()) "."
                 @if caveat == Caveat::UnknownCertificate {
-                    " Tell your visitors to choose “Advanced” there, and to go on."
+                    " Tell your visitors to choose “Advanced” there and continue."
                 }
             }
             @if call.caller.has(Scope::Operate) {

@@ -101,7 +101,7 @@ impl About<'_> {
                 }
             }
             @if video.damaged {
-                p.note { "Parts of this video are lost. Uploading its file again repairs it." }
+                p.note { "Parts of this video are lost. Upload the file again to repair it." }
             }
             @if is_listed { .row.actions { (self.buttons(call)) } }
             @if !video.description.is_empty() { p.description dir="auto" { (video.description) } }
@@ -109,7 +109,7 @@ impl About<'_> {
                 p.row { (tags(video)) }
                 @for warning in warnings { p.note.sentence { (warning) "." } }
                 @if let Some(audience) = &self.detail.audience {
-                    p.muted { "Seen by " (audience.summary) "." }
+                    p.muted { "Visible to " (audience.summary) "." }
                 }
                 @if self.may_change { (self.technical_details(call)) }
             }
@@ -166,7 +166,7 @@ impl About<'_> {
             }
             @if self.may_change {
                 @if self.video.stream().is_open() {
-                    a.button href={ "/live/" (id) } { "Send or end" }
+                    a.button href={ "/live/" (id) } { "Manage stream" }
                 }
                 a #share.button href={ "/share?video=" (id) } { "Share" }
                 a.button href={ "/edit/" (id) } { "Edit" }
@@ -203,7 +203,7 @@ impl About<'_> {
                         }
                     }
                 } }
-                p.muted { "It takes " (human_bytes(self.video.physical_bytes)) " of disk space." }
+                p.muted { "Uses " (human_bytes(self.video.physical_bytes)) " of disk space." }
 
                 // Other players have no cookie, so only URLs that need none are of use to them.
                 @if call.caller.holder().is_none() {

@@ -133,7 +133,7 @@ impl ChannelView {
     fn off_air(&self) -> Markup {
         html! {
             .off-air {
-                p { bdi { (self.channel.name) } " is off the air. The next stream starts here by itself." }
+                p { bdi { (self.channel.name) } " is off the air. The next stream will start here automatically." }
                 (self.other_choice())
             }
         }

@@ -42,7 +42,7 @@ pub(crate) async fn embedded(
     let named = params.video.parse().ok().filter(|video| playlist.videos.contains(video));
     let video = named.or(playlist.videos.first().copied());
     let video = video
-        .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no video yet"))?
+        .ok_or_else(|| Failure::new(ErrorCode::NotFound, "this playlist has no videos yet"))?
         .to_string();
     let screen = Screen::of(&gateway, &call, &video, Setting::Embedded).await?;
     let v1::Neighbours { number, count, previous, next } =

@@ -24,7 +24,7 @@ pub(super) fn markup(call: &Call, video: &v1::Video, gateways: &[String]) -> Mar
                 bdi #stream-title { (video.title) }
                 span #countdown role="timer" {}
                 span #viewers.muted {}
-                button #unmute.primary hidden { "Turn the audio on" }
+                button #unmute.primary hidden { "Turn on audio" }
                 button #rewind hidden { "Watch from the start" }
                 button #catch-up hidden { "Back to live" }
                 a #recording.button.primary href="" hidden { "Watch the recording" }

@@ -25,7 +25,7 @@ async fn each_account_has_its_reason() {
             "true admin is an admin",
             "true ana owns it",
             "true ben is a viewer of the folder Films, in group:adults",
-            "false guest is no viewer of the folder Films",
+            "false guest is not a viewer of the folder Films",
             "false tom is limited to other folders",
         ]
     );
@@ -38,7 +38,7 @@ async fn the_summary_names_limited_accounts_and_links() {
 
     assert_eq!(summary(&household, "Songs"), "every account");
     assert_eq!(summary(&household, "Holiday"), "every account but tom");
-    assert_eq!(summary(&household, "Heat"), "admin, ana and ben, and whoever has a link");
+    assert_eq!(summary(&household, "Heat"), "admin, ana and ben, and anyone with a link");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -62,7 +62,7 @@ async fn a_viewer_whom_the_folder_keeps_out_is_named_with_the_move_that_would_wo
     let shortfall = shortfall_of_video(&library.meta.local().view(), &heat, Some(&asked));
 
     let expected = v1::Shortfall {
-        what: "tom would not see it, since tom is no viewer of the folder Films; ben would no \
+        what: "tom would not see it, since tom is not a viewer of the folder Films; ben would no \
                longer see it"
             .to_owned(),
         move_to: Some(String::new()),

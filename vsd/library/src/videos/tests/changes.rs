@@ -123,7 +123,7 @@ async fn a_file_name_or_a_short_prefix_purges_only_what_is_in_the_trash() {
 
     for name in ["film-1.mp4", &id[..3]] {
         let purged = library.change(&anybody(), name, Change::Purge, false).await;
-        assert!(refused(purged, ErrorCode::NotFound).contains("it may mean Tide"));
+        assert!(refused(purged, ErrorCode::NotFound).contains("you may mean Tide"));
     }
 
     library.trash(&anybody(), "Tide").await;

@@ -156,7 +156,7 @@ async fn a_rename_that_hides_videos_has_to_be_confirmed() {
 
     let renamed = library.rename_folder(&ana, rename_of("Familiar", "Family")).await;
 
-    assert!(refused(renamed, ErrorCode::NotConfirmed).contains("no longer"));
+    assert!(refused(renamed, ErrorCode::NotConfirmed).contains("lose access"));
     assert_eq!(library.titles(&cleo).await, ["beside"]);
 }
 
@@ -194,8 +194,8 @@ async fn a_limit_warns_of_the_videos_and_links_that_it_does_not_cover() {
     assert_eq!(
         effect.warnings,
         [
-            "this does not apply to 1 video of other accounts",
-            "this does not end 1 shared link to it"
+            "this does not apply to 1 video owned by other accounts",
+            "this does not revoke 1 shared link to it"
         ]
     );
 }
@@ -207,7 +207,7 @@ async fn a_limit_on_an_empty_folder_warns_of_its_spelling() {
 
     let effect = library.limit_folder(&anybody(), "Fmaily", Some(&[])).await;
 
-    assert_eq!(effect.warnings, ["the folder has no videos yet, so check its spelling"]);
+    assert_eq!(effect.warnings, ["the folder has no videos yet; check the spelling"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -139,7 +139,7 @@ async fn viewers_of_a_subfolder_say_that_a_link_loses_it() {
     home.library.share_folder(&home.ana, "Kids").await;
 
     let effect = home.library.limit_folder(&home.ana, "Kids/Inferno (2020)", Some(&[])).await;
-    assert_eq!(effect.warnings, ["this takes videos away from 1 shared link"]);
+    assert_eq!(effect.warnings, ["this removes videos from 1 shared link"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -130,10 +130,10 @@ async fn a_poster_has_to_be_a_whole_picture() {
     let library = library_with_video().await;
 
     for (picture, why) in [
-        (&b"text"[..], "no JPEG"),
-        (b"\xff\xd8\xff half", "cut off"),
-        (b"\x89PNG half", "cut off"),
-        (b"RIFF\xff\0\0\0WEBP half", "cut off"),
+        (&b"text"[..], "must be JPEG"),
+        (b"\xff\xd8\xff half", "truncated"),
+        (b"\x89PNG half", "truncated"),
+        (b"RIFF\xff\0\0\0WEBP half", "truncated"),
     ] {
         let set = library.set_poster(&anybody(), "Tide", Bytes::from_static(picture)).await;
         assert!(refused(set, ErrorCode::Invalid).contains(why), "{picture:?}");

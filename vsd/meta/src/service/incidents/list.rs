@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use serde::{Deserialize, Serialize};
-use vs_core::{id::NodeId, unit::human_duration};
+use vs_core::{id::NodeId, unit::duration_in_words};
 use vs_wire::v1;
 
 pub(super) const INCIDENTS_MAX: usize = 100;
@@ -84,7 +84,7 @@ impl Incident {
             Change::NodeUp { node } => ("node_up", format!("{node} is up again")),
             Change::QuorumLost => ("quorum_lost", "no leader: the quorum is lost".to_owned()),
             Change::QuorumRestored { leader } => {
-                ("quorum_restored", format!("{leader} leads again"))
+                ("quorum_restored", format!("{leader} is the leader again"))
             }
             Change::Elected { leader, term } => {
                 ("leader_elected", format!("{leader} was elected leader in term {term}"))
@@ -93,7 +93,7 @@ impl Incident {
         if self.position > STREAK_HEAD + STREAK_TAIL {
             let lasted = Duration::from_millis(self.at_ms.saturating_sub(self.streak_began_ms));
             message +=
-                &format!(" (flapping: {} changes in {})", self.position, human_duration(lasted));
+                &format!(" (flapping: {} changes in {})", self.position, duration_in_words(lasted));
         }
 
         let sentence = message.clone();

@@ -202,7 +202,7 @@ fn a_leader_that_restarts_in_its_old_term_learns_of_the_outage() {
 
     let messages = cluster.agreed_messages();
     assert_eq!(messages[..3], ["n1 is down", "n2 is down", "no leader: the quorum is lost"]);
-    assert!(messages.contains(&"n1 leads again".to_owned()), "{messages:?}");
+    assert!(messages.contains(&"n1 is the leader again".to_owned()), "{messages:?}");
 }
 
 #[test]

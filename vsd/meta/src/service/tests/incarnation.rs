@@ -167,7 +167,7 @@ async fn nodes_of_the_previous_incarnation_rejoin_only_once() {
 
     // refused: a stale copy of that node, a copy of the survivor, and an unknown node
     for (node, why) in
-        [(first.node, "already"), (survivor.node, "already"), (NodeId(99), "does not know")]
+        [(first.node, "already"), (survivor.node, "already"), (NodeId(99), "is not part of")]
     {
         let refused = request_rejoin(survivor, node, 2).await;
         assert!(

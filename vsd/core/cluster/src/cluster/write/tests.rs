@@ -391,11 +391,11 @@ fn quorum_error_lists_nodes_without_a_replica() {
     let failure = Failure::from(error.clone());
     assert_eq!(
         (failure.code, failure.what.as_str()),
-        (ErrorCode::NoQuorum, "a chunk is on 1 of 3 nodes (need 2)")
+        (ErrorCode::NoQuorum, "a chunk was stored on only 1 of 3 nodes (need 2)")
     );
     assert_eq!(
         failure.why,
-        ["n1: n1.lan:7400: connection refused", "n3: no answer within 30 s", "n4: down"]
+        ["n1: n1.lan:7400: connection refused", "n3: timed out after 30 s", "n4: down"]
     );
 
     let full = QuorumError {

@@ -153,7 +153,7 @@ fn space_check_and_its_message() {
     );
     assert_eq!(
         says(90, 6, 1),
-        "n3 has room for 6.0 GiB only after the 1.0 GiB that move away are deleted"
+        "n3 has room for 6.0 GiB only after 1.0 GiB of outgoing data is deleted"
     );
 
     assert_eq!(NodeForecast { usage: None, ..outlook(0, 1, 0) }.check_space(), SpaceCheck::Unknown);

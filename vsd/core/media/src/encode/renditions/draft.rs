@@ -120,7 +120,7 @@ impl<N: NodeHost> DraftWriter<'_, N> {
             let coded =
                 self.node.run_blocking(move || gathered.encode(asset, &track, scheme)).await;
             let (group, members) =
-                coded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the node stops"))?;
+                coded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the node is shutting down"))?;
 
             let store = || store_group(self.node, asset, &group, &members, None, layout);
             written.misplaced.extend(with_retries(self.node, store).await?);

@@ -48,7 +48,7 @@ pub(crate) async fn write_track<N: NodeHost>(
 
     let complete = job.renditions.iter().find(|name| asset.rendition(name).is_complete());
     let name = complete.or_else(|| job.renditions.iter().find(|name| asset.track(name).is_none()));
-    let name = name.ok_or_else(|| invalid("the job names no missing rendition"))?;
+    let name = name.ok_or_else(|| invalid("the job lists no missing rendition"))?;
     let plan = Plan::of(&new.presentation()?, name)
         .ok_or_else(|| invalid(format!("{name} has no source")))?;
 
@@ -119,7 +119,7 @@ async fn write_pieces<N: NodeHost>(
     plan: &Plan,
     mut pieces: mpsc::Receiver<EncodedPiece>,
 ) -> Result<FinishedTrack, Failure> {
-    let first = pieces.next().await.ok_or_else(|| invalid("the rendition has no piece"))?;
+    let first = pieces.next().await.ok_or_else(|| invalid("the rendition has no pieces"))?;
     let track = Track { init: first.init.to_vec(), ..plan.track.clone() };
 
     let mut index = Vec::new();

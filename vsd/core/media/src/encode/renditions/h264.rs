@@ -116,9 +116,9 @@ impl H264Encoder<'_> {
         let mut reader = FrameReader::default();
         let keys: Vec<_> = reader.push(output)?.iter().map(|frame| frame.is_key).collect();
 
-        let format = reader.format.ok_or_else(|| invalid("it wrote no H.264"))?;
+        let format = reader.format.ok_or_else(|| invalid("it produced no H.264 output"))?;
         if keys != [true, false, true, false] {
-            return Err(invalid("it does not put keyframes where it is told to"));
+            return Err(invalid("it does not place keyframes at the requested times"));
         }
         Ok(EncoderId { kind: self.kind, fingerprint: Hash::of(&format.config).leading_u64() })
     }

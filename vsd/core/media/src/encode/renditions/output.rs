@@ -45,7 +45,7 @@ pub(super) struct FrameReader {
 
 impl FrameReader {
     pub(super) fn push(&mut self, bytes: &[u8]) -> Result<Vec<Sample>, Failure> {
-        let unreadable = || invalid("ffmpeg wrote MP4 that cannot be read");
+        let unreadable = || invalid("cannot parse the MP4 output of ffmpeg");
 
         let mut frames = Vec::new();
         for item in self.splitter.push(bytes).map_err(invalid)? {

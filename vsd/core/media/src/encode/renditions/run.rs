@@ -57,8 +57,10 @@ impl Cutter<'_> {
         Ok(match self {
             Self::Audio(cutter) => cutter.push(frame).into_iter().map(Encoded::Audio).collect(),
             Self::Video(cutter) => {
-                let format =
-                    reader.format.as_ref().ok_or_else(|| invalid("ffmpeg wrote no H.264"))?;
+                let format = reader
+                    .format
+                    .as_ref()
+                    .ok_or_else(|| invalid("ffmpeg produced no H.264 output"))?;
                 cutter.push(format, frame)?.into_iter().map(Encoded::Video).collect()
             }
         })

@@ -230,7 +230,9 @@ impl<N: NodeHost, W: EncoderHost> Scheduler<'_, N, W> {
     async fn begin_next(&mut self, all: &[PendingRendition]) -> Result<(), Failure> {
         let encoders = self.announce_encoders().await?;
         let Some(&preferred) = encoders.first() else {
-            return Err(Failure::new(ErrorCode::Internal, "no encoder works").hint("vsctl doctor"));
+            return Err(
+                Failure::new(ErrorCode::Internal, "no working encoder").hint("vsctl doctor")
+            );
         };
 
         let workers = self.encoder_host.workers().len();

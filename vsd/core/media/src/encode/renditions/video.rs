@@ -57,11 +57,11 @@ impl<'a> VideoCutter<'a> {
         }
 
         if self.open.is_none() && !frame.is_key {
-            return Err(invalid("the encoder has not begun a piece with a keyframe"));
+            return Err(invalid("an encoded piece does not start with a keyframe"));
         }
         self.open_bytes += frame.data.len();
         if self.open_bytes > SEGMENT_BYTES_MAX {
-            return Err(invalid("the encoder has made a piece of more than 32 MiB"));
+            return Err(invalid("an encoded piece exceeds the maximum of 32 MiB"));
         }
 
         let no = self.pieces.start;

@@ -49,7 +49,7 @@ macro_rules! words {
             fn from_str(text: &str) -> Result<Self, Failure> {
                 match text {
                     $($text => Ok(Self::$name),)*
-                    _ => Err(Failure::new(ErrorCode::Invalid, format!("`{text}` is no {}", $noun))
+                    _ => Err(Failure::new(ErrorCode::Invalid, format!("`{text}` is not a valid {}", $noun))
                         .hint([$($text),*].join(", "))),
                 }
             }

@@ -125,15 +125,15 @@ impl fmt::Display for JobNote {
             Self::RetryOf { job } => write!(f, "retry of job {job}"),
             Self::NodeRemoved { node } => write!(f, "{node} was removed"),
             Self::NodeGivenUp { node } => {
-                write!(f, "{node} was removed, and the chunks on it were given up")
+                write!(f, "{node} was removed, and its chunks were marked as lost")
             }
             Self::TakenBy { node } => write!(f, "taken by {node}"),
             Self::TrackAdded { track } => write!(f, "{track} is ready"),
             Self::EncoderChanged { track, encoder } => {
-                write!(f, "{track} begins again with {encoder}")
+                write!(f, "{track} restarted with {encoder}")
             }
             Self::PiecesLost { track } => {
-                write!(f, "{track} begins again, because a piece is lost")
+                write!(f, "{track} restarted because a piece was lost")
             }
             Self::Text(text) => f.write_str(text),
         }
@@ -231,7 +231,7 @@ impl JobRecord {
                 format!("{}: {}", self.renditions.join(", "), self.description).into()
             }
             (JobKind::Reprocess, _) => format!("all tracks: {}", self.description).into(),
-            (JobKind::Probe, _) => format!("details of tracks: {}", self.description).into(),
+            (JobKind::Probe, _) => format!("track details: {}", self.description).into(),
             _ => self.description.as_str().into(),
         }
     }

@@ -63,101 +63,101 @@ reasons! {
     Empty { what: Subject } = Invalid, "the {what} is empty";
     TooLong { what: Subject, limit: usize } = Invalid,
         "the {what} is longer than {limit} characters";
-    TooMany { what: Subject, limit: usize } = Invalid, "more than {limit} {what}";
+    TooMany { what: Subject, limit: usize } = Invalid, "too many {what}: the maximum is {limit}";
 
     // access
     VersionNotRaised { has: u32, needed: u32 } = Conflict,
-        "this needs cluster version {needed}, and the cluster has {has}";
+        "this requires cluster version {needed}, but the cluster is at version {has}";
     NotSecured = Conflict, "this library has no accounts";
-    OtherAuthority = Conflict, "the cluster has another certificate authority";
+    OtherAuthority = Conflict, "the cluster uses a different certificate authority";
     NoAccount = NotFound, "the account does not exist";
-    AccountExists { name: String } = Conflict, "there is an account `{name}`";
+    AccountExists { name: String } = Conflict, "account `{name}` already exists";
     InvalidAccountName { limit: usize } = Invalid,
-        "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
+        "invalid name: expected 1 to {limit} characters from a-z, 0-9, `.`, `_`, `-`, `@`";
     LastAdmin = Conflict, "this is the last admin";
     LimitedOperator = Conflict, "an operator or an admin cannot be limited to folders or by age";
-    LimitedToTop = Invalid, "a limit to the top folder would keep nothing out";
+    LimitedToTop = Invalid, "limiting an account to the top folder has no effect";
     InvalidDisplayName { limit: usize } = Invalid,
-        "a display name has at most {limit} characters, all of which can be seen";
+        "invalid display name: expected at most {limit} printable characters";
     NoGroup = NotFound, "the group does not exist";
-    GroupExists { name: String } = Conflict, "there is a group `{name}`";
+    GroupExists { name: String } = Conflict, "group `{name}` already exists";
     NoToken = NotFound, "the token does not exist";
-    TokenExists = Conflict, "there is a token with this secret";
+    TokenExists = Conflict, "a token with this secret already exists";
     TokenRevoked = Unauthenticated, "the token was revoked";
-    TokenUsed = Unauthenticated, "another node has used this token";
+    TokenUsed = Unauthenticated, "this token was already used by another node";
     TooManyWrongPins { wait_ms: u64 } = Limited, "too many wrong PINs";
     OverQuota { used: u64, quota: u64 } = NoSpace,
-        "the upload does not fit into the quota of its account";
+        "the upload exceeds the account's quota";
     NodeNotRemoved { node: NodeId } = Conflict,
-        "{node} is a member: only a removed node can be hidden";
+        "{node} is still a member: only a removed node can be hidden";
 
     // renditions
     RenditionFinished = Fenced, "the rendition is finished";
     RenditionFailed { why: String } = MediaRejected, "the rendition cannot be made: {why}";
-    RenditionHasJob { job: JobId } = Conflict, "job {job} is making this rendition: cancel that instead";
-    PiecesTaken = Conflict, "the pieces are stored, or another worker is making them";
-    PieceMismatch = Conflict, "the pieces do not fit the rendition";
-    DraftChanged = Conflict, "the video has got another piece or another place meanwhile";
-    LeaseEnded = Fenced, "the lease on the pieces has ended";
+    RenditionHasJob { job: JobId } = Conflict, "job {job} is encoding this rendition: cancel the job";
+    PiecesTaken = Conflict, "the pieces are already stored, or another worker is encoding them";
+    PieceMismatch = Conflict, "the pieces do not match the rendition";
+    DraftChanged = Conflict, "the video's pieces or placement changed concurrently";
+    LeaseEnded = Fenced, "the lease on the pieces has expired";
 
     // live streams and messages
     NoStream = NotFound, "the video is not a live stream";
     StreamEnded = Conflict, "the stream has ended";
     WrongStreamKey = Unauthenticated, "the stream key is wrong, or its stream has ended";
     StreamHasPublisher = Conflict, "the stream already has a publisher";
-    PublisherReplaced = Fenced, "the stream has another publisher or another key now";
+    PublisherReplaced = Fenced, "the stream's publisher or key has changed";
     SliceMismatch = Invalid, "the slice does not continue the recording";
-    StreamNotLive = Conflict, "the stream has not begun, so it cannot have a break";
-    StreamOfChannel = Conflict, "the stream has no key of its own";
-    GraceOutOfRange = Invalid, "a stream waits for its publisher for between 1 s and 1 h";
-    BreakOutOfRange = Invalid, "a break lasts between 1 s and 2 h";
+    StreamNotLive = Conflict, "cannot take a break: the stream has not started";
+    StreamOfChannel = Conflict, "the stream does not have its own key";
+    GraceOutOfRange = Invalid, "the grace period must be between 1 second and 1 hour";
+    BreakOutOfRange = Invalid, "a break must last between 1 second and 2 hours";
     NoChannel = NotFound, "the channel does not exist";
-    ChannelExists { name: String } = Conflict, "its owner has a channel `{name}`";
+    ChannelExists { name: String } = Conflict, "the owner already has a channel named `{name}`";
     ChatOff = Denied, "messages are turned off for this video";
     AuthorMuted = Denied, "the owner of this video has muted you";
-    NoMessage { number: u64 } = NotFound, "the video has no message {number}";
+    NoMessage { number: u64 } = NotFound, "message {number} not found in this video";
 
     // playlists
     NoPlaylist = NotFound, "the playlist does not exist";
-    PlaylistExists { name: String } = Conflict, "its owner has a playlist `{name}`";
+    PlaylistExists { name: String } = Conflict, "the owner already has a playlist named `{name}`";
     PersonalPlaylist = Invalid, "Favourites and Watch later cannot be renamed, shared or deleted";
     NotInPlaylist { video: VideoId } = NotFound, "video {video} is not in the playlist";
 
     // repairs by upload
     TrackNotRescued { track: String } = Integrity, "the repair would lose the track {track}";
-    NothingToRepair = Integrity, "the video was purged or repaired meanwhile";
+    NothingToRepair = Integrity, "the video was purged or repaired in the meantime";
 
     // tiers
-    NoTier { name: String } = NotFound, "no tier `{name}`";
+    NoTier { name: String } = NotFound, "tier `{name}` not found";
     TierRemoved = NotFound, "the tier was removed";
-    TierExists { name: String } = Conflict, "there is a tier `{name}`";
+    TierExists { name: String } = Conflict, "tier `{name}` already exists";
     InvalidTierName { limit: usize } = Invalid,
-        "the name of a tier has 1 to {limit} letters, digits, `.`, `_` and `-`";
+        "invalid tier name: expected 1 to {limit} letters, digits, `.`, `_` and `-`";
     TierInUse { name: String, videos: u64 } = Conflict,
-        "videos lie in tier {name}, or are on their way: {videos}, counting the trash";
+        "tier {name} is in use (videos in it or moving to it, including the trash: {videos})";
     PrefixInUse { place: String } = Conflict,
         "the prefix overlaps {place}, which is a tier or the nightly backup";
     TrackTier { track: String } = Invalid, "track {track} is not in the tier of its version";
 
     // events
-    NoSink { name: String } = NotFound, "no sink `{name}`";
-    SinkExists { name: String } = Conflict, "there is a sink `{name}`";
+    NoSink { name: String } = NotFound, "sink `{name}` not found";
+    SinkExists { name: String } = Conflict, "sink `{name}` already exists";
     InvalidSinkName { limit: usize } = Invalid,
-        "the name of a sink has 1 to {limit} letters, digits, `.`, `_` and `-`";
-    EventInFuture { id: u64, last: u64 } = Invalid, "there is no event {id}: the last one is {last}";
+        "invalid sink name: expected 1 to {limit} letters, digits, `.`, `_` and `-`";
+    EventInFuture { id: u64, last: u64 } = Invalid, "event {id} not found: the latest is {last}";
 
     // client sessions
     SessionExpired = Conflict, "the client's session has expired";
     SessionClosed = Conflict, "the client's session was closed";
-    SessionLimit { limit: u64 } = Busy, "{limit} client sessions are open, which is the limit";
-    InvalidSequence { seq: u64 } = Invalid, "no command of a session can have the number {seq}";
+    SessionLimit { limit: u64 } = Busy, "too many open client sessions: the maximum is {limit}";
+    InvalidSequence { seq: u64 } = Invalid, "invalid command sequence number {seq}";
     OldSequence { seq: u64, last: u64 } = Conflict,
         "command {seq} of this session was already applied; the last one is {last}";
 
     // the cluster, its layout and its settings
     OtherCluster { cluster: ClusterId } = Conflict, "this is already cluster {cluster}";
     SettingOutOfRange { name: SettingName, min: u64, max: u64 } = Invalid,
-        "{name} must lie between {min} and {max}";
+        "{name} must be between {min} and {max}";
     NoLayout { epoch: Epoch } = Conflict, "layout {epoch} does not exist";
     LayoutLost { epoch: Epoch } = Internal, "layout {epoch} is missing although an asset needs it";
     EpochOutOfOrder { epoch: Epoch, next: Epoch } = Conflict,
@@ -171,26 +171,26 @@ reasons! {
     NoStorageRole { node: NodeId } = Conflict, "{node} does not have the storage role";
 
     // nodes and their chunk directories
-    NoNode { node: NodeId } = NotFound, "no node {node}";
+    NoNode { node: NodeId } = NotFound, "node {node} not found";
     NodeRemoved { node: NodeId } = Conflict, "{node} was removed";
     NodeReplaced { node: NodeId, by: NodeId } = Conflict, "{node} has already rejoined as {by}";
     BuildTooOld { has: u32, needed: u32 } = NotSupported,
-        "the node's vsd has command version {has}, and the cluster needs {needed}: upgrade it";
+        "the node's vsd has command version {has}, but the cluster requires {needed}: upgrade it";
     NotUpgraded { node: NodeId, needed: u32 } = NotSupported,
-        "this needs command version {needed} on all nodes, and {node} runs an older vsd";
-    NodeLimit { limit: usize } = Conflict, "{limit} nodes are registered, which is the limit";
+        "this requires command version {needed} on all nodes, but {node} runs an older vsd";
+    NodeLimit { limit: usize } = Conflict, "too many nodes: the maximum is {limit}";
     NodeNotInIncarnation { node: NodeId, incarnation: u64 } = NotFound,
-        "incarnation {incarnation} of the cluster does not know {node}";
+        "{node} is not part of incarnation {incarnation} of the cluster";
     NodeInIncarnation { node: NodeId, incarnation: u64 } = Conflict,
         "{node} already belongs to incarnation {incarnation} of the cluster";
-    WeightOutOfRange { max: u32 } = Invalid, "the weight must lie between 1 and {max} thousandths";
+    WeightOutOfRange { max: u32 } = Invalid, "the weight must be between 1 and {max} thousandths";
     DirRepeated { path: String } = Invalid,
-        "{path} is named twice, or is a copy of another directory";
+        "{path} is listed twice, or is a copy of another directory";
     NodeHoldsChunks { node: NodeId, epoch: Epoch } = Conflict,
         "{node} may still hold needed chunks (layout {epoch}): drain it first, or give them up \
          with --lost";
     NodeInLayout { node: NodeId } = Conflict,
-        "the current layout still lists {node}: the removal must come with a layout without it";
+        "the current layout still lists {node}: removal requires a new layout without it";
     LastStorageNode { node: NodeId, other: Option<NodeId> } = Conflict,
         "{node} is the last node that accepts chunks";
     LastMetadataNode { node: NodeId, other: Option<NodeId> } = Conflict,
@@ -198,31 +198,31 @@ reasons! {
 
     // tracks of a finished asset
     UpgradeUnfinished = Busy, "the cluster has not finished its upgrade";
-    AssetMoving { asset: AssetId } = Busy, "the chunks of {asset} move to other nodes first";
-    NoTrack { track: String } = NotFound, "no track `{track}`";
+    AssetMoving { asset: AssetId } = Busy, "the chunks of {asset} must move to other nodes first";
+    NoTrack { track: String } = NotFound, "track `{track}` not found";
     TrackNeeded { track: String } = Conflict,
-        "track {track} is the video itself, and goes only with it";
+        "track {track} is part of the video itself and cannot be removed separately";
 
     // derived originals
     UnexpectedDerived { track: String } = Invalid, "track {track} cannot be derived or hidden here";
     SourceMissing { track: String } = Invalid,
         "the original is derived from track {track}, which the asset does not have";
     RecipeBytes { bytes: u64, expected: u64 } = Invalid,
-        "the recipes of the original have {expected} bytes, and their track has {bytes}";
+        "the recipes of the original have {expected} bytes, but their track has {bytes}";
     PartRecipes { track: String, part: u32 } = Invalid,
-        "the recipes of part {part} do not fit track {track}";
+        "the recipes of part {part} do not match track {track}";
 
     // jobs
-    JobNotWaiting { job: JobId } = Conflict, "job {job} does not wait for a worker";
-    NoJob { job: JobId } = NotFound, "no job {job}";
-    JobLimit { limit: usize } = Busy, "{limit} jobs are open, which is the limit";
-    JobEnded { job: JobId } = Conflict, "job {job} has ended";
+    JobNotWaiting { job: JobId } = Conflict, "job {job} is not waiting for a worker";
+    NoJob { job: JobId } = NotFound, "job {job} not found";
+    JobLimit { limit: usize } = Busy, "too many open jobs: the maximum is {limit}";
+    JobEnded { job: JobId } = Conflict, "job {job} has already ended";
     JobOfNode = Invalid, "drain and remove jobs are created by draining or removing the node";
-    JobNotRemoving { job: JobId, node: NodeId } = Conflict, "job {job} no longer removes {node}";
+    JobNotRemoving { job: JobId, node: NodeId } = Conflict, "job {job} is no longer removing {node}";
     JobIsRepair { job: JobId } = Conflict, "job {job} is a repair and cannot be cancelled";
     JobIsShrink { job: JobId } = Conflict, "job {job} shrinks the library and cannot be cancelled";
     JobNotRetryable { job: JobId } = Conflict,
-        "job {job} cannot be retried: it neither failed nor was cancelled";
+        "job {job} cannot be retried: it has not failed or been cancelled";
     JobAssetGone { job: JobId } = Conflict, "the asset of job {job} no longer exists";
     JobNodeInUse { job: JobId, epoch: Epoch } = Conflict,
         "job {job} is not finished: layout {epoch} still places chunks on its node";
@@ -232,8 +232,8 @@ reasons! {
         "job {job} ends only when its node is removed or an operator cancels it";
 
     // uploads
-    NoUpload { upload: UploadId } = NotFound, "no upload {upload}";
-    UploadComplete = Conflict, "all bytes of this upload were received";
+    NoUpload { upload: UploadId } = NotFound, "upload {upload} not found";
+    UploadComplete = Conflict, "this upload was already received in full";
     UploadEnded = Conflict, "the upload has ended";
     UploadCancelled = Conflict, "the upload was cancelled";
     UploadExpired = Conflict, "the upload expired";
@@ -246,7 +246,7 @@ reasons! {
     UploadInProgress { node: NodeId } = Busy, "{node} is still processing the upload";
     OtherBytesReceived = Conflict, "different bytes were already received for this upload";
     SizeMismatch { announced: u64, received: u64 } = Invalid,
-        "{announced} bytes were announced, but {received} were received";
+        "size mismatch: expected {announced} bytes, received {received}";
     UnsupportedCopies { copies: u8, max: usize } = Invalid,
         "replicate({copies}) is not supported: keep 1 to {max} copies";
     UnknownErrorCode = Invalid, "the failure has no known error code";
@@ -264,14 +264,14 @@ reasons! {
     VideoRemoved = Conflict, "its video was removed";
 
     // videos
-    NoVideo { video: VideoId } = NotFound, "no video {video}";
+    NoVideo { video: VideoId } = NotFound, "video {video} not found";
     VideoExists { video: VideoId } = Conflict, "video {video} already exists";
     VideoTrashed = Conflict, "the video is in the trash";
     OtherRevision { revision: u64, expected: u64 } = Conflict,
-        "the video was changed meanwhile: it is at revision {revision}, not {expected}";
-    SameContent = Conflict, "the video has this content already";
-    NotReplaceable = Conflict, "a video is replaced only when it is complete, and by one that plays";
-    FoldersNested = Invalid, "a folder cannot be renamed to one that is inside or around it";
+        "the video was modified concurrently: it is at revision {revision}, not {expected}";
+    SameContent = Conflict, "the video already has this content";
+    NotReplaceable = Conflict, "only a complete video can be replaced, and only by a playable one";
+    FoldersNested = Invalid, "cannot rename a folder to its own subfolder or parent";
     SharedTooOften { limit: u32 } = Conflict,
         "too many videos share this content: the limit is {limit}";
 
@@ -280,7 +280,7 @@ reasons! {
     AssetNotLive { asset: AssetId } = Conflict, "asset {asset} is not live";
     AssetUnfinished { asset: AssetId } = Conflict, "asset {asset} is still being written";
     AssetComplete { asset: AssetId } = Conflict, "asset {asset} is complete";
-    NoOriginal = Conflict, "its original was not kept, so the video is left as it is";
+    NoOriginal = Conflict, "its original was not kept, so the video was not changed";
     OtherVersion { asset: AssetId, current: Version, version: Version } = Conflict,
         "asset {asset} is at version {current}, not {version}";
     VersionPending { asset: AssetId, version: Version } = Conflict,
@@ -288,7 +288,7 @@ reasons! {
     VersionNotPending { asset: AssetId, version: Version } = Conflict,
         "version {version} of asset {asset} is not being written";
     MigrationOnHold { asset: AssetId } = Conflict,
-        "asset {asset} is not migrated for now: its last migration was cancelled";
+        "migration of asset {asset} is on hold: its last migration was cancelled";
     UnsupportedScheme { scheme: Scheme } = Invalid, "unsupported redundancy scheme {scheme}";
     TooFewNodes { scheme: Scheme, needed: usize, epoch: Epoch, nodes: usize } = Conflict,
         "{scheme} needs {needed} nodes, but layout {epoch} has {nodes}";
@@ -357,7 +357,7 @@ impl Reason {
                 ("upgrade that node, or remove it".to_owned(), "vsctl status".to_owned())
             }
             Self::VersionNotRaised { .. } => (
-                "until it is raised, nodes can go back to the release before".to_owned(),
+                "until the version is raised, nodes can roll back to the previous release".to_owned(),
                 "vsctl cluster upgrade finish".to_owned(),
             ),
             Self::NoStream => (
@@ -368,17 +368,17 @@ impl Reason {
                 ("each stream becomes one video".to_owned(), "vsctl live create TITLE".to_owned())
             }
             Self::StreamOfChannel => (
-                "the key of its channel sends to it".to_owned(),
+                "it uses its channel's key".to_owned(),
                 "vsctl live channel rotate-key NAME".to_owned(),
             ),
             Self::NoTier { .. } => {
                 ("it was never added, or was removed".to_owned(), "vsctl tier ls".to_owned())
             }
             Self::TierExists { name } => {
-                ("names are unique".to_owned(), format!("vsctl tier set {name} --help"))
+                ("names must be unique".to_owned(), format!("vsctl tier set {name} --help"))
             }
             Self::TierInUse { .. } => (
-                "it has their only copies".to_owned(),
+                "it holds their only copies".to_owned(),
                 "turn tier.auto off, and bring them back with `vsctl redundancy clear ID…`"
                     .to_owned(),
             ),
@@ -386,40 +386,40 @@ impl Reason {
                 ("it was never added, or was removed".to_owned(), "vsctl sink ls".to_owned())
             }
             Self::SinkExists { name } => (
-                "choose another name, or change it".to_owned(),
+                "choose another name, or edit the existing sink".to_owned(),
                 format!("vsctl sink set {name} --help"),
             ),
             Self::EventInFuture { .. } => (
-                "the id may be of another library".to_owned(),
-                "begin with the oldest event that is kept: `--since 0`".to_owned(),
+                "the id may belong to another library".to_owned(),
+                "use `--since 0` to start from the oldest retained event".to_owned(),
             ),
             Self::NotSecured => {
-                ("they come with TLS".to_owned(), "vsctl cluster secure".to_owned())
+                ("accounts require TLS".to_owned(), "vsctl cluster secure".to_owned())
             }
             Self::LastAdmin => (
-                "nobody could manage accounts".to_owned(),
+                "nobody would be able to manage accounts".to_owned(),
                 "vsctl user add NAME --role admin".to_owned(),
             ),
             Self::LimitedOperator => (
-                "they see every video".to_owned(),
-                "choose the role editor or a lower one, or lift the limit with `--everything --age none`"
+                "these roles can see every video".to_owned(),
+                "choose the role editor or lower, or remove the limit with `--everything --age none`"
                     .to_owned(),
             ),
-            Self::TokenUsed => ("it is for one node".to_owned(), "vsctl node token".to_owned()),
+            Self::TokenUsed => ("a join token is single-use".to_owned(), "vsctl node token".to_owned()),
             Self::OverQuota { used, quota } => (
                 format!(
-                    "{} of {} are used, with the trash and unfinished uploads",
+                    "{} of {} used, including the trash and unfinished uploads",
                     human_bytes(*used),
                     human_bytes(*quota)
                 ),
-                "purge videos, or ask an admin for `vsctl user set NAME --quota SIZE`".to_owned(),
+                "purge videos, or ask an admin to run `vsctl user set NAME --quota SIZE`".to_owned(),
             ),
             Self::JobIsRepair { job } => (
                 "the next scan would start it again: pause it instead".to_owned(),
                 format!("vsctl job pause {}", job.0),
             ),
             Self::JobIsShrink { .. } => (
-                "the next scan would start it again: pause it, or turn deriving off".to_owned(),
+                "the next scan would start it again: pause it, or disable originals.derive".to_owned(),
                 "vsctl settings set originals.derive off".to_owned(),
             ),
             _ => return None,
@@ -443,60 +443,60 @@ macro_rules! subjects {
 }
 
 subjects! {
-    Authorities = "file of certificates";
-    BackupPlace = "place of the backup";
+    Authorities = "certificate file";
+    BackupPlace = "backup location";
     Sinks = "sinks";
     Tiers = "tiers";
-    Encodings = "renditions that are watched or being made";
-    Leases = "runs of ffmpeg for one rendition";
-    OpenStreams = "streams that are scheduled or live";
-    Takes = "connections of a publisher in one stream";
+    Encodings = "renditions being watched or encoded";
+    Leases = "ffmpeg processes for one rendition";
+    OpenStreams = "scheduled or live streams";
+    Takes = "publisher connections in one stream";
     Channels = "channels";
-    ChannelName = "name of the channel";
+    ChannelName = "channel name";
     Playlists = "playlists";
-    OwnPlaylists = "playlists of one account";
-    PlaylistName = "name of the playlist";
+    OwnPlaylists = "playlists for one account";
+    PlaylistName = "playlist name";
     PlaylistVideos = "videos in one playlist";
-    SentNames = "names that one client has sent";
-    Source = "name of the source";
+    SentNames = "file names from one client";
+    Source = "source name";
     Message = "message";
-    Messages = "messages beside one video";
+    Messages = "messages on one video";
     Author = "name";
     MutedAuthors = "muted people";
-    Folder = "path of a folder";
+    Folder = "folder path";
     FolderRules = "folders with viewers";
-    Series = "name of the series";
+    Series = "series name";
     PreferredLanguage = "preferred language";
     Accounts = "accounts";
     Groups = "groups";
     LimitFolders = "folders that an account is limited to";
-    AuditEntries = "entries of the audit log";
+    AuditEntries = "audit log entries";
     Label = "label";
     ExternalId = "issuer or subject";
     OpenUploads = "unfinished uploads";
-    PasswordHash = "hash of the password";
+    PasswordHash = "password hash";
     Tokens = "tokens";
-    TusMetadata = "header Upload-Metadata";
+    TusMetadata = "Upload-Metadata header";
     Address = "address";
-    Caption = "title of a track or chapter";
+    Caption = "track or chapter title";
     Chapters = "chapters";
     Description = "description";
-    DirFault = "fault of a chunk directory";
-    DirPath = "path of a chunk directory";
+    DirFault = "chunk directory fault";
+    DirPath = "chunk directory path";
     Dirs = "chunk directories";
     FailureReason = "failure reason";
     FileName = "file name";
-    JobDescription = "description of the job";
-    JobLogLine = "line of the job's log";
-    RenditionName = "name of a rendition";
+    JobDescription = "job description";
+    JobLogLine = "job log line";
+    RenditionName = "rendition name";
     Renditions = "renditions";
-    SourceText = "description of the source";
+    SourceText = "source description";
     Streams = "streams";
-    TagName = "name of a tag";
-    TagValue = "value of a tag";
+    TagName = "tag name";
+    TagValue = "tag value";
     Tags = "tags";
     Title = "title";
-    TrackText = "codec or language of a track";
+    TrackText = "track codec or language";
     Tracks = "tracks";
     Version = "version";
     Videos = "videos";

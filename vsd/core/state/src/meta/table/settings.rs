@@ -102,60 +102,60 @@ settings! {
     UploadLease = "upload.lease", Milliseconds, default 30 * SECOND, SECOND => HOUR,
         "how long an uploader may be silent before another one takes over";
     UploadExpiry = "upload.expiry", Milliseconds, default DAY, SECOND => 365 * DAY,
-        "how long an unfinished upload can be resumed after its last sign of life";
+        "how long an unfinished upload can be resumed after its last activity";
     UploadRemember = "upload.remember", Milliseconds, default DAY, SECOND => 365 * DAY,
-        "how long the result of an ended upload is kept";
+        "how long the result of a finished upload is kept";
     ClientExpiry = "client.expiry", Milliseconds, default HOUR, 10 * SECOND => 30 * DAY,
         "how long a client may be silent before its retries are refused";
     RepairGrace = "repair.grace", Milliseconds, default 300 * SECOND, SECOND => 30 * DAY,
         "how long a node may be down before other nodes replace it";
     RepairRate = "repair.rate", BytesPerSecond, default 64 * MIB, 64 * KIB => TIB,
-        "how much the cluster writes a second, at most, to repair, move and recode what it keeps";
+        "maximum cluster-wide write rate for repairing, moving and converting data";
     RepairConcurrency = "repair.concurrency", Count, default 4, 1 => 64,
-        "how many stripes or chunks are repaired, moved or recoded at a time";
+        "how many stripes or chunks are repaired, moved or converted at a time";
     PolicyHotViews = "policy.hot_views", Count, default 1_000, 0 => VIEWS_MAX,
         "erasure-coded content with more recent views than this is replicated again";
     PolicyColdViews = "policy.cold_views", Count, default 800, 0 => VIEWS_MAX,
         "replicated content older than policy.min_age is erasure-coded if it has no more recent \
          views than this";
     PolicyViewDays = "policy.view_days", Count, default 30, 1 => DAYS_KEPT as u64,
-        "for how many days a view counts as recent";
+        "how many days a view counts as recent";
     PolicyMinAge = "policy.min_age", Milliseconds, default DAY, 0 => 3_650 * DAY,
-        "how long new content is kept as whole copies, however few views it has";
+        "how long new content stays replicated, regardless of its views";
     DropDelay = "drop.delay", Milliseconds, default 600 * SECOND, SECOND => 30 * DAY,
         "how long a node keeps an unneeded copy before it checks again and deletes it";
     AuditKeep = "audit.keep", Milliseconds, default 90 * DAY, SECOND => 3_650 * DAY,
-        "how long entries of the audit log are kept";
+        "how long audit log entries are kept";
     OriginalsDerive = "originals.derive", Switch, default 1, 0 => 1,
-        "whether uploaded files are rebuilt from their tracks, and not stored a second time";
+        "whether uploaded files are rebuilt from their tracks instead of stored twice";
     EventsKeep = "events.keep", Milliseconds, default 7 * DAY, SECOND => 3_650 * DAY,
         "how long events are kept for sinks and followers";
     EventsMax = "events.max", Count, default 100_000, 10 => 10_000_000,
-        "how many events are kept at most";
+        "maximum number of events to keep";
     TranscriptsAuto = "transcripts.auto", Switch, default 0, 0 => 1,
-        "whether new videos without subtitles get them from speech";
+        "whether new videos without subtitles are transcribed";
     TierAuto = "tier.auto", Switch, default 0, 0 => 1,
-        "whether videos go to the default tier by themselves, and come back when they are watched";
+        "whether videos move to the default tier automatically, and move back when watched";
     TierAfter = "tier.after", Milliseconds, default 90 * DAY, 0 => 36_500 * DAY,
-        "how long a video is without a view before it goes there; with 0, all stay there";
+        "how long a video is unwatched before it moves to the tier; 0 keeps all there";
     TierFullPercent = "tier.full_percent", Count, default 100, 1 => 100,
-        "how full the disks may be before the videos that were watched longest ago go there too";
+        "disk usage above which the least recently watched videos also move to the tier";
     TierRate = "tier.rate", BytesPerSecond, default TIB, 64 * KIB => TIB,
-        "how much the cluster sends to tiers a second, at most";
+        "maximum cluster-wide upload rate to tiers";
     TierScrubInterval = "tier.scrub_interval", Milliseconds, default 180 * DAY, SECOND => 3_650 * DAY,
         "how often all objects of a tier are read and checked, which a store may charge for";
     TierScrubRate = "tier.scrub_rate", BytesPerSecond, default 4 * MIB, 64 * KIB => TIB,
-        "how much is read a second for that, at most";
+        "maximum read rate for checking a tier";
     LiveGrace = "live.grace", Milliseconds, default 300 * SECOND, SECOND => HOUR,
-        "how long a live stream waits for its publisher to come back before it ends";
+        "how long a live stream waits for its publisher to reconnect before it ends";
     RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
-        "whether the renditions that browsers need are made whole, and not only where they are watched";
+        "whether renditions that browsers need are encoded in full, not just the parts being watched";
     RenditionsLadder = "renditions.ladder", Switch, default 0, 0 => 1,
-        "whether every video is offered in smaller sizes, which are made where they are watched";
+        "whether every video is offered in lower resolutions, encoded on demand";
     RedundancyCopies = "redundancy.copies", Count, default 3, 2 => SLOT_NODES_MAX as u64,
-        "how many replicas a video gets unless it has a scheme of its own, or is erasure coded";
+        "how many replicas a video gets unless it has its own scheme or is erasure-coded";
     AccountsRegistration = "accounts.registration", Choice(&["closed", "invitation", "open"]), default 0, 0 => 2,
-        "who may register: nobody, people with an invitation, or everybody who reaches the library";
+        "who may register: nobody, people with an invitation, or anyone who can reach the library";
 }
 
 impl SettingName {

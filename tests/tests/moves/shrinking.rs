@@ -1,0 +1,58 @@
+//! A cluster goes from five nodes back to one, and says at each step what is lost.
+
+use vs_tests::{
+    Cluster,
+    line::{must, vsctl},
+    media::{Clip, numbered},
+    s3::await_scheme,
+    storage::Video,
+    wait::poll_slowly,
+};
+
+#[test]
+fn five_nodes_with_erasure_coding_shrink_to_one() {
+    let cluster = Cluster::start(5, &[]);
+    let tools = cluster.tools(0);
+    tools.configure(&[("policy.min_age", "0s")]);
+    let [cold, chosen] = [(1, "auto"), (2, "erasure")].map(|(number, scheme)| {
+        let file = numbered(Clip::Standard, number, &cluster.work_dir());
+        Video::store(tools, &file, &["--redundancy", scheme])
+    });
+    [&cold, &chosen].iter().for_each(|video| await_scheme(tools, video, "erasure(3+2)"));
+    must(tools, &format!("chunk verify {}", cold.id));
+
+    // Only the scheme that was chosen is in the way, and the hint removes it.
+    vsctl(tools, "node drain n5 --yes").exits(11).says(&["chosen for 1 video"]);
+    let refused = vsctl(tools, "node rm n5 --yes");
+    refused.exits(11).says(&["chosen for 1 video"]);
+    vsctl(tools, "node drain n5").exits(11);
+    tools.shell(refused.after("allow replicas again: `")).ok();
+
+    vsctl(tools, "node drain n5").exits(12).says(&["2 videos will be converted to replicas"]);
+    vsctl(tools, "node rm n5 --yes").ok().says(&[
+        "1 failed node instead of 2",
+        "converted to replicas",
+        "vsd stop",
+    ]);
+    for video in [&cold, &chosen] {
+        assert_eq!(tools.show(&video.id)["scheme"], "replicate(3)");
+    }
+    must(tools, "node rm n4 --yes");
+
+    // What `rm` allows, `drain` allows too.
+    vsctl(tools, "node drain n3").exits(12).says(&["a video has 2 copies"]);
+    must(tools, "node drain n3 --yes");
+
+    poll_slowly("n2 to lead", || (vsctl(tools, "cluster transfer n2").code == 0).then_some(()));
+    vsctl(tools, "node rm n3 --yes").ok().says(&["failover ends", "depend on n2"]);
+    let status =
+        poll_slowly("one voter", || cluster.status(0).filter(|status| status["voters"] == 1));
+    let members = status["members"].as_array().expect("members are a list");
+    let voter = members.iter().find(|member| member["voter"] == true).expect("one votes");
+    assert_eq!(voter["id"], status["leader"]);
+
+    vsctl(tools, "node rm n2 --yes").ok().says(&["a video has one copy"]);
+    for video in [cold, chosen] {
+        video.assert_downloads(tools, &[]);
+    }
+}

@@ -1,0 +1,160 @@
+//! The line that `vsctl node add` prints for the new machine.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::NodeId,
+    limit::DEFAULT_PORT,
+    text::{sanitize, shell_quote},
+    token::Token,
+};
+use vs_wire::v1;
+
+/// The file that the line names if it cannot have the token itself.
+pub(super) const TOKEN_FILE: &str = "join.token";
+
+/// How the new node proves that it may join.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Admission {
+    /// The cluster has no TLS, and takes any node.
+    Open,
+    Token(Token),
+    /// An admin has to save a token in [`TOKEN_FILE`].
+    TokenFile,
+}
+
+/// Returns a shell command that joins the cluster of `nodes` and starts the node. Without `addr`, the
+/// new node finds out its address itself.
+pub(super) fn join_line(
+    addr: Option<&str>,
+    nodes: &[v1::NodeInfo],
+    admission: Admission,
+) -> String {
+    let (host, port) = addr.map_or(("", DEFAULT_PORT), split);
+    let listen = SocketAddr::new(listen_ip(host), port);
+    let member = member_to_ask(nodes).map_or("HOST:PORT", |member| &member.addr);
+
+    let mut line = format!(
+        "vsd start --join {} --listen {}",
+        shell_quote(member),
+        shell_quote(&listen.to_string())
+    );
+    if let Some(addr) = addr
+        && addr != listen.to_string()
+    {
+        line += &format!(" --advertise {}", shell_quote(addr));
+    }
+
+    // The default directory of a machine may be in use by its first node.
+    if is_loopback(host)
+        || nodes.iter().any(|node| !node.is_removed() && split(&node.addr).0 == host)
+    {
+        line += &format!(" --data-dir ~/.local/share/v-stack-{port}");
+    }
+
+    // `echo` is built into every shell, so the token is not an argument of any process.
+    sanitize(&match admission {
+        Admission::Open if is_loopback(host) => line,
+        Admission::Open => format!("{line} --insecure"),
+        Admission::Token(token) => format!("echo {} | {line} --token-file -", token.reveal()),
+        Admission::TokenFile => format!("{line} --token-file {TOKEN_FILE}"),
+    })
+}
+
+/// Fails if the new node is on another machine, and the cluster can be reached only from its own.
+pub(super) fn check_reachable(addr: Option<&str>, nodes: &[v1::NodeInfo]) -> Result<(), Failure> {
+    let Some(member) = member_to_ask(nodes) else { return Ok(()) };
+    let (member_host, port) = split(&member.addr);
+    if !is_loopback(member_host) || addr.is_some_and(|addr| is_loopback(split(addr).0)) {
+        return Ok(());
+    }
+
+    let next_port =
+        nodes.iter().map(|node| split(&node.addr).1).max().unwrap_or(port).wrapping_add(1);
+    let what = format!(
+        "other machines cannot reach {}, which listens on {}",
+        NodeId(member.id),
+        sanitize(&member.addr)
+    );
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because(format!(
+            "to try a second node on this machine, run `vsctl node add 127.0.0.1:{next_port}`"
+        ))
+        .hint(format!(
+            "open it to the network first: `vsd stop && vsd start --listen 0.0.0.0:{port}`"
+        )))
+}
+
+/// Returns a node that is up and is going to stay, preferably one that other machines can reach.
+fn member_to_ask(nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
+    let members = nodes.iter().filter(|node| !node.is_removed());
+    members.min_by_key(|node| {
+        (!node.status().is_up(), is_loopback(split(&node.addr).0), node.ephemeral)
+    })
+}
+
+/// Splits `HOST:PORT`, and drops the brackets of an IPv6 address.
+fn split(addr: &str) -> (&str, u16) {
+    let (host, port) = addr.rsplit_once(':').unwrap_or((addr, ""));
+    (host.trim_matches(['[', ']']), port.parse().unwrap_or(DEFAULT_PORT))
+}
+
+fn is_loopback(host: &str) -> bool {
+    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
+
+/// Returns the address to listen on. An advertised one may belong to a router, so it cannot be bound.
+fn listen_ip(host: &str) -> IpAddr {
+    match host.parse::<IpAddr>() {
+        Ok(ip) if ip.is_loopback() => ip,
+        Ok(IpAddr::V6(_)) => Ipv6Addr::UNSPECIFIED.into(),
+        _ if host == "localhost" => Ipv4Addr::LOCALHOST.into(),
+        _ => Ipv4Addr::UNSPECIFIED.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cluster_at(addr: &str) -> [v1::NodeInfo; 1] {
+        [v1::NodeInfo {
+            id: 1,
+            addr: addr.to_owned(),
+            state: "up".to_owned(),
+            ..Default::default()
+        }]
+    }
+
+    #[test]
+    fn a_node_on_another_machine_listens_on_its_network() {
+        let line = |addr| join_line(addr, &cluster_at("10.0.0.11:7400"), Admission::Open);
+
+        assert_eq!(line(None), "vsd start --join 10.0.0.11:7400 --listen 0.0.0.0:7400 --insecure");
+        assert!(
+            line(Some("nas:7500"))
+                .contains("--listen 0.0.0.0:7500 --advertise nas:7500 --insecure")
+        );
+        assert!(line(Some("[fd00::2]:7400")).contains("--listen '[::]:7400'"));
+    }
+
+    #[test]
+    fn a_second_node_on_one_machine_gets_its_own_directory() {
+        for (member, addr) in
+            [("127.0.0.1:7400", "127.0.0.1:7401"), ("10.0.0.11:7400", "10.0.0.11:7401")]
+        {
+            let line = join_line(Some(addr), &cluster_at(member), Admission::TokenFile);
+            assert!(line.contains("--data-dir ~/.local/share/v-stack-7401"), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_cluster_on_loopback_takes_only_nodes_of_its_machine() {
+        let nodes = cluster_at("127.0.0.1:7400");
+
+        assert!(check_reachable(Some("localhost:7401"), &nodes).is_ok());
+        assert!(check_reachable(Some("10.0.0.12:7400"), &nodes).is_err());
+        assert!(check_reachable(None, &nodes).is_err());
+    }
+}

@@ -1,0 +1,185 @@
+//! Walks all assets, and counts what a new layout would move, convert, or have no room for.
+
+use std::collections::{BTreeMap, HashMap};
+
+use vs_core::{
+    id::VideoId,
+    layout::{Layout, Scheme},
+    limit::PAGE_ITEMS_MAX,
+    state::NodeState,
+    text::counted,
+};
+use vsd_core_cluster::{
+    layout::moves::LayoutDiff,
+    repair::{plan, scheme_policy::converts_on_shrink},
+};
+use vsd_core_state::meta::{
+    LayoutCache, TableError, View,
+    table::{AssetRecord, AssetState, Redundancy},
+};
+
+/// How many of the videos that block a change are named.
+const EXAMPLES_MAX: usize = 5;
+
+/// What a new layout means for the stored assets.
+#[derive(Debug, Default)]
+pub(super) struct MoveForecast {
+    pub(super) diff: LayoutDiff,
+    /// How many assets change from erasure coding to replicas.
+    pub(super) converted: u64,
+    pub(super) unplaceable: BTreeMap<Obstacle, Unplaceable>,
+}
+
+/// Why an asset cannot move to a layout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Obstacle {
+    /// The layout is too small for a stripe, and somebody has chosen erasure coding.
+    ErasureChosen,
+    /// The layout is too small for a stripe, and the asset is too damaged to be converted.
+    DamagedStripes,
+    /// A node with some of its replicas has dropped out of the layout.
+    NodeMissing,
+}
+
+/// The assets that one obstacle holds up.
+#[derive(Debug, Default)]
+pub(super) struct Unplaceable {
+    assets: u64,
+    /// A video for each of the first assets.
+    examples: Vec<VideoId>,
+}
+
+impl MoveForecast {
+    /// Reads every manifest, so it belongs on a blocking thread.
+    pub(super) fn of(
+        view: &View<'_>,
+        layouts: &LayoutCache,
+        target: &Layout,
+    ) -> Result<Self, TableError> {
+        let mut forecast = Self::default();
+        let mut has_room_by_placement = HashMap::new();
+        let mut after = None;
+        loop {
+            let page = view.assets(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { return Ok(forecast) };
+            after = Some(last.id);
+
+            for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
+                let Some(since) = layouts.get(view, asset.placement_epoch)? else { continue };
+                let has_room = *has_room_by_placement
+                    .entry((asset.scheme, since.epoch))
+                    .or_insert_with(|| has_room(asset.scheme, &since, target));
+
+                if has_room {
+                    forecast.add_moved(view, asset, &since, target)?;
+                } else if converts_on_shrink(asset) {
+                    forecast.add_converted(view, asset, &since, target)?;
+                } else {
+                    forecast.add_unplaceable(view, asset)?;
+                }
+            }
+        }
+    }
+
+    fn add_moved(
+        &mut self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+        since: &Layout,
+        target: &Layout,
+    ) -> Result<(), TableError> {
+        for part in view.parts_of(asset) {
+            let groups: Vec<_> = part?.groups(asset.id, asset.scheme).collect();
+            self.diff.add(since, target, &groups);
+        }
+        Ok(())
+    }
+
+    fn add_converted(
+        &mut self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+        since: &Layout,
+        target: &Layout,
+    ) -> Result<(), TableError> {
+        let replicas = match asset.redundancy {
+            Redundancy::Replicate(copies) => Scheme::Replicate(copies),
+            _ => view.default_replicas()?,
+        };
+
+        self.converted += 1;
+        for part in view.parts_of(asset) {
+            let part = part?;
+            let stripes: Vec<_> = part.groups(asset.id, asset.scheme).collect();
+            let chunks: Vec<_> = part.groups(asset.id, replicas).collect();
+            self.diff.add_converted((since, &stripes), (target, &chunks));
+        }
+        Ok(())
+    }
+
+    fn add_unplaceable(&mut self, view: &View<'_>, asset: &AssetRecord) -> Result<(), TableError> {
+        let obstacle = if !asset.scheme.is_erasure_coded() {
+            Obstacle::NodeMissing
+        } else if asset.damaged {
+            Obstacle::DamagedStripes
+        } else {
+            Obstacle::ErasureChosen
+        };
+
+        let unplaceable = self.unplaceable.entry(obstacle).or_default();
+        unplaceable.assets += 1;
+        if unplaceable.examples.len() < EXAMPLES_MAX {
+            unplaceable.examples.extend(view.videos_of(asset.id, 1)?.first().map(|video| video.id));
+        }
+        Ok(())
+    }
+}
+
+/// Whether assets of a scheme would move from one layout to the other. Stripes never lose members
+/// for a change.
+fn has_room(scheme: Scheme, since: &Layout, target: &Layout) -> bool {
+    if scheme.is_erasure_coded() && target.width() < scheme.width().min(since.width()) {
+        return false;
+    }
+
+    let layouts = [since.clone(), target.clone()];
+    plan::target_layout(scheme, &layouts, |_| NodeState::Up)
+        .is_some_and(|chosen| chosen.epoch == target.epoch)
+}
+
+impl Obstacle {
+    /// Says which videos cannot move to a layout of so many nodes, and why.
+    pub(super) fn describe(self, unplaceable: &Unplaceable, nodes: usize) -> String {
+        let videos = counted(unplaceable.assets, "video");
+        let needed = Scheme::ERASURE_CODED.width();
+        match self {
+            Self::ErasureChosen => {
+                format!(
+                    "erasure coding was chosen for {videos}, and needs {needed} nodes; only {nodes} would remain"
+                )
+            }
+            Self::DamagedStripes => {
+                format!(
+                    "{videos} with erasure coding cannot be converted to replicas, because of damage"
+                )
+            }
+            Self::NodeMissing => {
+                format!("{videos} would lose another replica while a node is down")
+            }
+        }
+    }
+
+    /// Returns the hint that removes the obstacle, at least for the first videos.
+    pub(super) fn remedy(self, unplaceable: &Unplaceable) -> String {
+        let ids: Vec<_> = unplaceable.examples.iter().map(|video| video.short()).collect();
+        let ids = ids.join(" ");
+        match self {
+            Self::ErasureChosen if unplaceable.assets > EXAMPLES_MAX as u64 => {
+                "allow replicas again: `vsctl ls -q --filter scheme~erasure | vsctl redundancy clear -`".to_owned()
+            }
+            Self::ErasureChosen => format!("allow replicas again: `vsctl redundancy clear {ids}`"),
+            Self::DamagedStripes => "repair the damage first; `vsctl doctor` says how".to_owned(),
+            Self::NodeMissing => "bring that node back first; see `vsctl node ls`".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! `vsd start`: starts the node of a data directory in the background, after joining a cluster if asked to.
+
+use std::{
+    fs,
+    io::{self, IsTerminal},
+    net::{IpAddr, TcpListener, ToSocketAddrs, UdpSocket},
+    path::Path,
+    process::ExitStatus,
+};
+
+use clap::Args;
+use vs_client::cli::complete_hint;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::shell_quote_path,
+    unit::duration_in_words,
+};
+use vsd_access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE};
+use vsd_base::{
+    config::{ADDRESS_KEYS, Config, ConfigSources, RememberedAddresses},
+    files::data_dir_error,
+    system::print,
+};
+use vsd_cluster::join::{
+    data_dir,
+    first_start::{StartMode, open_data_dir},
+    marker::MarkerFile,
+};
+use vsd_meta::tls::node::TLS_FILE;
+
+use super::{
+    holder::{Daemon, Holder, held_by_other},
+    launch::{Launch, START_TIMEOUT, launch},
+    log_file,
+    status::describe_running,
+    summary::{describe, node_name},
+    unit::Unit,
+};
+use crate::commands::{
+    config_flags::{ConfigFlags, host_port, install_hint_target, is_token_on_stdin},
+    file_owner::{FileOwner, check_access},
+    init::create_node,
+    serve::cannot_listen,
+};
+
+#[derive(Debug, Args)]
+pub(crate) struct StartArgs {
+    /// First join the cluster of these nodes; `vsctl node add` prints the line
+    #[arg(long, value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
+    join: Vec<String>,
+    #[command(flatten)]
+    flags: ConfigFlags,
+}
+
+/// Runs `vsd start`.
+pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
+    let mut sources = args.flags.sources();
+    let mut config = Config::load(&sources)?;
+    let data_dir = config.node.data_dir.clone();
+
+    // Later commands need no flags for the addresses and no token, so hints do not repeat those.
+    let mut repeated = without_addresses(&sources);
+    repeated.overrides.retain(|(key, _)| key != "node.token_file");
+    install_hint_target(&repeated, &config);
+
+    check_access(&data_dir)?;
+    let holder = Holder::of(&data_dir)?;
+    if let Some(unit) = Unit::meant_by(&config, holder.pid()) {
+        return defer_to_unit(&unit, args, &sources);
+    }
+    match holder {
+        Holder::Nobody => {}
+        Holder::Daemon(daemon) => return already_running(daemon, args, &sources, &config),
+        Holder::Other(holder) => return Err(held_by_other(&data_dir, &holder)),
+    }
+
+    let _owner = FileOwner::of_data_dir(&config);
+    let is_new = data_dir::is_unused(&data_dir)?;
+    if is_new && let Some(addr) = address_towards(&config, &args.join) {
+        sources.overrides.push(("node.advertise".to_owned(), addr));
+        config = Config::load(&sources)?;
+    }
+    if is_new || sources.overrides.iter().any(|(key, value)| is_token_on_stdin(key, value)) {
+        join(&config, &args.join)?;
+        sources.overrides.retain(|(key, _)| key != "node.token_file");
+    }
+
+    // A node that has joined is known by its addresses. Any other keeps those that have worked.
+    let before = RememberedAddresses::read(&data_dir)?;
+    let addresses = before.clone().with(&sources.overrides);
+    if addresses != before {
+        addresses.write(&data_dir)?;
+    }
+
+    let had_tls = data_dir.join(TLS_FILE).exists();
+    match launch(&without_remembered(&sources, &config), &args.join, &data_dir)? {
+        Launch::Ready { pid } => report_started(pid, &sources, &config, had_tls),
+        Launch::TimedOut => Err(still_starting(&data_dir)),
+        Launch::Exited { status, error } => {
+            if !is_new && addresses != before {
+                before.write(&data_dir)?;
+            }
+            report_exit(status, &error, &data_dir)
+        }
+    }
+}
+
+fn has_addresses(sources: &ConfigSources) -> bool {
+    sources.overrides.iter().any(|(key, _)| ADDRESS_KEYS.contains(&key.as_str()))
+}
+
+/// The keys and values of the flags that are not remembered, apart from the data directory itself.
+fn other_settings(sources: &ConfigSources) -> impl Iterator<Item = &(String, String)> {
+    sources
+        .overrides
+        .iter()
+        .filter(|(key, _)| key != "node.data_dir" && !ADDRESS_KEYS.contains(&key.as_str()))
+}
+
+fn without_addresses(sources: &ConfigSources) -> ConfigSources {
+    let mut sources = sources.clone();
+    sources.overrides.retain(|(key, _)| !ADDRESS_KEYS.contains(&key.as_str()));
+    sources
+}
+
+/// Returns the flags that the daemon needs besides its data directory's addresses. It repeats its
+/// flags in its own hints.
+fn without_remembered(sources: &ConfigSources, config: &Config) -> ConfigSources {
+    if is_remembered(sources, config) { without_addresses(sources) } else { sources.clone() }
+}
+
+/// Whether `config` also results without the flags for addresses. It does not if the file or the
+/// environment sets others.
+fn is_remembered(sources: &ConfigSources, config: &Config) -> bool {
+    Config::load(&without_addresses(sources)).is_ok_and(|mut next| {
+        next.node.token_file.clone_from(&config.node.token_file);
+        next == *config
+    })
+}
+
+fn defer_to_unit(unit: &Unit, args: &StartArgs, sources: &ConfigSources) -> Result<Exit, Failure> {
+    let name = &unit.name;
+    let has_settings = has_addresses(sources) || other_settings(sources).next().is_some();
+    if unit.is_running() && args.join.is_empty() && !has_settings {
+        return print(&format!("already running as the systemd unit {name}\n")).map(|()| Exit::Ok);
+    }
+
+    let failure =
+        Failure::new(ErrorCode::Conflict, format!("this node is run by the systemd unit {name}"))
+            .because("no second daemon was started");
+    Err(if !args.join.is_empty() {
+        failure.hint(format!(
+            "set node.listen in its configuration, pipe the token to `sudo vsd init --config /etc/vsd.toml --user vsd \
+             --join {} --token-file -`, and run `{}`",
+            args.join.join(","),
+            unit.systemctl("restart")
+        ))
+    } else if has_settings {
+        failure.hint(format!(
+            "change its configuration file instead, and run `{}`",
+            unit.systemctl("restart")
+        ))
+    } else {
+        failure.hint(format!("run `{}`", unit.systemctl("start")))
+    })
+}
+
+/// Succeeds only if the running daemon is what the command asks for.
+fn already_running(
+    daemon: Daemon,
+    args: &StartArgs,
+    sources: &ConfigSources,
+    config: &Config,
+) -> Result<Exit, Failure> {
+    let data_dir = &config.node.data_dir;
+    let what = format!("{} is already running (pid {})", node_name(data_dir), daemon.pid);
+
+    if !args.join.is_empty() {
+        return Err(Failure::new(ErrorCode::Conflict, what)
+            .because(format!("its data is in {}", data_dir.display()))
+            .hint(
+                "to run another node on this machine, add `--data-dir DIR` and choose another port",
+            ));
+    }
+
+    let has_other_addresses = has_addresses(sources)
+        && (daemon.listen != config.node.listen || !is_remembered(sources, config));
+    let has_other_settings =
+        other_settings(sources).any(|(key, value)| !daemon.has_setting(key, value));
+    if has_other_addresses || has_other_settings {
+        return Err(Failure::new(ErrorCode::Conflict, what)
+            .because("the new flags were not applied")
+            .hint("run `vsd stop`, and then this command again"));
+    }
+    print(&format!("{what}\n{}", describe_running(daemon, config))).map(|()| Exit::Ok)
+}
+
+/// Returns the address under which `members` reach this machine, if the node would advertise another one.
+fn address_towards(config: &Config, members: &[String]) -> Option<String> {
+    let listen = config.node.listen;
+    if !config.node.advertise.is_empty() || !listen.ip().is_unspecified() {
+        return None;
+    }
+
+    // Connecting a UDP socket only chooses a route, and sends nothing.
+    let member = members
+        .first()?
+        .to_socket_addrs()
+        .ok()?
+        .find(|member| member.is_ipv4() == listen.is_ipv4())?;
+    let socket = UdpSocket::bind((listen.ip(), 0)).ok()?;
+    socket.connect(member).ok()?;
+    let ip: IpAddr = socket.local_addr().ok()?.ip();
+
+    let addr = std::net::SocketAddr::new(ip, listen.port()).to_string();
+    if ip.is_loopback() || addr == config.node.advertised_addr() { None } else { Some(addr) }
+}
+
+/// Asks `members` to admit this node. Without members, it fails with the reason why there is no node.
+#[tokio::main(flavor = "current_thread")]
+async fn join(config: &Config, members: &[String]) -> Result<(), Failure> {
+    if members.is_empty() {
+        return open_data_dir(config, &StartMode::Existing, MarkerFile::of(config).as_ref())
+            .await
+            .map(drop);
+    }
+
+    // A node that is admitted and then cannot listen would be a member that stays down.
+    let listen = config.node.listen;
+    TcpListener::bind(listen).map_err(|error| cannot_listen(listen, "--listen ", &error))?;
+
+    create_node(config, &StartMode::Join(members.to_vec())).await.map(drop)
+}
+
+fn report_started(
+    pid: u32,
+    sources: &ConfigSources,
+    config: &Config,
+    had_tls: bool,
+) -> Result<Exit, Failure> {
+    let data_dir = &config.node.data_dir;
+    let log = log_file::path(data_dir).display().to_string();
+    let mut text =
+        format!("✓ started {} (pid {pid})\n{}", node_name(data_dir), describe(config, Some(log)));
+
+    if !is_remembered(sources, config) {
+        text +=
+            "! the configuration sets other addresses, so the next start needs these flags again\n";
+    } else if other_settings(sources).next().is_some() {
+        text += &complete_hint("! only addresses are remembered; next time run: vsd start\n");
+    }
+    if !had_tls && data_dir.join(ADMIN_TOKEN_FILE).exists() {
+        text += &first_login(config).map_err(|error| data_dir_error(data_dir, &error))?;
+    }
+    print(&text).map(|()| Exit::Ok)
+}
+
+/// Says how to log in to a library that has just got accounts. The link is a secret, so only a terminal gets it.
+fn first_login(config: &Config) -> io::Result<String> {
+    let data_dir = &config.node.data_dir;
+    let mut text = format!(
+        "\nThis library now uses TLS and accounts. Log in with:\n  vsctl login {} --token-file {}\n",
+        config.node.advertised_addr(),
+        shell_quote_path(&data_dir.join(ADMIN_TOKEN_FILE))
+    );
+
+    let link_file = data_dir.join(ADMIN_LINK_FILE);
+    if link_file.exists() && io::stdout().is_terminal() {
+        text += &format!(
+            "To set your password for browsers, open this within a day:\n  {}",
+            fs::read_to_string(link_file)?
+        );
+    } else if link_file.exists() {
+        text += &format!(
+            "To set your password for browsers, open the link in {} within a day.\n",
+            link_file.display()
+        );
+    }
+    Ok(text)
+}
+
+fn still_starting(data_dir: &Path) -> Failure {
+    Failure::new(
+        ErrorCode::Timeout,
+        format!("the node is not ready after {}", duration_in_words(START_TIMEOUT)),
+    )
+    .because(format!(
+        "it keeps starting in the background; its log is {}",
+        log_file::path(data_dir).display()
+    ))
+    .hint("check on it with `vsd status`")
+}
+
+/// Ends with the daemon's own error and exit code.
+#[allow(clippy::print_stderr, reason = "the daemon has rendered the error")]
+fn report_exit(status: ExitStatus, error: &str, data_dir: &Path) -> Result<Exit, Failure> {
+    if let Some(exit) = status.code().and_then(Exit::of_failure)
+        && !error.is_empty()
+    {
+        eprintln!("{error}");
+        return Ok(exit);
+    }
+
+    Err(Failure::new(ErrorCode::Internal, "the daemon exited before it was ready")
+        .because(status)
+        .hint(format!("read its log: `tail {}`", shell_quote_path(&log_file::path(data_dir)))))
+}

@@ -1,0 +1,90 @@
+//! `vsd status`: says whether the node of a data directory is running and ready.
+
+use std::{fs, os::unix::fs::MetadataExt};
+
+use vs_client::cli::complete_hint;
+use vs_core::error::{Exit, Failure};
+use vsd_base::{config::Config, system::print};
+use vsd_cluster::join::data_dir;
+
+use super::{
+    holder::{Daemon, Holder, held_by_other},
+    log_file,
+    summary::{describe, node_name, start_command},
+    unit::Unit,
+};
+use crate::commands::{healthcheck::check_ready, stopped_node::NodeArgs};
+
+/// Runs `vsd status`. It exits with 0 only if the node is ready.
+pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
+    let config = args.config()?;
+    let data_dir = &config.node.data_dir;
+    let holder = Holder::of(data_dir);
+
+    // The unit comes first, since the directory of a service is closed to other users.
+    if let Some(unit) = Unit::meant_by(&config, holder.as_ref().ok().and_then(Holder::pid)) {
+        return report_unit(&unit, &config);
+    }
+
+    match holder? {
+        Holder::Daemon(daemon) => {
+            let heading = format!("{} is running (pid {})", node_name(data_dir), daemon.pid);
+            report_running(
+                &heading,
+                &as_run_by(daemon, &config),
+                &describe_running(daemon, &config),
+            )
+        }
+        Holder::Other(holder) => Err(held_by_other(data_dir, &holder)),
+        Holder::Nobody => {
+            let node = data_dir::load_identity(data_dir)?.node;
+            print(&format!("{node} is not running\n  start it: {}\n", start_command(&config)))?;
+            Ok(Exit::Unavailable)
+        }
+    }
+}
+
+/// Lists the addresses, the data directory and the log of a daemon that may have other flags than this command.
+pub(super) fn describe_running(daemon: Daemon, config: &Config) -> String {
+    let log = log_file::path(&config.node.data_dir);
+    let identity =
+        |path: &std::path::Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+    let stderr = identity(format!("/proc/{}/fd/2", daemon.pid).as_ref());
+
+    let log = if stderr.is_some() && stderr == identity(&log) {
+        Some(log.display().to_string())
+    } else {
+        None
+    };
+    describe(&as_run_by(daemon, config), log)
+}
+
+fn as_run_by(daemon: Daemon, config: &Config) -> Config {
+    let mut config = config.clone();
+    if config.node.listen != daemon.listen {
+        config.node.listen = daemon.listen;
+        config.node.advertise.clear();
+    }
+    config
+}
+
+fn report_unit(unit: &Unit, config: &Config) -> Result<Exit, Failure> {
+    let heading = format!("the systemd unit {} runs this node, and is {}", unit.name, unit.state);
+    if !unit.is_running() {
+        print(&format!("{heading}\n  start it: {}\n", unit.systemctl("start")))?;
+        return Ok(Exit::Unavailable);
+    }
+
+    let config = unit.config().unwrap_or_else(|| config.clone());
+    report_running(&heading, &config, &describe(&config, Some(unit.journalctl())))
+}
+
+fn report_running(heading: &str, config: &Config, details: &str) -> Result<Exit, Failure> {
+    if check_ready(config.node.local_addr()).is_ok() {
+        return print(&format!("{heading}\n{details}")).map(|()| Exit::Ok);
+    }
+
+    let advice = complete_hint("  find out why: vsctl doctor\n");
+    print(&format!("{heading}, but not ready\n{details}{advice}"))?;
+    Ok(Exit::Unavailable)
+}
