@@ -67,7 +67,7 @@ is_cluster_whole() {
 # Prints the time, in milliseconds since 1970, and the winner of the latest election, as the nodes have logged them.
 latest_election() {
   local file time
-  IFS=: read -r file time < <(grep 'this node leads' n?.log | cut -d ' ' -f 1 | sort -t : -k 2 | tail --lines 1)
+  IFS=: read -r file time < <(grep 'this node is now the leader' n?.log | cut -d ' ' -f 1 | sort -t : -k 2 | tail --lines 1)
   echo "$(date --date "$time" +%s%3N) ${file%.log}"
 }
 

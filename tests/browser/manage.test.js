@@ -130,7 +130,7 @@ async function lookAroundAsViewer(page, node) {
     ['/browse/series?name=Coast', 'Coast'],
     ['/watch/Coast S01E01', 'Episode 1'],
     ['/watch/cake', 'There is nothing here'],
-    ['/people', 'Not allowed'],
+    ['/people', 'Permission denied'],
   ]) {
     await page.goto(node.url + path);
     await inspect(page, heading);

@@ -134,7 +134,7 @@ scenario('the tokens of the provider work by its published keys, and ours by our
     [provider.token('bot', { exp: undefined }), /^401 .*`exp` claim is missing/],
     [provider.token('bot', { nbf: now + 3000 }), /^401 .*not valid yet/],
     [provider.token('bot', { groups: [] }), /^403 .*no role/],
-    [provider.token('bot', { groups: 'vs-viewers' }), /^403 .*needs the role operator/],
+    [provider.token('bot', { groups: 'vs-viewers' }), /^403 .*requires the role operator/],
     [provider.token('bot', {}, { ...keys[1], kid: keys[0].kid }), /^401 .*signature/],
     [provider.token('bot', {}, { ...keys[0], alg: 'HS256', privateKey: publicKey }), /^401 .*shared secret/],
     [`${unsigned}.${claims}.`, /^401 .*not a signed JWT/],

@@ -34,7 +34,6 @@ use crate::{
     commands::context::pin_on_first_use,
     guess::CommandLine,
     help::with_short_help,
-    names::Resolved,
 };
 
 /// Most of the time this program waits, so a few threads are enough.
@@ -127,15 +126,11 @@ fn report_error(error: &anyhow::Error, color: ColorWhen) -> ExitCode {
 
 /// Resolves the videos that a command names, and runs it.
 async fn resolve_and_run(app: &mut App, mut command: Commands) -> anyhow::Result<Exit> {
-    let Resolved::Names { names, statuses } = Box::pin(names::resolve(&mut command, app)).await?
-    else {
-        app.ui.message("nothing to do: standard input has no ids");
-        return Ok(Exit::Ok);
-    };
+    let resolved = Box::pin(names::resolve(&mut command, app)).await?;
     app.restart_deadline();
 
     let mut outcome = run(app, command).await;
-    Box::pin(names::explain_missing(&names, statuses, &mut outcome, app)).await;
+    Box::pin(names::explain_missing(&resolved, &mut outcome, app)).await;
     outcome
 }
 

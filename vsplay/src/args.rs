@@ -74,7 +74,7 @@ pub(crate) struct Args {
     /// Repeat until you quit
     #[arg(long = "loop", conflicts_with_all = ["output", "no_clock"])]
     loops: bool,
-    /// Play in random order; the whole library if no video is named
+    /// Play in random order; alone, the whole library
     #[arg(long, conflicts_with = "output")]
     shuffle: bool,
     #[command(flatten)]
@@ -262,15 +262,7 @@ impl Args {
         let is_interactive = is_watched_in_terminal && self.end.is_none();
         let saves_position = self.resume || is_watched_in_terminal;
 
-        if !self.id.is_empty() {
-            self.id = expand_stdin(self.id)?;
-            if self.id.is_empty() {
-                return Err(Failure::new(
-                    ErrorCode::NotFound,
-                    "nothing to play: standard input has no ids",
-                ));
-            }
-        }
+        self.id = expand_stdin(self.id)?;
         self.check_combinations(player)?;
         self.check_ranges()?;
         self.check_stdout()?;

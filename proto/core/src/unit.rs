@@ -8,6 +8,9 @@ use crate::text::counted;
 
 /// The milliseconds of a day.
 pub const DAY_MS: u64 = 86_400_000;
+/// The units of durations in sentences, with their seconds.
+const TIME_UNITS: [(u64, &str); 4] =
+    [(86_400, "day"), (3_600, "hour"), (60, "minute"), (1, "second")];
 
 /// A text is not a valid size, duration or rate.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -114,26 +117,48 @@ pub fn human_bytes(bytes: u64) -> String {
 /// two units, and rounds down.
 #[must_use]
 pub fn duration_in_words(duration: Duration) -> String {
-    const UNITS: [(u64, &str); 4] =
-        [(86_400, "day"), (3_600, "hour"), (60, "minute"), (1, "second")];
-
     let seconds = duration.as_secs();
     let tenths = duration.subsec_millis() / 100;
-    let Some(largest) = UNITS.iter().position(|(length, _)| seconds >= *length) else {
+    let Some(largest) = TIME_UNITS.iter().position(|(length, _)| seconds >= *length) else {
         return format!("{} ms", duration.as_millis());
     };
     if seconds < 10 && tenths > 0 {
         return format!("{seconds}.{tenths} seconds");
     }
 
-    let (length, name) = UNITS[largest];
+    let (length, name) = TIME_UNITS[largest];
     let mut words = counted(seconds / length, name);
-    if let Some(&(next_length, next_name)) = UNITS.get(largest + 1)
+    if let Some(&(next_length, next_name)) = TIME_UNITS.get(largest + 1)
         && seconds % length >= next_length
     {
         words += &format!(" {}", counted(seconds % length / next_length, next_name));
     }
     words
+}
+
+/// Like [`duration_in_words`], rounded to the nearest whole number of its largest unit, as in `7 days`.
+#[must_use]
+pub fn rough_duration_in_words(duration: Duration) -> String {
+    let seconds = duration.as_secs();
+    for pair in TIME_UNITS.windows(2) {
+        let ((length, name), (next_length, _)) = (pair[0], pair[1]);
+
+        // 59.6 minutes are an hour, and not 60 minutes.
+        if seconds.saturating_add(next_length / 2) >= length {
+            return counted(seconds.saturating_add(length / 2) / length, name);
+        }
+    }
+    counted(seconds, "second")
+}
+
+/// Formats an age for a sentence, like `3 minutes ago` or `just now`.
+#[must_use]
+pub fn ago_in_words(ago: Duration) -> String {
+    if ago.as_secs() < 10 {
+        "just now".to_owned()
+    } else {
+        format!("{} ago", rough_duration_in_words(ago))
+    }
 }
 
 /// Formats a range for a sentence, like `10 to 20 minutes` or `45 minutes to 1 hour 30 minutes`.
@@ -182,7 +207,7 @@ pub fn format_length(ms: u64) -> String {
     }
 }
 
-/// Formats an age in its largest unit, like `3m ago` or `just now`.
+/// Formats an age for a table, like `3m ago` or `just now`.
 #[must_use]
 pub fn human_ago(ago: Duration) -> String {
     let seconds = ago.as_secs();
@@ -258,6 +283,15 @@ mod tests {
             (604_859_000, "7 days"),
         ] {
             assert_eq!(duration_in_words(Duration::from_millis(ms)), words);
+        }
+    }
+
+    #[test]
+    fn a_rough_duration_has_the_nearest_number_of_one_unit() {
+        for (seconds, words) in
+            [(45, "45 seconds"), (190, "3 minutes"), (3_599, "1 hour"), (604_799, "7 days")]
+        {
+            assert_eq!(rough_duration_in_words(Duration::from_secs(seconds)), words);
         }
     }
 

@@ -122,7 +122,9 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl user add ben --role uploader && vsctl upload diary.mp4",
         End::Succeeds,
     ),
-    ("vsctl node add", "", End::RunsOn),
+    ("vsctl node add 10.", "", End::RunsOn),
+    // The cluster of this test listens on loopback.
+    ("vsctl node add", "", End::Refused(6)),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
     ("vsctl track add @last transcript", "", End::Refused(6)),
     ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
@@ -294,6 +296,7 @@ impl Scene {
             "user rm",
             "cluster secure",
             "share Wedding",
+            "share @last",
             "--embed",
             "--only",
         ]) {

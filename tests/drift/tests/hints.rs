@@ -14,7 +14,22 @@ const PROGRAMS: [&str; 3] = ["vsctl", "vsd", "vsplay"];
 /// What a `{…}` of a format string becomes.
 const PLACEHOLDER: &str = "PLACEHOLDER";
 /// The beginnings of texts that start with the name of a program, and are not commands.
-const PROSE: &[&str] = &[];
+const PROSE: &[&str] = &[
+    "vsctl help commands,",
+    "vsctl --endpoint PLACEHOLDER",
+    "vsd cannot ",
+    "vsd runs ",
+    "vsd on ",
+];
+/// Texts that are a command's name and nothing more, such as the title of a lab's video.
+const NAMES: &[&str] = &[
+    "vsctl bench",
+    "vsctl lab",
+    "vsd snapshot save",
+    "vsd snapshot load",
+    "vsd inspect chunk",
+    "vsd inspect superblock",
+];
 
 /// A command in a message.
 #[derive(Debug, PartialEq, Eq)]
@@ -61,8 +76,17 @@ fn suggestions(text: &str) -> Vec<Suggestion> {
     found.retain(|suggestion| {
         PROGRAMS.iter().any(|program| suggestion.line.contains(&format!("{program} ")))
     });
-    found.retain(|suggestion| !PROSE.iter().any(|prose| suggestion.line.starts_with(prose)));
+    found.retain(|suggestion| suggestion.is_quoted || !is_prose(&suggestion.line));
     found
+}
+
+fn is_prose(line: &str) -> bool {
+    let is_usage = line.contains(" <") && line.ends_with('>');
+    let is_lock_holder = line.contains(", process ");
+    is_usage
+        || is_lock_holder
+        || NAMES.contains(&line)
+        || PROSE.iter().any(|prose| line.starts_with(prose))
 }
 
 fn with_placeholders(text: &str) -> String {
@@ -130,6 +154,10 @@ impl Parsers {
             | ErrorKind::MissingSubcommand
             | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
                 is_quoted && !words.iter().any(|word| is_placeholder(word))
+            }
+            // A sentence mentions a flag without its value.
+            ErrorKind::InvalidValue => {
+                is_quoted && context(&error, ContextKind::InvalidValue).is_empty()
             }
             // The code fills in a subcommand or a flag.
             ErrorKind::InvalidSubcommand => {

@@ -109,7 +109,7 @@ fn a_trimmed_video_names_its_uncut_copy() {
 
     vsctl(&home.ana, &format!("video viewers {of_ana} --nobody --close-all"))
         .ok()
-        .says(&["the uncut copy Family/Party.mp4 of ben"]);
+        .says(&["the uncut copy Family/Party.mp4 owned by ben"]);
 
     assert!(home.tom.ls(&[]).is_empty());
 }
@@ -123,7 +123,7 @@ fn only_the_owner_of_a_private_video_learns_of_an_open_copy() {
 
     assert!(home.page(&home.ana, "/").contains(TOLD));
     vsctl(&home.ana, "status").ok().says(&[TOLD]);
-    vsctl(&home.ana, &format!("show {of_ana}")).ok().says(&["Family/Party.mp4 of ben"]);
+    vsctl(&home.ana, &format!("show {of_ana}")).ok().says(&["Family/Party.mp4 owned by ben"]);
     assert!(!home.page(&home.ben, "/").contains("private video"));
 
     must(&home.ana, &format!("video viewers {of_ana} --nobody --close-all"));

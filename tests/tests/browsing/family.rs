@@ -140,7 +140,7 @@ fn allowing_the_child_one_film_asks_first_and_then_takes_it_from_nobody() {
     assert_eq!(child.show("Heat")["audience"], Value::Null);
 
     let trashed = vsctl(&partner, "rm Heat").ok();
-    assert!(!trashed.err.contains("purge"), "an editor may not: {}", trashed.err);
+    assert!(!trashed.err.contains("vsctl purge"), "an editor may not: {}", trashed.err);
 }
 
 #[test]

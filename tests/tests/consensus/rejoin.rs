@@ -109,7 +109,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     });
     tools.vsctl(&["status"]).ok().says(&[&format!("{id} is down: last heartbeat ")]);
     poll_slowly("the grace to count down", || {
-        tools.vsctl(&["repair", "status"]).out().find("replaced in 4m")
+        tools.vsctl(&["repair", "status"]).out().find("replaced in 5 minutes")
     });
 
     let refused = tools.vsctl(&["node", "rm", &id, "--lost", "--yes"]);

@@ -239,7 +239,7 @@ fn a_node_with_other_voters_is_sent_back_to_them() {
     });
 
     let refusal = node.try_restart().expect_err("its log is damaged");
-    follow_hint(node, &refusal).ok().says(&["n1 is n4 now"]);
+    follow_hint(node, &refusal).ok().says(&["n1 is now n4"]);
     node.restart();
     video.assert_downloads(node.tools(), &[]);
 }

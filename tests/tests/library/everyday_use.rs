@@ -200,12 +200,12 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     assert_eq!((titles(tools, &["trash"]), space("trash_bytes")), (vec!["First".into()], stored));
     tools.shell(trashed.after("undo: ")).ok();
     tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
-    tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["will be freed in about 10m"]);
+    tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["will be freed in 10 to 20 minutes"]);
     assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
     tools
         .vsctl(&["status"])
         .ok()
-        .says(&["of purged, moved or shrunk data will be freed in about 10m"]);
+        .says(&["of purged, moved or shrunk data will be freed in 10 to 20 minutes"]);
     tools.configure(&[("drop.delay", "1s")]);
     poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
 }
@@ -293,6 +293,6 @@ fn an_ipv6_address_without_brackets_is_answered_with_them() {
         node.tools()
             .shell(&format!("{line} ::1:7400"))
             .fails(2, "VS-E0201")
-            .says(&["write `[::1]:7400`"]);
+            .says(&["`[::1]:7400`"]);
     }
 }

@@ -91,7 +91,7 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
     stream.end();
 
     must(tools, "download Wedding");
-    vsctl(tools, "download Wedding").fails(6, "VS-E0601").says(&["Wedding.mp4 exists"]);
+    vsctl(tools, "download Wedding").fails(6, "VS-E0601").says(&["Wedding.mp4 already exists"]);
     vsctl(tools, "download Wedding mistyped/film.mp4").fails(1, "VS-E0103").says(&["cannot write"]);
     assert!(!tools.home().join("mistyped").exists());
 

@@ -122,7 +122,7 @@ fn each_generated_file_gives_its_expected_result() {
     assert_pictures(tools);
     assert_indexes(tools);
     let cut_off = tools.vsctl(&[Path::new("upload"), &everyday::folder().join("cut-off.mp4")]).ok();
-    cut_off.says(&["the file is truncated: ", " of 20s are missing"]);
+    cut_off.says(&["the file is truncated: ", " of 20 seconds are missing"]);
     tools.vsctl(&["show", "cut-off.mp4"]).ok().says(&["the file is truncated"]);
     tools
         .try_upload(&everyday::folder().join("bad-sound.mkv"), &[])

@@ -37,7 +37,7 @@ fn hardware_is_chosen_by_a_trial_and_x264_takes_over_under_new_urls() {
     let check = encoder_check(&node);
     assert!(
         check.contains("vaapi passed its test")
-            && check.contains("qsv has failed")
+            && check.contains("qsv failed")
             && check.contains("no driver"),
         "{check}"
     );

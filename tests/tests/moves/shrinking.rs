@@ -26,7 +26,7 @@ fn five_nodes_with_erasure_coding_shrink_to_one() {
     let refused = vsctl(tools, "node rm n5 --yes");
     refused.exits(11).says(&["chosen for 1 video"]);
     vsctl(tools, "node drain n5").exits(11);
-    tools.shell(refused.after("allow replicas again: `")).ok();
+    must(tools, refused.after("allow replicas again: `vsctl "));
 
     vsctl(tools, "node drain n5").exits(12).says(&["2 videos will be converted to replicas"]);
     vsctl(tools, "node rm n5 --yes").ok().says(&[
@@ -37,6 +37,10 @@ fn five_nodes_with_erasure_coding_shrink_to_one() {
     for video in [&cold, &chosen] {
         assert_eq!(tools.show(&video.id)["scheme"], "replicate(3)");
     }
+
+    must(tools, &format!("redundancy set {} replicate:4", chosen.id));
+    await_scheme(tools, &chosen, "replicate(4)");
+    vsctl(tools, "node drain n4").exits(12).says(&["1 video will have only 3 replicas"]);
     must(tools, "node rm n4 --yes");
 
     // What `rm` allows, `drain` allows too.
@@ -55,4 +59,20 @@ fn five_nodes_with_erasure_coding_shrink_to_one() {
     for video in [cold, chosen] {
         video.assert_downloads(tools, &[]);
     }
+}
+
+#[test]
+fn a_dead_node_counts_neither_as_a_replica_nor_as_a_voter() {
+    let mut cluster = Cluster::start(4, &[]);
+    let tools = &cluster.tools(0).clone();
+    tools.configure(&[("repair.grace", "1s")]);
+    let video = Video::store(tools, &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
+
+    cluster.kill(3);
+    poll_slowly("the warnings", || {
+        let planned = vsctl(tools, "node rm n3 --dry-run");
+        (planned.err.contains("a video has 2 copies") && planned.err.contains("failover ends"))
+            .then_some(())
+    });
+    video.assert_downloads(tools, &[]);
 }

@@ -57,6 +57,10 @@ fn a_node_comes_back_on_the_addresses_that_it_was_given() {
     machine.run("test -e data/v-stack").exits(1);
 
     machine.run("vsd init").ok().says(&["vsd start"]);
+    machine
+        .run(&format!("{start} --join 127.0.0.1:{}", free_port()))
+        .exits(6)
+        .says(&["another library"]);
     machine.run(&start).ok().says(&["started n1", &addr, "vsd.log"]);
     machine.run(&format!("vsctl -e {addr} ls")).ok();
     machine.run("vsd start").ok().says(&["already running"]);

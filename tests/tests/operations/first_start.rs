@@ -58,7 +58,7 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     tools
         .vsctl(&["ls"])
         .fails(7, "VS-E0702")
-        .says(&[&format!("`vsd serve --data-dir {} --listen {addr}`", node.data_dir().display())]);
+        .says(&[&format!("`vsd start --data-dir {} --listen {addr}`", node.data_dir().display())]);
     let disk = node.work_dir().join("disk");
     fs::rename(node.data_dir(), &disk)
         .and_then(|()| fs::create_dir(node.data_dir()))
@@ -117,7 +117,7 @@ fn all_mistakes_of_a_configuration_are_named_and_a_tilde_is_the_home() {
         .shell("vsd serve --config good.toml")
         .fails(3, "VS-E0302")
         .says(&[&format!("`vsd init {config} --join")]);
-    tools.shell("vsd init --config good.toml").ok().says(&[&format!("vsd serve {config}")]);
+    tools.shell("vsd init --config good.toml").ok().says(&[&format!("vsd start {config}")]);
     assert!(home.path().join("films/node.toml").exists() && !home.path().join("~").exists());
 }
 

@@ -212,7 +212,7 @@ fn an_earlier_run_has_more_than_videos() {
     vsctl(admin, "backup restore b --playlist Trips").exits(5).says(&[&at]);
     vsctl(admin, &format!("backup restore b --folder Family {at}"))
         .exits(12)
-        .says(&["ben would see"]);
+        .says(&["ben would regain access"]);
     for _ in 0..2 {
         must(
             admin,

@@ -72,6 +72,6 @@ fn a_single_node_says_that_it_survives_nothing_and_raises_no_alarm() {
     let check = doctor_check(tools, "survival");
     assert_eq!(
         json!([check["status"], check["detail"]]),
-        json!(["ok", "the videos no redundancy"])
+        json!(["ok", "no redundancy: a node failure can lose videos"])
     );
 }

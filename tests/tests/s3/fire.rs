@@ -28,7 +28,7 @@ fn the_bucket_and_its_key_bring_the_library_back() {
     move_to(tools, &video, "cold");
 
     let check = doctor_check(tools, "tier-snapshots");
-    assert!(text(&check["detail"]).starts_with("1 video in tier cold without"), "{check}");
+    assert!(text(&check["detail"]).starts_with("1 video in tier cold not covered"), "{check}");
     assert_eq!(check["remedy"], "vsctl tier snapshot cold");
     vsctl(tools, "tier snapshot cold").ok().says(&["vsd snapshot load s3://films/tier --url http"]);
     (0..3).for_each(|_| must(tools, "tier snapshot cold"));

@@ -41,7 +41,7 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
     fs::write(tools.home().join("wrong"), s3.variables().join("\n") + "0").expect("it is written");
     add("s3://films/a", &format!("{url} --credentials-file wrong"))
         .fails(3, "VS-E0301")
-        .says(&["rejected the credentials", "secret key"]);
+        .says(&["denied access", "credentials"]);
     proxy.set(Mode::WrongClock);
     add("s3://films/a", &s3.flags_through(proxy.port)).fails(3, "VS-E0301").says(&["clock"]);
     proxy.set(Mode::Away);

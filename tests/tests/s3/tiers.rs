@@ -89,7 +89,7 @@ fn a_missing_or_changed_object_damages_its_video_and_a_purge_deletes_the_rest() 
 
     s3.rclone(&format!("deletefile s3:films/{key}")).ok();
     vsctl(tools, "tier check").fails(8, "VS-E0801");
-    await_status(tools, "missing from tier cold");
+    await_status(tools, "in tier cold are missing");
     await_damaged(tools, &videos[1], false);
 
     vsctl(tools, &format!("show {}", videos[0].id)).ok().says(&[key.trim_start_matches("tier/")]);

@@ -274,7 +274,7 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
     let token_file =
         format!("node.token_file={}", Issued::by(&admin, &["node", "token"]).save(&admin));
     cluster.node_mut(at).add_setting(&token_file);
-    cluster.node(at).vsd(&["rejoin", &addr]).ok().says(&["is n3 now"]);
+    cluster.node(at).vsd(&["rejoin", &addr]).ok().says(&["is now n3"]);
     cluster.restart(at);
     wait_for("the node to be up", || cluster.state("n3", at).filter(|state| state == "up"));
 }

@@ -74,7 +74,7 @@ fn a_video_takes_its_own_size_in_every_container_and_comes_back_equal() {
         video.assert_reads(tools);
         must(tools, &format!("chunk verify {}", video.id));
     }
-    vsctl(tools, "show @last").ok().says(&["derived, not stored"]);
+    vsctl(tools, "show @last").ok().says(&["rebuilt on download, not stored"]);
 }
 
 #[test]

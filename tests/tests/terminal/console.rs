@@ -68,7 +68,7 @@ fn a_development_cluster_is_a_playground() {
 
     must(tools, "repair pause");
     act(&console, "D", &["Damage a chunk on n3?"]);
-    console.shows(&["a chunk on n3 is damaged"]);
+    console.shows(&["damaged a chunk on n3"]);
     assert_eq!(sum(&tools.items(&["where", "Regatta"]), "damaged_chunks"), 1);
     let map = vsctl(tools, "where Regatta").ok();
     assert!(program::is_safe_text(
@@ -102,7 +102,7 @@ fn an_action_of_the_console_is_its_command() {
     console.press(&["y"]);
     console.shows(&["draining", "d undrain"]);
     act(&console, "d", &["node undrain n4"]);
-    console.shows(&["n4 takes data again"]);
+    console.shows(&["n4 is back in service"]);
 
     console.press(&["l"]);
     console.shows(&["Log of n4", " ago "]);

@@ -72,7 +72,7 @@ fn a_script_keeps_exact_names_and_is_told_the_matches() {
     vsctl(tools, "rm Family").exits(5).says(&["is a folder with 2 videos"]);
     tools.vsplay(&["--headless", "bike"]).exits(5).says(&["Bike ride", "Bike race"]);
     for line in ["vsctl rm bunny --yes", "vsctl rm bunny | cat"] {
-        open(tools, line).shows(&["only in a terminal", "exit "]);
+        open(tools, line).shows(&["use an id or an exact title", "exit "]);
     }
     assert_eq!(tools.ls(&[]).len(), 3);
 
@@ -89,11 +89,7 @@ fn a_dash_reads_ids_from_a_pipe() {
         program::run_with(tools.command("vsctl").args(args), input.as_bytes())
     };
 
-    assert_eq!(
-        piped(&["redundancy", "show", "-"], "").ok().out(),
-        "",
-        "no ids do not mean all videos"
-    );
+    piped(&["redundancy", "show", "-"], "").exits(5).says(&["no ids"]);
     piped(&["show", "-"], &ids.join("\n")).exits(2).says(&["takes one video"]);
 
     piped(&["rm", "-"], &format!("{}\n{}\n", ids[0], ids[1])).ok();

@@ -90,7 +90,9 @@ fn every_listing_fits_at_each_width() {
         // A word or a command that is longer than a line stays whole.
         let too_wide = shown.lines().filter(|line| line.width() > columns).map(str::trim);
         let too_wide = Vec::from_iter(too_wide.filter(|line| {
-            line.contains(' ') && !line.trim_start_matches(['→', ' ', '`']).starts_with("vsctl ")
+            line.contains(' ')
+                && !line.starts_with("sha256 ")
+                && !line.trim_start_matches(['→', ' ', '`']).starts_with("vsctl ")
         }));
         assert!(too_wide.is_empty(), "at {columns} columns: {too_wide:#?}");
     }

@@ -400,10 +400,11 @@ async fn resolve_chunks(
     let chunks = manifest.chunks_on(at.node).await?;
     if chunks.is_empty() {
         let id = manifest.id.short();
-        app.ui.message(&format!(
-            "! {} holds no chunks of {id}; `vsctl where {id}` shows where they are",
-            at.node
-        ));
+        return Err(Failure::new(
+            ErrorCode::NotFound,
+            format!("{} holds no chunks of {id}", at.node),
+        )
+        .hint(format!("see where they are: `vsctl where {id}`")));
     }
     Ok(chunks.iter().map(|chunk| name(manifest.asset, chunk.hash)).collect())
 }
@@ -510,7 +511,7 @@ impl VerifyResult {
                  list them: `vsctl chunk ls --damaged --node {node}`"
             )
         } else {
-            "other nodes may have them: `vsctl chunk verify --node N`".to_owned()
+            "other nodes may have them; repeat the command with `--node N`".to_owned()
         }))
     }
 }

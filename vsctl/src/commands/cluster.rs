@@ -457,7 +457,7 @@ voters 3 · quorum 2 · can lose 1 voter · last election 02:14:09 ago
         (state.leader, state.last_election_ms, state.age_ms) = (None, None, Some(75_000));
         assert_eq!(
             footer(&state),
-            "no leader · 1 of 3 up, need 2 · read-only until a leader is elected · as of 1m15s \
+            "no leader · 1 of 3 up, need 2 · read-only until a leader is elected · as of 1 minute 15 seconds \
              ago"
         );
         let keys =

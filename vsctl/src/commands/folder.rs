@@ -34,6 +34,9 @@ use crate::{
     },
 };
 
+/// For more videos `mv` prints no undo, since it has to look each of them up first.
+const UNDO_VIDEOS_MAX: usize = 200;
+
 const AFTER_HELP: &str = "\
 Examples:
   vsctl folder ls Shows
@@ -247,8 +250,9 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
         videos.push(app.resolve_video(id).await?);
     }
 
+    let shows_undo = app.style.is_plain() && !app.dry_run && videos.len() <= UNDO_VIDEOS_MAX;
     let mut origins = HashMap::new();
-    if app.style.is_plain() && !app.dry_run {
+    if shows_undo {
         for name in &videos {
             let video = find_video(name, app).await?;
             origins.insert(video.id.clone(), video.folder());
@@ -278,7 +282,7 @@ pub(crate) async fn mv(MvArgs { ids, folder, related }: MvArgs, app: &App) -> an
             &sanitize(&format!("moved {} to {}", video.title, video.folder())),
         );
     }
-    if app.style.is_plain() && !app.dry_run {
+    if shows_undo {
         origins.extend(
             related
                 .videos

@@ -33,7 +33,8 @@ Examples:
   vsctl playlist add favourites @last
 
 Every account has the playlists `favourites` and `watch-later`.
-To play one: vsplay --playlist NAME. For a link: vsctl share --playlist NAME";
+To play one: vsplay --playlist NAME
+For a link: vsctl share --playlist NAME";
 const CREATE_AFTER_HELP: &str = "\
 Examples:
   vsctl playlist create \"Summer 2024\" Beach Harbour

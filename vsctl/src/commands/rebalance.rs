@@ -209,7 +209,7 @@ mod tests {
         };
         let expected = "\
 rebalance  running on n1
-layout     epoch 8 · 1 012 assets still placed by older layouts, the oldest from epoch 6
+data       1 012 videos still have to move
 j7         25% of 200.0 MiB · 25/100 chunks · 10.0 MiB/s of at most 64.0 MiB/s · 15s left
 waiting    n3 is 96 % full: 1,024 chunks wait
 ";

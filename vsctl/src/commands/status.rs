@@ -10,7 +10,7 @@ use vs_core::{
     id::NodeId,
     state::NodeState,
     text::{counted, sanitize},
-    unit::duration_in_words,
+    unit::rough_duration_in_words,
 };
 use vs_json::{
     cluster::{ClusterRow, NodeRow, fault_tolerance},
@@ -104,7 +104,7 @@ async fn show(consistency: i32, app: &App) -> anyhow::Result<()> {
 fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String {
     let up = human::time_ms(row, "started_at").map(|at| style.now_ms.saturating_sub(at));
     let up = up.map_or_else(String::new, |ms| {
-        format!("  up {}", duration_in_words(Duration::from_millis(ms)))
+        format!("  up {}", rough_duration_in_words(Duration::from_millis(ms)))
     });
     let id = short_id(&text(row, "cluster_id"));
     let mut lines = vec![format!(
@@ -159,7 +159,7 @@ fn show_quorum(cluster: &v1::ClusterState, style: &Style) -> String {
         Some(leader) => format!("{} leads term {term}", NodeId(leader)),
         None => format!("no leader in term {term}"),
     };
-    let ago = |ms| format!(", the last {} ago", duration_in_words(Duration::from_millis(ms)));
+    let ago = |ms| format!(", the last {} ago", rough_duration_in_words(Duration::from_millis(ms)));
     let last = cluster.last_election_ms.map_or_else(String::new, ago);
     let elections = format!("{} seen{last}", counted(cluster.elections, "election"));
     format!("quorum    {leader} · {voters} · {} · {elections}", fault_tolerance(cluster))
@@ -238,8 +238,8 @@ mod tests {
         assert_eq!(row["cluster"]["leader"], "n1");
         assert_eq!(row["videos"]["failed"], 0);
         let expected = "\
-cluster   5b7d8f3c  vsd 0.1.0  up 3m10s  at 127.0.0.1:7400
-quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 voters · 4 elections seen, the last 1m01s ago
+cluster   5b7d8f3c  vsd 0.1.0  up 3 minutes  at 127.0.0.1:7400
+quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 voters · 4 elections seen, the last 1 minute ago
 nodes     2 up · 1 down (n3)
 videos    3 ready · 1 trashed
 uploaded  1.0 GiB

@@ -66,10 +66,10 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("join|scale|node join|cluster join|cluster add|cluster grow", "vsctl node add"),
     (
         "leave|decommission|node leave|node decommission|cluster leave|cluster rm|cluster remove",
-        "vsctl node rm NODE",
+        "vsctl node rm --help",
     ),
-    ("cordon|evict|node cordon", "vsctl node drain NODE"),
-    ("uncordon|node uncordon", "vsctl node undrain NODE"),
+    ("cordon|evict|node cordon", "vsctl node drain --help"),
+    ("uncordon|node uncordon", "vsctl node undrain --help"),
     ("init|setup|cluster init|cluster create", "vsd init"),
 ];
 /// Beginnings of a line for which no single command of `vsctl` exists, and what to do instead.

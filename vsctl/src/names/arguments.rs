@@ -40,7 +40,7 @@ pub(super) enum Names<'a> {
     Many(&'a mut Vec<String>),
     /// The arguments of `download` are paths, since the last may be the file to write.
     OnePath(&'a mut PathBuf),
-    ManyPaths(&'a mut Vec<PathBuf>),
+    Downloads(&'a mut DownloadArgs),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +74,7 @@ impl FolderCommand {
 
 impl Names<'_> {
     pub(super) fn takes_many(&self) -> bool {
-        matches!(self, Self::Many(_) | Self::ManyPaths(_))
+        matches!(self, Self::Many(_) | Self::Downloads(_))
     }
 
     pub(super) fn get(&self) -> Vec<String> {
@@ -82,8 +82,8 @@ impl Names<'_> {
             Self::One(name) => vec![(*name).clone()],
             Self::Many(names) => (*names).clone(),
             Self::OnePath(path) => vec![path.to_string_lossy().into_owned()],
-            Self::ManyPaths(paths) => {
-                paths.iter().map(|path| path.to_string_lossy().into_owned()).collect()
+            Self::Downloads(args) => {
+                args.words.iter().map(|path| path.to_string_lossy().into_owned()).collect()
             }
         }
     }
@@ -95,7 +95,13 @@ impl Names<'_> {
             Self::One(name) => *name = first,
             Self::Many(all) => *all = names,
             Self::OnePath(path) => *path = first.into(),
-            Self::ManyPaths(paths) => *paths = names.into_iter().map(PathBuf::from).collect(),
+            Self::Downloads(args) => {
+                // Without `--to`, the second of two names could be taken for the file to write.
+                if names.len() > 1 {
+                    args.to.get_or_insert_with(|| PathBuf::from("."));
+                }
+                args.words = names.into_iter().map(PathBuf::from).collect();
+            }
         }
     }
 }
@@ -165,7 +171,7 @@ fn of_download(args: &mut DownloadArgs) -> Names<'_> {
     if args.to.is_none() && args.words.len() == 2 {
         Names::OnePath(&mut args.words[0])
     } else {
-        Names::ManyPaths(&mut args.words)
+        Names::Downloads(args)
     }
 }
 

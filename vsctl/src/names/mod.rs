@@ -7,4 +7,4 @@
 mod arguments;
 mod resolve;
 
-pub(crate) use resolve::{Resolved, explain_missing, resolve};
+pub(crate) use resolve::{explain_missing, resolve};

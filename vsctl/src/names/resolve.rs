@@ -27,27 +27,22 @@ const LISTED_MAX: usize = 15;
 const EXPLAINED_NAMES_MAX: usize = 3;
 const EXPLAINED_SCAN_MAX: usize = 1_000;
 
-/// What has become of the names of a command.
-#[derive(Debug)]
-pub(crate) enum Resolved {
-    /// The command can run. If it does not find one of these names, [`explain_missing`] may say more.
-    Names { names: Vec<String>, statuses: &'static [VideoStatus] },
-    /// The names were to come from a pipe, which was empty. Many commands would take that for "all".
-    EmptyPipe,
+/// The names that a command runs with. If it does not find one, [`explain_missing`] may say more.
+#[derive(Debug, Default)]
+pub(crate) struct Resolved {
+    names: Vec<String>,
+    statuses: &'static [VideoStatus],
 }
 
 /// Replaces `-` by the names on standard input, and in a terminal also words, patterns and folders by ids.
 pub(crate) async fn resolve(command: &mut Commands, app: &App) -> Result<Resolved, Failure> {
     let Some(arguments) = video_arguments(command) else {
-        return Ok(Resolved::Names { names: Vec::new(), statuses: &[] });
+        return Ok(Resolved::default());
     };
 
     let typed = arguments.names.get();
     let names = if typed.iter().any(|name| name == STDIN_NAME) {
         let names = expand_stdin(typed.clone())?;
-        if names.is_empty() {
-            return Ok(Resolved::EmptyPipe);
-        }
         if names.len() > 1 && !arguments.names.takes_many() {
             return Err(Failure::new(
                 ErrorCode::Invalid,
@@ -67,7 +62,7 @@ pub(crate) async fn resolve(command: &mut Commands, app: &App) -> Result<Resolve
     if names != typed {
         arguments.names.set(names.clone());
     }
-    Ok(Resolved::Names { names, statuses })
+    Ok(Resolved { names, statuses })
 }
 
 async fn resolve_with_user(
@@ -185,8 +180,7 @@ async fn choose(name: &str, matches: &Matches, app: &App) -> Result<String, Fail
 
 /// Adds the matches of the first missing names to the outcome of a command that has not found them.
 pub(crate) async fn explain_missing(
-    names: &[String],
-    statuses: &[VideoStatus],
+    Resolved { names, statuses }: &Resolved,
     outcome: &mut anyhow::Result<Exit>,
     app: &App,
 ) {

@@ -73,7 +73,7 @@ async fn without_quorum_only_stale_reads_work() {
         let output = fake.run(args).await;
         assert_eq!(output.exit, Some(0), "{args:?}: {output:?}");
         assert!(
-            output.stderr.contains("stale: ") && output.stderr.contains("120ms ago"),
+            output.stderr.contains("stale: ") && output.stderr.contains("120 ms ago"),
             "{args:?}: {output:?}"
         );
     }
@@ -213,7 +213,7 @@ n3 (voter)   127.0.0.1:3  metadata,storage  eu-3  up     0 B / 0 B       0      
     for line in [
         "n2  127.0.0.1:2  up\n",
         "  weight    1.0\n",
-        "  last seen 12ms ago\n",
+        "  last seen 12 ms ago\n",
         "voter, follower, term 2",
     ] {
         assert!(shown.stdout.contains(line), "{line}: {shown:?}");

@@ -166,7 +166,7 @@ async fn node_ls_and_status_match_the_spec() {
     let status = fake.run(&["status"]).await;
     assert!(status.stdout.contains("n1 leads term 2"), "{status:?}");
     let stale = fake.run(&["--stale", "ls"]).await;
-    assert!(stale.stderr.contains("stale: ") && stale.stderr.contains("120ms ago"), "{stale:?}");
+    assert!(stale.stderr.contains("stale: ") && stale.stderr.contains("120 ms ago"), "{stale:?}");
 }
 
 #[tokio::test]

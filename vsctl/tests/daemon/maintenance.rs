@@ -127,7 +127,7 @@ ID        TITLE           SCHEME        TARGET       SIZE     STORED  WHY
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
 
     let planned = fake.run(&["redundancy", "set", "8f3c", "erasure", "--dry-run"]).await;
-    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, is already replicate(3); erasure \
+    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, stays replicate(3); erasure \
                   deferred: 5 nodes needed, 3 up\n";
     assert_eq!(planned.stdout, format!("plan: {output}"), "{planned:?}");
     assert_eq!(fake.state().storage.redundancies[0].chosen, "auto");

@@ -39,7 +39,7 @@ async fn cluster() -> FakeDaemon {
     fake
 }
 
-const ETA: &str = "  takes about 2.0s at the configured rate\n";
+const ETA: &str = "  takes about 2 seconds at the configured rate\n";
 
 #[tokio::test]
 async fn node_drain_and_undrain() {
@@ -134,10 +134,7 @@ async fn drain_without_capacity_is_rejected_with_its_plan() {
     // a change of weight only waits for space
     let set = fake.run(&["node", "set", "n3", "--weight", "2", "--dry-run"]).await;
     assert_eq!(set.exit, Some(0), "{set:?}");
-    assert!(
-        set.stdout.starts_with("plan: n3: weight 1.0 (150 virtual nodes) → 5 chunks"),
-        "{set:?}"
-    );
+    assert!(set.stdout.starts_with("plan: n3: weight 1.0 → 5 chunks"), "{set:?}");
     assert!(set.stderr.contains("warning: n3 would be 97 % full"), "{set:?}");
 }
 
@@ -200,7 +197,7 @@ NODE  ZONE  WEIGHT  CHUNKS IN  BYTES IN  CHUNKS OUT  BYTES OUT  DISK AFTER
 n1    eu       1.0          3   6.0 MiB           –          –           –
 n2    eu       1.0          2   4.0 MiB           –          –           –
 n3    eu       1.0          –         –           5   10.0 MiB           –
-plan: n2: weight 1.0 (150 virtual nodes), drain n3 → 5 chunks, 10.0 MiB move; n1 3
+plan: n2: weight 1.0, drain n3 → 5 chunks, 10.0 MiB move; n1 3
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
     let requested: Vec<_> = fake
@@ -225,7 +222,7 @@ async fn rebalance_status_and_actions() {
     };
 
     let output = fake.run(&["rebalance", "status"]).await;
-    let expected = "rebalance  waiting on n1\nlayout     epoch 2 · all data is in place\n";
+    let expected = "rebalance  waiting on n1\ndata       all data is in place\n";
     assert_eq!(output.stdout, expected, "{output:?}");
 
     let dry = fake.run(&["rebalance", "stop", "--dry-run"]).await;

@@ -216,7 +216,8 @@ async fn add(
     view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
 
     let Some(asked) = request.grant else {
-        return Err(Failure::new(ErrorCode::Invalid, "the token kind is missing"));
+        // Released clients match this sentence, to tell that the node is older than they are.
+        return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
     let ResolvedGrant { grant, account, name, mut notices } =
         granted(&view, library, caller, asked).await?;

@@ -17,7 +17,7 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 use vsd_access::{logins::Logins, switch};
 use vsd_admin::{node::Node, nodes::upgrade::UpgradeTimer};
 use vsd_base::{
-    config::{Config, node_spec},
+    config::{Config, RememberedAddresses, node_spec},
     logging::init_logging,
     system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal},
 };
@@ -116,6 +116,11 @@ pub(crate) fn main(
     supervisor: Option<SocketAddr>,
 ) -> Result<Exit, Failure> {
     init_logging(&config.log)?;
+    let addresses = RememberedAddresses::path(&config.node.data_dir);
+    if addresses.exists() {
+        tracing::info!(path = %addresses.display(), "using the addresses that `vsd start` has saved");
+    }
+
     let _traces = start_traces(config);
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();

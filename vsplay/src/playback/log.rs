@@ -153,7 +153,14 @@ impl PlaybackLog {
 
     /// Lists the sanitized lines with their times, oldest first.
     pub(crate) fn lines(&self) -> impl Iterator<Item = (Duration, String)> {
-        self.0.iter().map(|line| (line.began, sanitize(&line.story.to_string())))
+        self.last_lines(usize::MAX)
+    }
+
+    /// Like [`Self::lines`], for only the newest `count`.
+    pub(crate) fn last_lines(&self, count: usize) -> impl Iterator<Item = (Duration, String)> {
+        self.0
+            .range(self.0.len().saturating_sub(count)..)
+            .map(|line| (line.began, sanitize(&line.story.to_string())))
     }
 }
 

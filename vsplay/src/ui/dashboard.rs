@@ -15,6 +15,7 @@ use vs_core::{
     media::picture::Picture,
     text::sanitize,
 };
+use vs_screen::ascii::terminal_has_unicode;
 use vsplay_core::{
     event::Event,
     picture::{Frame, Palette},
@@ -126,7 +127,7 @@ impl Dashboard {
 
         Ok(Self {
             capabilities: capabilities(&terminal, has_color),
-            painter: Painter::start(line, has_unicode()).map_err(failed)?,
+            painter: Painter::start(line, terminal_has_unicode()).map_err(failed)?,
             terminal,
             resized: resized?,
             hung_up: hung_up?,
@@ -512,6 +513,7 @@ impl Dashboard {
         };
 
         let offer = self.skipping.at(ms(engine.player.position())).map(|skip| skip.offer());
+        let log_rows = if self.view.has_panes() { self.screen.height } else { 0 };
 
         Scene {
             screen: self.screen,
@@ -535,7 +537,7 @@ impl Dashboard {
             ping_interval: self.options.settings.ping_interval,
             consensus,
             history: monitor.history.iter().map(|sample| sample.fetched_bytes).collect(),
-            log: engine.log.lines().collect(),
+            log: engine.log.last_lines(log_rows.into()).collect(),
             message: self.message.as_ref().map(|(_, text)| text.clone()).or(offer),
             view: self.view,
             volume: self.volume,
@@ -547,7 +549,7 @@ impl Dashboard {
 fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
     let has_sixel = terminal.has_sixel() && cell_pixels().is_some();
     let detected = detect(|name| std::env::var(name).ok(), has_color, has_sixel);
-    if has_unicode() {
+    if terminal_has_unicode() {
         return detected;
     }
 
@@ -555,10 +557,6 @@ fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
     let is_image = matches!(detected.best, VideoMode::Kitty | VideoMode::Sixel);
     let best = if is_image { detected.best } else { VideoMode::Ascii };
     Capabilities { best, best_of_characters: VideoMode::Ascii, ..detected }
-}
-
-fn has_unicode() -> bool {
-    vs_screen::ascii::has_unicode(|name| std::env::var(name).ok())
 }
 
 fn screen() -> Rect {

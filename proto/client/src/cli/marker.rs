@@ -55,8 +55,16 @@ impl NodeMarker {
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.message()))
     }
 
+    /// The flags of [`Self::start`] apart from `--listen`, each with a space before it.
+    #[must_use]
+    pub fn flags_without_listen(&self) -> String {
+        let flags = self.start.find(" --").map_or("", |at| &self.start[at..]);
+        flags.replace(&format!(" --listen {}", self.addr), "")
+    }
+
     /// The node of this user that listened last at one of these addresses.
-    pub(super) fn listening_at(addrs: &[String]) -> Option<Self> {
+    #[must_use]
+    pub fn listening_at(addrs: &[String]) -> Option<Self> {
         let mut files: Vec<_> = fs::read_dir(Self::default_dir()?).ok()?.flatten().collect();
         files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
 

@@ -140,7 +140,7 @@ fn path_of(video: &v1::Video) -> String {
 /// Replaces [`STDIN_NAME`] by the lines of standard input.
 ///
 /// # Errors
-/// When standard input is a terminal, is too long, or is not text.
+/// When standard input is a terminal, is too long or is not text, or when no name is left.
 pub fn expand_stdin(names: Vec<String>) -> Result<Vec<String>, Failure> {
     let Some(at) = names.iter().position(|name| name == STDIN_NAME) else { return Ok(names) };
     let invalid = |why: &str| {
@@ -162,7 +162,13 @@ pub fn expand_stdin(names: Vec<String>) -> Result<Vec<String>, Failure> {
 
     let piped = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned);
     let later = names[at..].iter().filter(|name| *name != STDIN_NAME).cloned();
-    Ok(names[..at].iter().cloned().chain(piped).chain(later).collect())
+    let expanded: Vec<_> = names[..at].iter().cloned().chain(piped).chain(later).collect();
+
+    // Many commands would take no names for all videos.
+    if expanded.is_empty() {
+        return Err(Failure::new(ErrorCode::NotFound, "no ids on standard input"));
+    }
+    Ok(expanded)
 }
 
 #[cfg(test)]

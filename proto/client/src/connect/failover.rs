@@ -379,6 +379,6 @@ mod tests {
     #[test]
     fn the_deadline_does_not_hide_what_a_node_waited_for() {
         assert!(reported_after(ErrorCode::Timeout).contains("the earlier answer"));
-        assert!(reported_after(ErrorCode::NotLeader).contains("timed out after 68ms"));
+        assert!(reported_after(ErrorCode::NotLeader).contains("timed out after 68 ms"));
     }
 }

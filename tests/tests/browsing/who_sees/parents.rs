@@ -84,7 +84,7 @@ pub(super) fn check_earlier_copies(seed: u64) {
         let [own, copy] = [first, second].map(|parent| home.upload(parent, &file, Way::Phone));
 
         let hint = format!("vsctl rm {}", &copy[..8]);
-        remove(first, &own, removal).says(&[&format!("of {}", second.name), &hint]);
+        remove(first, &own, removal).says(&[&format!("owned by {}", second.name), &hint]);
         assert!(home.guest_plays(&copy), "only the parent decides\n{}", home.log);
 
         must(&first.tools, hint.trim_start_matches("vsctl "));

@@ -233,7 +233,7 @@ async fn tier_names(backup: &Backup, context: &Context) -> Result<Vec<String>, F
     for (name, place) in backup.header.tiers.iter().filter(|(name, _)| !names.contains(name)) {
         context.ui.message(&sanitize(&format!(
             "! videos in tier {name} ({place}) are restored to the disks; if they do not fit, stop this \
-             and run `vsctl tier add {name}` with a new prefix"
+             and run `vsctl tier add {name} s3://BUCKET/PREFIX` with a new prefix"
         )));
     }
     Ok(names)

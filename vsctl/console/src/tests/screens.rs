@@ -94,7 +94,7 @@ fn a_status_that_has_become_old_shows_nothing_as_ok() {
     console.apply([], NOW_MS + 9_000);
 
     let text = text_of(&console);
-    assert!(text.contains("last updated 9.0s ago"), "{text}");
+    assert!(text.contains("last updated 9 seconds ago"), "{text}");
     for word in ["healthy", "● up", "LEADER", " ok ", "nobody"] {
         assert!(!text.contains(word), "{word} is shown:\n{text}");
     }

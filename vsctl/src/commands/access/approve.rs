@@ -7,7 +7,7 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     feature::Feature,
     text::sanitize,
-    unit::human_ago,
+    unit::ago_in_words,
 };
 use vs_json::values::{Timestamp, timestamp};
 use vs_wire::v1::{self, DeviceRights};
@@ -116,7 +116,7 @@ pub(super) async fn run(args: ApproveArgs, app: &App) -> anyhow::Result<Exit> {
     let client = app.node_client().await?;
     let mut approval =
         app.call_node("ApproveLogin", client.access().approve_login(request.clone())).await?;
-    let asked = human_ago(Duration::from_millis(now_ms().saturating_sub(approval.asked_at_ms)));
+    let asked = ago_in_words(Duration::from_millis(now_ms().saturating_sub(approval.asked_at_ms)));
     let device = sanitize(&format!("{} at {}", approval.device, approval.address));
     let account = sanitize(&approval.account)
         + match rights {

@@ -246,7 +246,7 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
         let next = if account.has_password {
             format!("vsctl login HOST:PORT --user {name}")
         } else {
-            format!("vsctl user invite {name}, or vsctl token create --user {name}")
+            format!("`vsctl user invite {name}`, or `vsctl token create --user {name}`")
         };
         app.ui.message(&format!("  its role is {}; next: {next}", account.role));
     }

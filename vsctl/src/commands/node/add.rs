@@ -302,7 +302,7 @@ async fn wait_until_in_layout(
 
         if !has_warned && began.elapsed() >= UNREACHABLE_AFTER {
             app.ui.message(&format!(
-                "! {node} is not ready yet. Check `vsd status` on its machine, and that the other nodes can reach {}",
+                "! {node} is not ready yet. Check the log on its machine, and that the other nodes can reach {}",
                 sanitize(&info.addr)
             ));
             has_warned = true;

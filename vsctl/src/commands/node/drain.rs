@@ -21,7 +21,10 @@ use vsctl_terminal::{
     },
 };
 
-use super::find::{NodeArgs, NodeConnection};
+use super::{
+    find::{NodeArgs, NodeConnection},
+    join_line::vsd_command,
+};
 use crate::{
     commands::{
         job::{exit_code, move_stats, wait_for_job},
@@ -222,6 +225,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     // The node may be the only endpoint, and answers no more once it is removed.
     let is_only_endpoint = is_only_endpoint(node, app).await;
     let mut others = fetch_nodes(app).await?;
+    let stop = vsd_command("stop", &info, &others);
     others.retain(|other| !other.is_removed() && other.id != node.0);
     let other_addrs: Vec<_> = others.into_iter().map(|other| other.addr).collect();
     app.cluster().add_endpoints(other_addrs.iter().cloned());
@@ -249,7 +253,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
             "  if its disks turn up, run `vsd rejoin` on that machine to recover its chunks",
         );
     } else if exit == Exit::Ok && (args.wait.waits() || answer.job.is_none()) {
-        app.ui.message("  you can now run `vsd stop` on its machine");
+        app.ui.message(&format!("  you can now run `{stop}` on its machine"));
     }
     Ok(exit)
 }

@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
+use vs_client::cli::marker::NodeMarker;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -50,7 +51,7 @@ pub(super) fn join_line(
     if is_loopback(host)
         || nodes.iter().any(|node| !node.is_removed() && split(&node.addr).0 == host)
     {
-        line += &format!(" --data-dir ~/.local/share/v-stack-{port}");
+        line += &format!(" --data-dir {}", second_data_dir(port));
     }
 
     // `echo` is built into every shell, so the token is not an argument of any process.
@@ -60,6 +61,31 @@ pub(super) fn join_line(
         Admission::Token(token) => format!("echo {} | {line} --token-file -", token.reveal()),
         Admission::TokenFile => format!("{line} --token-file {TOKEN_FILE}"),
     })
+}
+
+/// The data directory of a further node on a machine.
+fn second_data_dir(port: u16) -> String {
+    format!("~/.local/share/v-stack-{port}")
+}
+
+/// Returns a command such as `vsd stop` for one node. Where a machine has several, the plain command
+/// would reach another, so it gets the node's directory, or a placeholder if that is not known.
+pub(super) fn vsd_command(verb: &str, node: &v1::NodeInfo, nodes: &[v1::NodeInfo]) -> String {
+    let (host, port) = split(&node.addr);
+    let shares_machine = |other: &v1::NodeInfo| {
+        let other_host = split(&other.addr).0;
+        other.id != node.id && (other_host == host || is_loopback(host) || is_loopback(other_host))
+    };
+    if !nodes.iter().any(shares_machine) {
+        return format!("vsd {verb}");
+    }
+
+    let dirs = node.report.iter().flat_map(|report| &report.disks).flat_map(|disks| &disks.dirs);
+    let mut parents = dirs.filter_map(|dir| dir.path.strip_suffix("/chunks"));
+    let data_dir = parents.find(|parent| {
+        parent.ends_with("/v-stack") || parent.ends_with(&format!("/v-stack-{port}"))
+    });
+    sanitize(&format!("vsd {verb} --data-dir {}", data_dir.map_or("DIR".to_owned(), shell_quote)))
 }
 
 /// Fails if the new node is on another machine, and the cluster can be reached only from its own.
@@ -77,13 +103,12 @@ pub(super) fn check_reachable(addr: Option<&str>, nodes: &[v1::NodeInfo]) -> Res
         NodeId(member.id),
         sanitize(&member.addr)
     );
+    let flags = NodeMarker::listening_at(std::slice::from_ref(&member.addr))
+        .map(|marker| marker.flags_without_listen());
+    let flags = sanitize(&flags.unwrap_or_default());
     Err(Failure::new(ErrorCode::Conflict, what)
-        .because(format!(
-            "to try a second node on this machine, run `vsctl node add 127.0.0.1:{next_port}`"
-        ))
-        .hint(format!(
-            "open it to the network first: `vsd stop && vsd start --listen 0.0.0.0:{port}`"
-        )))
+        .because(format!("to try a second node on this machine, run `vsctl node add 127.0.0.1:{next_port}`"))
+        .hint(format!("open it to the network first: `vsd stop{flags} && vsd start{flags} --listen 0.0.0.0:{port}`")))
 }
 
 /// Returns a node that is up and is going to stay, preferably one that other machines can reach.
@@ -147,6 +172,22 @@ mod tests {
             let line = join_line(Some(addr), &cluster_at(member), Admission::TokenFile);
             assert!(line.contains("--data-dir ~/.local/share/v-stack-7401"), "{line}");
         }
+    }
+
+    #[test]
+    fn a_command_for_one_of_two_nodes_on_a_machine_names_its_directory() {
+        let [first] = cluster_at("127.0.0.1:7400");
+        let dir =
+            v1::DirReport { path: "/srv/v-stack-7401/chunks".to_owned(), ..Default::default() };
+        let disks = v1::DisksReport { dirs: vec![dir], ..Default::default() };
+        let report = Some(v1::NodeReport { disks: Some(disks), ..Default::default() });
+        let second =
+            v1::NodeInfo { id: 2, addr: "127.0.0.1:7401".to_owned(), report, ..Default::default() };
+        let nodes = [first, second];
+
+        assert_eq!(vsd_command("stop", &nodes[1], &nodes), "vsd stop --data-dir /srv/v-stack-7401");
+        assert_eq!(vsd_command("stop", &nodes[0], &nodes), "vsd stop --data-dir DIR");
+        assert_eq!(vsd_command("stop", &nodes[0], &nodes[..1]), "vsd stop");
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::Value;
 use vs_core::{
     text::sanitize,
-    unit::{human_ago, human_bytes, human_duration},
+    unit::{ago_in_words, human_ago, human_bytes, human_duration, rough_duration_in_words},
 };
 
 use super::style::Style;
@@ -28,8 +28,21 @@ pub fn group_digits(number: u64) -> String {
     groups.join(" ")
 }
 
-/// `3m ago`, `in 6d`, or the time in UTC.
+/// A time for a sentence: `3 minutes ago`, `in 7 days`, or the time in UTC.
 pub fn when(style: &Style, at_ms: u64) -> String {
+    if style.exact_times {
+        return when_in_table(style, at_ms);
+    }
+    match at_ms.checked_sub(style.now_ms).filter(|ahead_ms| *ahead_ms > 0) {
+        Some(ahead_ms) => {
+            format!("in {}", rough_duration_in_words(Duration::from_millis(ahead_ms)))
+        }
+        None => ago_in_words(Duration::from_millis(style.now_ms - at_ms)),
+    }
+}
+
+/// `3m ago`, `in 6d`, or the time in UTC.
+fn when_in_table(style: &Style, at_ms: u64) -> String {
     if style.exact_times {
         return timestamp(at_ms).map_or_else(|| NOTHING.to_owned(), |at| at.to_string());
     }
@@ -92,7 +105,7 @@ pub(crate) fn bytes_or_nothing(row: &Value, key: &str, style: &Style) -> String 
 
 /// The time of a key, as [`when`] shows it.
 pub fn when_of(row: &Value, key: &str, style: &Style) -> String {
-    time_ms(row, key).map_or_else(|| NOTHING.to_owned(), |at_ms| when(style, at_ms))
+    time_ms(row, key).map_or_else(|| NOTHING.to_owned(), |at_ms| when_in_table(style, at_ms))
 }
 
 #[cfg(test)]
@@ -113,10 +126,10 @@ mod tests {
     #[test]
     fn times_are_relative_or_exact() {
         let mut style = style(OutputFormat::Table);
-        assert_eq!(when(&style, 1_700_000_000_000), "3m ago");
-        assert_eq!(when(&style, 1_700_000_190_000 + 6 * 86_400_000), "in 6d");
+        assert_eq!(when_in_table(&style, 1_700_000_000_000), "3m ago");
+        assert_eq!(when_in_table(&style, 1_700_000_190_000 + 6 * 86_400_000), "in 6d");
         style.exact_times = true;
-        assert_eq!(when(&style, 1_700_000_000_123), "2023-11-14T22:13:20.123Z");
+        assert_eq!(when_in_table(&style, 1_700_000_000_123), "2023-11-14T22:13:20.123Z");
     }
 
     #[test]

@@ -7,7 +7,7 @@ use vs_core::{
     id::NodeId,
     state::NodeState,
     text::counted,
-    unit::{duration_in_words, human_ago},
+    unit::{ago_in_words, duration_in_words},
 };
 use vs_wire::{WorkStatus, v1};
 use vsd_base::{call::Call, system::wall_ms};
@@ -207,7 +207,7 @@ fn snapshot(health: &Health) -> Check {
     let detail = health.shrunk_ms.map_or(
         "no original has shrunk since the last snapshot".to_owned(),
         |at_ms| {
-            let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
+            let ago = ago_in_words(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
             format!(
                 "an original has shrunk, tracks were replaced or a video changed tiers \
                  {ago}, so earlier snapshots refer to deleted chunks"
@@ -277,7 +277,7 @@ fn production(health: &Health) -> [Check; 6] {
             .check(
                 Subject::Backup,
                 age.map_or("no backup yet".to_owned(), |age| {
-                    format!("the last backup finished {}", human_ago(age))
+                    format!("the last backup finished {}", ago_in_words(age))
                 }),
             )
             .warn_if(age.is_none(), "vsctl backup create DIR"),

@@ -3,7 +3,7 @@
 
 use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
 
-use vs_core::{text::counted, unit::human_ago};
+use vs_core::{text::counted, unit::ago_in_words};
 use vs_wire::{WorkStatus, v1};
 use vsd_base::{http::request::name_of, web_address::is_loopback};
 use vsd_core_catalog::videos::Catalog;
@@ -181,7 +181,7 @@ impl fmt::Display for Safety {
             )?;
         }
         let Some(backup) = &self.backup else { return write!(to, ", and there is no backup.") };
-        write!(to, ". The last backup was made {}", human_ago(backup.age))?;
+        write!(to, ". The last backup was made {}", ago_in_words(backup.age))?;
         match backup.newer_videos {
             0 => write!(to, "."),
             newer => write!(to, " and does not include {}.", counted(newer, "newer video")),

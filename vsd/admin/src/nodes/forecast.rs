@@ -11,7 +11,10 @@ use vs_core::{
 };
 use vsd_core_cluster::{
     layout::moves::LayoutDiff,
-    repair::{plan, scheme_policy::converts_on_shrink},
+    repair::{
+        plan,
+        scheme_policy::{SchemeFacts, converts_on_shrink},
+    },
 };
 use vsd_core_state::meta::{
     LayoutCache, TableError, View,
@@ -27,6 +30,8 @@ pub(super) struct MoveForecast {
     pub(super) diff: LayoutDiff,
     /// How many assets change from erasure coding to replicas.
     pub(super) converted: u64,
+    /// How many assets get fewer replicas than somebody has chosen for them.
+    pub(super) reduced: u64,
     pub(super) unplaceable: BTreeMap<Obstacle, Unplaceable>,
 }
 
@@ -37,6 +42,10 @@ pub(super) enum Obstacle {
     ErasureChosen,
     /// The layout is too small for a stripe, and the asset is too damaged to be converted.
     DamagedStripes,
+    /// The layout is too small for a stripe, and somebody has cancelled the asset's last migration.
+    MigrationCancelled,
+    /// The layout is too small for a stripe, and the asset waits for a tier that cannot be written.
+    TierUnavailable,
     /// A node with some of its replicas has dropped out of the layout.
     NodeMissing,
 }
@@ -72,10 +81,10 @@ impl MoveForecast {
 
                 if has_room {
                     forecast.add_moved(view, asset, &since, target)?;
-                } else if converts_on_shrink(asset) {
-                    forecast.add_converted(view, asset, &since, target)?;
+                } else if let Some(obstacle) = Obstacle::to_conversion(view, asset)? {
+                    forecast.add_unplaceable(view, asset, obstacle)?;
                 } else {
-                    forecast.add_unplaceable(view, asset)?;
+                    forecast.add_converted(view, asset, &since, target)?;
                 }
             }
         }
@@ -88,6 +97,11 @@ impl MoveForecast {
         since: &Layout,
         target: &Layout,
     ) -> Result<(), TableError> {
+        let is_chosen = matches!(asset.redundancy, Redundancy::Replicate(_));
+        if is_chosen && target.width() < asset.scheme.width().min(since.width()) {
+            self.reduced += 1;
+        }
+
         for part in view.parts_of(asset) {
             let groups: Vec<_> = part?.groups(asset.id, asset.scheme).collect();
             self.diff.add(since, target, &groups);
@@ -117,15 +131,12 @@ impl MoveForecast {
         Ok(())
     }
 
-    fn add_unplaceable(&mut self, view: &View<'_>, asset: &AssetRecord) -> Result<(), TableError> {
-        let obstacle = if !asset.scheme.is_erasure_coded() {
-            Obstacle::NodeMissing
-        } else if asset.damaged {
-            Obstacle::DamagedStripes
-        } else {
-            Obstacle::ErasureChosen
-        };
-
+    fn add_unplaceable(
+        &mut self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+        obstacle: Obstacle,
+    ) -> Result<(), TableError> {
         let unplaceable = self.unplaceable.entry(obstacle).or_default();
         unplaceable.assets += 1;
         if unplaceable.examples.len() < EXAMPLES_MAX {
@@ -148,6 +159,27 @@ fn has_room(scheme: Scheme, since: &Layout, target: &Layout) -> bool {
 }
 
 impl Obstacle {
+    /// Returns what keeps an asset for which the layout has no room from being converted to replicas.
+    fn to_conversion(view: &View<'_>, asset: &AssetRecord) -> Result<Option<Self>, TableError> {
+        if !asset.scheme.is_erasure_coded() {
+            return Ok(Some(Self::NodeMissing));
+        }
+        if !converts_on_shrink(asset) {
+            return Ok(Some(if asset.damaged {
+                Self::DamagedStripes
+            } else {
+                Self::ErasureChosen
+            }));
+        }
+        if view.cluster_time()? < asset.no_migration_until {
+            return Ok(Some(Self::MigrationCancelled));
+        }
+
+        let Some(tier) = SchemeFacts::from(asset).wanted_tier() else { return Ok(None) };
+        let is_writable = view.tier(tier)?.is_some_and(|tier| tier.is_writable());
+        Ok(if is_writable { None } else { Some(Self::TierUnavailable) })
+    }
+
     /// Says which videos cannot move to a layout of so many nodes, and why.
     pub(super) fn describe(self, unplaceable: &Unplaceable, nodes: usize) -> String {
         let videos = counted(unplaceable.assets, "video");
@@ -163,6 +195,12 @@ impl Obstacle {
                     "{videos} with erasure coding cannot be converted to replicas, because of damage"
                 )
             }
+            Self::MigrationCancelled => format!(
+                "{videos} with erasure coding cannot be converted, because a job for that was cancelled"
+            ),
+            Self::TierUnavailable => format!(
+                "{videos} with erasure coding cannot move to a tier, because it is not writable"
+            ),
             Self::NodeMissing => {
                 format!("{videos} would lose another replica while a node is down")
             }
@@ -174,11 +212,18 @@ impl Obstacle {
         let ids: Vec<_> = unplaceable.examples.iter().map(|video| video.short()).collect();
         let ids = ids.join(" ");
         match self {
+            // The list leaves out the trash, so the ids are needed too.
             Self::ErasureChosen if unplaceable.assets > EXAMPLES_MAX as u64 => {
-                "allow replicas again: `vsctl ls -q --filter scheme~erasure | vsctl redundancy clear -`".to_owned()
+                format!(
+                    "allow replicas again: `vsctl ls -q --filter scheme~erasure | vsctl redundancy clear {ids} -`"
+                )
             }
             Self::ErasureChosen => format!("allow replicas again: `vsctl redundancy clear {ids}`"),
             Self::DamagedStripes => "repair the damage first; `vsctl doctor` says how".to_owned(),
+            Self::MigrationCancelled => {
+                "find that job with `vsctl job ls --all`, and run `vsctl job retry JOB`".to_owned()
+            }
+            Self::TierUnavailable => "check the tier with `vsctl tier ls`".to_owned(),
             Self::NodeMissing => "bring that node back first; see `vsctl node ls`".to_owned(),
         }
     }

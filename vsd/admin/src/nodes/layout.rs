@@ -71,6 +71,8 @@ pub(crate) struct LayoutPlan {
     diff: LayoutDiff,
     /// How many assets change from erasure coding to replicas.
     converted: u64,
+    /// How many assets get fewer replicas than somebody has chosen for them.
+    reduced: u64,
     unplaceable: BTreeMap<Obstacle, Unplaceable>,
 }
 
@@ -100,13 +102,13 @@ impl AdminService {
         })
     }
 
-    /// Refuses to drain or remove a node if the others have no room for its chunks. Returns a warning
-    /// if videos have to be converted first.
+    /// Refuses to drain or remove a node if the others have no room for its chunks. Returns warnings
+    /// for videos whose redundancy changes.
     pub(crate) async fn check_fits(
         &self,
         node: NodeId,
         wish: v1::NodeWish,
-    ) -> Result<Option<String>, Failure> {
+    ) -> Result<Vec<String>, Failure> {
         let state = self.meta.read().await?;
         let nodes = self.meta.node_infos(&state.view())?;
         let change =
@@ -114,7 +116,11 @@ impl AdminService {
         let plan = self.compute_plan(state, &[change]).await?;
         let why = plan.problems(&nodes);
         if why.is_empty() {
-            return Ok(plan.conversion_warning());
+            return Ok(plan
+                .reduction_warning()
+                .into_iter()
+                .chain(plan.conversion_warning())
+                .collect());
         }
 
         let hint = match plan.unplaceable.first_key_value() {
@@ -159,8 +165,8 @@ impl AdminService {
         let walked = tokio::task::spawn_blocking(walk).await;
         let walked =
             walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
-        let MoveForecast { diff, converted, unplaceable } = walked?;
-        Ok(LayoutPlan { layout, changed, newcomers, diff, converted, unplaceable })
+        let MoveForecast { diff, converted, reduced, unplaceable } = walked?;
+        Ok(LayoutPlan { layout, changed, newcomers, diff, converted, reduced, unplaceable })
     }
 
     /// The nodes of the changed layout, and which of them have not joined yet.
@@ -275,6 +281,17 @@ impl LayoutPlan {
             .iter()
             .map(|(obstacle, unplaceable)| obstacle.describe(unplaceable, self.layout.width()));
         too_full.map(ToString::to_string).chain(obstacles).collect()
+    }
+
+    fn reduction_warning(&self) -> Option<String> {
+        if self.reduced == 0 {
+            return None;
+        }
+        let videos = counted(self.reduced, "video");
+        Some(format!(
+            "{videos} will have only {}, fewer than were chosen",
+            counted(self.layout.width(), "replica")
+        ))
     }
 
     fn conversion_warning(&self) -> Option<String> {

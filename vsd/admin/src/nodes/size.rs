@@ -42,7 +42,13 @@ impl AdminService {
 
         let replicas = view.setting(SettingName::RedundancyCopies)?;
         let mut remaining = self.storing_nodes(&view)?;
-        remaining.retain(|node| node.id != leaving.0);
+
+        // A node that has been down for long holds no replicas, since they were repaired elsewhere.
+        let layout = self.meta.layouts().current(&view)?;
+        let is_placed = |node: &v1::NodeInfo| {
+            layout.as_ref().is_some_and(|layout| layout.contains(NodeId(node.id)))
+        };
+        remaining.retain(|node| node.id != leaving.0 && (is_placed(node) || node.status().is_up()));
 
         let loses_replica = (1..replicas).contains(&(remaining.len() as u64));
         Ok(loses_replica.then(|| outlook(&remaining, replicas)))
@@ -56,10 +62,15 @@ impl AdminService {
         });
         let mut eligible: Vec<_> = eligible.iter().map(|node| node.id).collect();
 
-        // The same order as when the voters shrink: the leader stays, and then the nodes that are up.
+        // A node that is down can keep a vote, but cannot be given one.
         let cluster = self.meta.cluster_state();
         let is_up =
             |id: NodeId| cluster.nodes.iter().any(|node| node.id == id.0 && node.status().is_up());
+        let votes =
+            |id: NodeId| cluster.members.iter().any(|member| member.id == id.0 && member.voter);
+        eligible.retain(|&id| votes(id) || is_up(id));
+
+        // The same order as when the voters shrink: the leader stays, and then the nodes that are up.
         eligible.sort_by_key(|&id| (cluster.leader != Some(id.0), !is_up(id), id));
         Ok(lost_failover(&eligible, leaving))
     }

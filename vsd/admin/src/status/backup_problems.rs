@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use vs_core::{
     text::{counted, shell_quote},
-    unit::{DAY_MS, human_ago},
+    unit::{DAY_MS, ago_in_words},
 };
 use vs_wire::v1;
 use vsd_core_state::meta::table::notes::{KnownBackup, OperatorNotes};
@@ -95,7 +95,7 @@ pub(crate) fn in_use(backups: &[KnownBackup], now_ms: u64) -> Vec<&KnownBackup> 
 }
 
 pub(crate) fn ago(at_ms: u64, now_ms: u64) -> String {
-    human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)))
+    ago_in_words(Duration::from_millis(now_ms.saturating_sub(at_ms)))
 }
 
 #[cfg(test)]

@@ -145,6 +145,11 @@ mod tests {
     }
 
     #[test]
+    fn a_file_can_turn_insecure_off() {
+        assert!(!load("[node]\ninsecure = false\n", &[]).node.insecure);
+    }
+
+    #[test]
     fn a_flag_can_bring_the_default_back() {
         assert_eq!(load("", &[("gateway.http_listen", "")]).gateway.http_listen, "");
     }

@@ -114,6 +114,7 @@ impl Values {
     }
 
     /// The addresses that differ from their defaults. A file that was made from the sample sets all keys.
+    /// `node.insecure` counts with any value, so that a file can always turn it off.
     fn changed_addresses(&self) -> Vec<(String, String)> {
         let defaults = Table::try_from(Config::default()).unwrap_or_default();
         let text_in = |table: &Table, key: &str| {
@@ -125,7 +126,7 @@ impl Values {
         let mut changed = Vec::new();
         for key in ADDRESS_KEYS {
             if let Some(text) = text_in(&self.table, key)
-                && Some(&text) != text_in(&defaults, key).as_ref()
+                && (key == "node.insecure" || Some(&text) != text_in(&defaults, key).as_ref())
             {
                 changed.push((key.to_owned(), text));
             }

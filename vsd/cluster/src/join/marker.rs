@@ -90,7 +90,7 @@ impl MarkerFile {
     }
 
     /// Whether the node had no others when it last ran, if the marker says so.
-    pub(super) fn was_alone(&self) -> Option<bool> {
+    pub fn was_alone(&self) -> Option<bool> {
         self.read().map(|marker| marker.members.is_empty())
     }
 

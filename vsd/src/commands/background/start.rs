@@ -22,7 +22,7 @@ use vsd_base::{
     system::print,
 };
 use vsd_cluster::join::{
-    data_dir,
+    data_dir::{self, NodeStage},
     first_start::{StartMode, open_data_dir},
     marker::MarkerFile,
 };
@@ -76,6 +76,9 @@ pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
 
     let _owner = FileOwner::of_data_dir(&config);
     let is_new = data_dir::is_unused(&data_dir)?;
+    if !is_new && !args.join.is_empty() {
+        check_not_alone(&config)?;
+    }
     if is_new && let Some(addr) = address_towards(&config, &args.join) {
         sources.overrides.push(("node.advertise".to_owned(), addr));
         config = Config::load(&sources)?;
@@ -149,12 +152,18 @@ fn defer_to_unit(unit: &Unit, args: &StartArgs, sources: &ConfigSources) -> Resu
         Failure::new(ErrorCode::Conflict, format!("this node is run by the systemd unit {name}"))
             .because("no second daemon was started");
     Err(if !args.join.is_empty() {
-        failure.hint(format!(
-            "set node.listen in its configuration, pipe the token to `sudo vsd init --config /etc/vsd.toml --user vsd \
-             --join {} --token-file -`, and run `{}`",
-            args.join.join(","),
-            unit.systemctl("restart")
-        ))
+        let token = if sources.overrides.iter().any(|(key, _)| key == "node.token_file") {
+            " --token-file -"
+        } else {
+            ""
+        };
+        let init = unit.init_command(&format!("--join {}{token}", args.join.join(",")));
+        failure.because("to join with the service, set node.listen in its configuration").hint(
+            format!(
+                "then use `{init}` in place of `vsd start`, and run `{}`",
+                unit.systemctl("restart")
+            ),
+        )
     } else if has_settings {
         failure.hint(format!(
             "change its configuration file instead, and run `{}`",
@@ -193,6 +202,23 @@ fn already_running(
             .hint("run `vsd stop`, and then this command again"));
     }
     print(&format!("{what}\n{}", describe_running(daemon, config))).map(|()| Exit::Ok)
+}
+
+/// Refuses to join with the directory of a library that has no other nodes. If the named cluster did
+/// not answer, that library would start in its place, on the addresses that were meant for the new node.
+fn check_not_alone(config: &Config) -> Result<(), Failure> {
+    let data_dir = &config.node.data_dir;
+    let is_unstarted = data_dir::load_identity(data_dir)?.stage == NodeStage::Bootstrapping;
+    if !is_unstarted && MarkerFile::of(config).and_then(|marker| marker.was_alone()) != Some(true) {
+        return Ok(());
+    }
+
+    Err(Failure::new(
+        ErrorCode::Conflict,
+        format!("{} already holds another library", data_dir.display()),
+    )
+    .because("nothing was changed, and the join token is still valid")
+    .hint("run the same line with an empty directory: add `--data-dir DIR`"))
 }
 
 /// Returns the address under which `members` reach this machine, if the node would advertise another one.

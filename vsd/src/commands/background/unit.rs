@@ -7,12 +7,13 @@ use std::{
 };
 
 use nix::unistd::Pid;
+use vs_core::text::shell_quote;
 use vsd_base::config::{Config, ConfigSources, NodeConfig};
 use vsd_cluster::join::data_dir;
 
 /// The units that are asked for. systemd matches a pattern only against units that it has loaded.
 const UNIT_NAMES: [&str; 2] = ["vsd.service", "vsd*.service"];
-const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,UnitFileState,MainPID,ExecStart";
+const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,UnitFileState,MainPID,User,ExecStart";
 
 /// A service that runs `vsd serve`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub(super) struct Unit {
     manager: Manager,
     is_enabled: bool,
     main_pid: Option<Pid>,
+    /// The user that it runs as, if it names one.
+    user: Option<String>,
     /// The words of its command.
     command: Vec<String>,
 }
@@ -67,6 +70,22 @@ impl Unit {
             Manager::System => format!("sudo systemctl {verb} {}", self.name),
             Manager::User => format!("systemctl --user {verb} {}", self.name),
         }
+    }
+
+    /// Returns the command that prepares the unit's data directory, with these further flags.
+    pub(super) fn init_command(&self, flags: &str) -> String {
+        let mut command = "vsd init".to_owned();
+        for flag in ["--config", "--data-dir"] {
+            if let Some(value) = self.flag(flag) {
+                command += &format!(" {flag} {}", shell_quote(value));
+            }
+        }
+        if let Some(user) = &self.user {
+            command += &format!(" --user {}", shell_quote(user));
+        }
+
+        let sudo = if self.manager == Manager::System { "sudo " } else { "" };
+        format!("{sudo}{command} {flags}")
     }
 
     /// Returns the command that shows the unit's log.
@@ -140,6 +159,7 @@ impl Unit {
             manager,
             is_enabled: property("UnitFileState") == Some("enabled"),
             main_pid: property("MainPID")?.parse().ok().map(Pid::from_raw),
+            user: property("User").filter(|user| !user.is_empty()).map(str::to_owned),
             command,
         })
     }

@@ -22,7 +22,7 @@ use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     text::{counted, sanitize, shell_quote, shell_quote_path},
-    unit::human_ago,
+    unit::ago_in_words,
 };
 use vsd_base::{
     config::Config,
@@ -212,7 +212,7 @@ impl Plan {
         let JournalOwner { cluster, node } = self.owner;
         let source = if self.uses_journal { "the journal" } else { "the data directory" };
         let last = self.summary.last;
-        let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(last.wall_ms)));
+        let ago = ago_in_words(Duration::from_millis(wall_ms().saturating_sub(last.wall_ms)));
 
         let mut text = format!("plan: recover {node} of cluster {cluster}\n");
         text += &format!("  from   {source}\n");

@@ -19,7 +19,7 @@ use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
-    unit::human_ago,
+    unit::ago_in_words,
 };
 use vsd_base::{
     config::Config,
@@ -189,7 +189,7 @@ impl std::fmt::Display for RecoveryPlan {
 
         write!(f, "its last entry is {last} of term {last_term}")?;
         if let Some(at_ms) = summary.last_ms {
-            let ago = human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)));
+            let ago = ago_in_words(Duration::from_millis(now_ms.saturating_sub(at_ms)));
             write!(f, ", written {ago}; an idle leader writes one every five minutes")?;
         }
         writeln!(

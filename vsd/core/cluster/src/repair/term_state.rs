@@ -449,7 +449,7 @@ fn node_wait_reason(context: &PassContext, node: NodeId, chunks: u64) -> String 
         }
         _ => format!(
             "{node} is down: {chunks}; it will be replaced in {} if it stays down",
-            vs_core::unit::duration_in_words(grace_left)
+            vs_core::unit::rough_duration_in_words(grace_left)
         ),
     }
 }

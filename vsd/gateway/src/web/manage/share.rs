@@ -13,7 +13,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     limit::{PAGE_ITEMS_MAX, PLAYLIST_NAME_CHARS_MAX},
     text::counted,
-    unit::{format_length, human_ago},
+    unit::{ago_in_words, format_length},
 };
 use vs_library::folder::FolderPath;
 use vs_wire::{
@@ -458,7 +458,7 @@ fn line_of(link: &v1::TokenInfo) -> Markup {
                     } @else {
                         "Video"
                     }
-                    " · by " (link.account) ", " (human_ago(age))
+                    " · by " (link.account) ", " (ago_in_words(age))
                     @if let Some(until) = until {
                         " · until " (until)
                     } @else {

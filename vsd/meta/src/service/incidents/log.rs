@@ -208,11 +208,12 @@ impl IncidentLog {
         }
 
         let is_earlier_release = offer.digest.is_empty();
-        if is_earlier_release || offer.digest == digest_of(&self.known.confirmed) {
+        let mut is_same = offer.digest == digest_of(&self.known.confirmed);
+        if (is_earlier_release || is_same) && !self.known.unconfirmed.incidents().is_empty() {
             self.settle_unconfirmed(false);
+            is_same = offer.digest == digest_of(&self.known.confirmed);
         }
 
-        let is_same = offer.digest == digest_of(&self.known.confirmed);
         IncidentAnswer {
             encoded: if is_earlier_release || is_same {
                 Vec::new()
