@@ -209,7 +209,14 @@ const GUESSES: &[Guess] = &[
     ("join add", "on a machine of the cluster, `vsctl node add` prints the line to run here"),
     ("leave remove rm drain", "try `vsctl node rm NODE`"),
     ("new create setup bootstrap", "try `vsd init`"),
-    ("config --print-config", "try `vsd check-config --print-effective`"),
+    (
+        "config set --print-config",
+        "`vsd check-config --print-effective` shows all keys; change one with `vsd start --set KEY=VALUE`",
+    ),
+    (
+        "--json -o --output",
+        "for JSON, use `vsctl status --json`; the exit code of `vsd status` says whether the node is ready",
+    ),
     (
         "-p --port --bind --host --addr --address",
         "set the address with `vsd start --listen 0.0.0.0:7400`",

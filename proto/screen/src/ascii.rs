@@ -5,14 +5,8 @@ use ratatui::buffer::Buffer;
 /// Terminals whose fonts have few characters, whatever the locale says.
 const LIMITED_TERMINALS: [&str; 4] = ["linux", "vt100", "vt220", "dumb"];
 
-/// Whether the terminal of this process can show Unicode.
-#[must_use]
-pub fn terminal_has_unicode() -> bool {
-    has_unicode(|name| std::env::var(name).ok())
-}
-
 /// Judges a terminal by its environment variables. Without any locale it has Unicode, as is usual in a container.
-fn has_unicode(variable: impl Fn(&str) -> Option<String>) -> bool {
+pub fn has_unicode(variable: impl Fn(&str) -> Option<String>) -> bool {
     if variable("TERM").is_some_and(|term| LIMITED_TERMINALS.contains(&term.as_str())) {
         return false;
     }

@@ -148,7 +148,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
 
     // until repair has placed the video anew, garbage collection must leave the chunks alone
     tools.vsctl(&["repair", "pause"]).ok();
-    cluster.node(at).vsd(&["rejoin"]).ok().says(&["is n4 now"]);
+    cluster.node(at).vsd(&["rejoin"]).ok().says(&["is now n4"]);
     poll_slowly("the new id to be down", || {
         cluster.state("n4", other).filter(|state| state == "down")
     });

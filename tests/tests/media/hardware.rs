@@ -60,7 +60,7 @@ fn hardware_is_chosen_by_a_trial_and_x264_takes_over_under_new_urls() {
     assert_follows_source(&node, begun, "72p");
 
     let check = encoder_check(&node);
-    for part in ["warning", "x264 passed its test", "vaapi has failed (the device is away)"] {
+    for part in ["warning", "x264 passed its test", "vaapi failed (the device is away)"] {
         assert!(check.contains(part), "{check}");
     }
     assert_eq!(node.metrics()["vsd_encode_ffmpeg_failures_total{encoder=\"vaapi\"}"], 1.0 + 3.0);

@@ -49,11 +49,12 @@ fn five_nodes_with_erasure_coding_shrink_to_one() {
 
     poll_slowly("n2 to lead", || (vsctl(tools, "cluster transfer n2").code == 0).then_some(()));
     vsctl(tools, "node rm n3 --yes").ok().says(&["failover ends", "depend on n2"]);
-    let status =
-        poll_slowly("one voter", || cluster.status(0).filter(|status| status["voters"] == 1));
-    let members = status["members"].as_array().expect("members are a list");
-    let voter = members.iter().find(|member| member["voter"] == true).expect("one votes");
-    assert_eq!(voter["id"], status["leader"]);
+    poll_slowly("one voter", || cluster.status(0).filter(|status| status["voters"] == 1));
+    let members = tools.items(&["cluster", "members"]);
+    assert!(
+        members.iter().any(|member| member["role"] == "voter" && member["state"] == "leader"),
+        "{members:?}"
+    );
 
     vsctl(tools, "node rm n2 --yes").ok().says(&["a video has one copy"]);
     for video in [cold, chosen] {

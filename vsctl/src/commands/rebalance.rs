@@ -220,7 +220,7 @@ waiting    n3 is 96 % full: 1,024 chunks wait
             epoch: 8,
             ..Default::default()
         };
-        let expected = "rebalance  idle on n1\nlayout     epoch 8 · all data is in place\n";
+        let expected = "rebalance  idle on n1\ndata       all data is in place\n";
         assert_eq!(render(&idle), expected);
     }
 }

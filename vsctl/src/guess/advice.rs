@@ -13,7 +13,7 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("watch", "vsctl play ID"),
     ("browse|web|ui|url", "vsctl open"),
     ("stream|broadcast|live start", "vsctl live create TITLE"),
-    ("add|put|push|cp|copy|send|sync", "vsctl upload FILE"),
+    ("add|put|push|send|sync", "vsctl upload FILE"),
     ("export|fetch|pull|save|cat|dl", "vsctl download ID"),
     ("subscribe|yt-dlp", "vsctl import URL"),
     ("favourite|favorite|fav|star|like", "vsctl playlist add favourites ID"),
@@ -30,7 +30,7 @@ pub(super) const SYNONYMS: &[(&str, &str)] = &[
     ("title", "vsctl rename ID TITLE"),
     ("stat|probe|view", "vsctl show ID"),
     ("undo|undelete|untrash|recover", "vsctl restore ID"),
-    ("du|space|usage|free|quota|size|disk usage", "vsctl df"),
+    ("space|usage|free|quota|size|disk usage", "vsctl df"),
     ("gc|prune|clean|cleanup", "vsctl compact status"),
     ("grep|query|locate", "vsctl search WORDS"),
     ("untag|label", "vsctl tag --help"),
@@ -83,6 +83,14 @@ const ADVICE: &[(&str, &str)] = &[
         "restart|reload|node restart|node reboot|cluster restart",
         "run `vsd stop` and then `vsd start` on the node's machine",
     ),
+    (
+        "cp|copy|scp",
+        "`vsctl upload FILE` copies a file in, and `vsctl download ID FILE` copies a video out",
+    ),
+    (
+        "du",
+        "`vsctl df` shows the space of the library, and `vsctl ls FOLDER/` the size of each video",
+    ),
     ("alias", "use an alias of your shell; `vsctl context add NAME HOST:PORT` names a cluster"),
     (
         "api|curl|http",
@@ -134,6 +142,12 @@ pub(crate) fn advise_on_usage(
         {
             Failure::new(failure.code, failure.what)
                 .hint("leave it out: `vsctl rm FOLDER` lists the folder's videos, and asks")
+        }
+        ErrorKind::InvalidValue
+            if command.get_name() == "download" && unknown.starts_with("--output") =>
+        {
+            failure
+                .hint("`-o` sets the output format; name the file last: `vsctl download ID FILE`")
         }
         ErrorKind::InvalidSubcommand => advise_on_command(vsctl, line, failure),
         ErrorKind::UnknownArgument if unknown.starts_with('-') => {

@@ -73,6 +73,8 @@ fn a_guess_without_a_plain_meaning_leads_on() {
         ("parity", "vsctl redundancy set"),
         ("join", "vsctl node add"),
         ("node stop n2", "vsd stop"),
+        ("cp a b.mp4", "vsctl download ID FILE"),
+        ("download a -o b.mp4", "vsctl download ID FILE"),
         ("restart", "vsd start"),
         ("rm -rf Films", "vsctl rm FOLDER"),
     ] {

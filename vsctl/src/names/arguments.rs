@@ -59,15 +59,25 @@ pub(super) enum FolderCommand {
 }
 
 impl FolderCommand {
-    pub(super) fn for_folder(&self, typed: &str) -> String {
+    /// Returns the hint for whoever has named this folder.
+    pub(super) fn hint(&self, typed: &str) -> String {
         let folder = FolderPath::of_tag(typed);
         let quoted = shell_quote(folder.as_str());
         match self {
             Self::Rename { into } => {
-                let target = FolderPath::of_tag(into).join(folder.name());
-                format!("vsctl folder rename {quoted} {}", shell_quote(target.as_str()))
+                let into = FolderPath::of_tag(into);
+                let inside = shell_quote(into.join(folder.name()).as_str());
+                let nest =
+                    format!("to move the folder, use `vsctl folder rename {quoted} {inside}`");
+                if into.is_top() {
+                    return nest;
+                }
+                format!(
+                    "{nest}; to rename it, `vsctl folder rename {quoted} {}`",
+                    shell_quote(into.as_str())
+                )
             }
-            Self::Share => format!("vsctl share --folder {quoted}"),
+            Self::Share => format!("to share a folder, use `vsctl share --folder {quoted}`"),
         }
     }
 }

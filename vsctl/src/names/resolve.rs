@@ -138,7 +138,7 @@ async fn select(
         && let Some(command) = &arguments.folder_command
     {
         return Err(Failure::new(ErrorCode::Invalid, matches.summary(name))
-            .hint(format!("for a folder, use `{}`", sanitize(&command.for_folder(name)))));
+            .hint(sanitize(&command.hint(name))));
     }
 
     // Words mean one video, whereas a folder or a pattern means all its matches.

@@ -63,7 +63,7 @@ async fn node_drain_and_undrain() {
     let again = fake.run(&["node", "drain", "n3"]).await;
     assert_eq!(
         (again.exit, again.stdout.as_str()),
-        (Some(0), "✓ n3 is drained already\n"),
+        (Some(0), "✓ n3 is already drained\n"),
         "{again:?}"
     );
     let back = fake.run(&["node", "undrain", "n3", "-q"]).await;

@@ -15,7 +15,6 @@ use vs_core::{
     media::picture::Picture,
     text::sanitize,
 };
-use vs_screen::ascii::terminal_has_unicode;
 use vsplay_core::{
     event::Event,
     picture::{Frame, Palette},
@@ -127,7 +126,7 @@ impl Dashboard {
 
         Ok(Self {
             capabilities: capabilities(&terminal, has_color),
-            painter: Painter::start(line, terminal_has_unicode()).map_err(failed)?,
+            painter: Painter::start(line, has_unicode()).map_err(failed)?,
             terminal,
             resized: resized?,
             hung_up: hung_up?,
@@ -549,7 +548,7 @@ impl Dashboard {
 fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
     let has_sixel = terminal.has_sixel() && cell_pixels().is_some();
     let detected = detect(|name| std::env::var(name).ok(), has_color, has_sixel);
-    if terminal_has_unicode() {
+    if has_unicode() {
         return detected;
     }
 
@@ -557,6 +556,10 @@ fn capabilities(terminal: &Terminal, has_color: bool) -> Capabilities {
     let is_image = matches!(detected.best, VideoMode::Kitty | VideoMode::Sixel);
     let best = if is_image { detected.best } else { VideoMode::Ascii };
     Capabilities { best, best_of_characters: VideoMode::Ascii, ..detected }
+}
+
+fn has_unicode() -> bool {
+    vs_screen::ascii::has_unicode(|name| std::env::var(name).ok())
 }
 
 fn screen() -> Rect {

@@ -7,7 +7,7 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::{counted, sanitize, shell_quote},
+    text::{sanitize, shell_quote},
 };
 use vs_library::folder::FolderPath;
 use vs_wire::v1;

@@ -173,7 +173,7 @@ fn print(video: &v1::Video, map: &ChunkMap, clears_screen: bool, app: &App) -> a
         drawing += text.trim_end();
         drawing.push('\n');
     }
-    if !ascii::terminal_has_unicode() {
+    if !ascii::has_unicode(|name| std::env::var(name).ok()) {
         drawing = drawing.chars().map(ascii::closest).collect();
     }
     output::write(&(wrap(&sanitize(&heading), columns).join("\n") + "\n" + &drawing))

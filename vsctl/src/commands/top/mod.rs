@@ -16,7 +16,7 @@ use clap::Args;
 use ratatui::{buffer::Buffer, layout::Rect};
 use vs_client::cli::complete_hint;
 use vs_core::error::{ErrorCode, Exit, Failure};
-use vs_screen::{ascii::terminal_has_unicode, text::plain_text, theme::Theme};
+use vs_screen::{ascii::has_unicode, text::plain_text, theme::Theme};
 use vsctl_base::{calls::identity, clock::now_ms};
 use vsctl_console::{
     actions::Permissions,
@@ -86,7 +86,7 @@ fn settings(permissions: Permissions, app: &App) -> Settings {
     let program = complete_hint("vsctl top").trim_end_matches(" top").to_owned();
     Settings {
         theme: Theme::new(app.style.color),
-        has_unicode: terminal_has_unicode(),
+        has_unicode: has_unicode(|name| std::env::var(name).ok()),
         context: app.connection.cluster_name().map(str::to_owned),
         program,
         permissions,

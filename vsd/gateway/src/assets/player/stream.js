@@ -411,7 +411,9 @@ export class Stream {
       showTrouble('The video has changed. Reload the page.');
     } else if (response?.code === 401 || response?.code === 403) {
       const hasLink = location.pathname.startsWith('/s/');
-      showTrouble(hasLink ? 'The link is no longer valid.' : 'You were logged out. Reload the page.');
+      showTrouble(
+        hasLink ? 'The link is no longer valid.' : 'You were logged out. Reload the page.',
+      );
     } else {
       showTrouble(response?.code === 503 ? NOT_MADE : NO_ANSWER);
       setTimeout(() => {

@@ -148,9 +148,7 @@ function describe({ state, reconnecting, on_break, viewers, trouble }) {
   if (trouble) return `Not streaming: ${trouble}.`;
   if (onAir) return 'Connecting…';
   if (reconnecting) return 'Not streaming. The stream will end unless you resume soon.';
-  return source.media
-    ? 'Only you can see this. You are not live yet.'
-    : 'You are not live yet.';
+  return source.media ? 'Only you can see this. You are not live yet.' : 'You are not live yet.';
 }
 
 /**

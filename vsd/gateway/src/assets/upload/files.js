@@ -51,7 +51,8 @@ async function collect(entry, found) {
   const isHidden =
     /^\.(?!\.\.)/.test(entry.name) || SYSTEM_FOLDERS.includes(entry.name.toLowerCase());
   if (found.length > FILES_MAX || (isHidden && path.includes('/'))) return;
-  if (path.split('/').length > DEPTH_MAX) throw new Error(`It is more than ${DEPTH_MAX} folders deep.`);
+  if (path.split('/').length > DEPTH_MAX)
+    throw new Error(`It is more than ${DEPTH_MAX} folders deep.`);
 
   if (entry.isFile) {
     const leaf = /** @type {FileSystemFileEntry} */ (entry);
