@@ -46,7 +46,7 @@ enum Command {
     Init(init::InitArgs),
     /// Start the node in the background, and wait until it is ready.
     #[command(
-        after_help = "It remembers the addresses that it is given, and never creates a library.\n\n\
+        after_help = "Addresses are saved for the next start. This command never creates a library.\n\n\
                             Examples:\n  vsd start\n  vsd start --listen 0.0.0.0:7400"
     )]
     Start(start::StartArgs),
@@ -157,10 +157,10 @@ struct ServeArgs {
         value_parser = host_port
     )]
     join: Vec<String>,
-    /// Accept faults from labs; the address of the `vsd dev` that started this node
+    /// Enable fault injection; ADDR is the `vsd dev` that started this node
     #[arg(long, value_name = "ADDR", hide = true)]
     dev_faults: Option<SocketAddr>,
-    /// Leave the terminal, and rotate the log; for `vsd start`
+    /// Detach from the terminal and rotate the log; used by `vsd start`
     #[arg(long, hide = true)]
     detached: bool,
 }
@@ -205,8 +205,8 @@ const GUESSES: &[Guess] = &[
     ("restart reload", "run `vsd stop`, and then `vsd start`"),
     ("down kill shutdown quit", "try `vsd stop`"),
     ("ps info", "try `vsd status`"),
-    ("log logs --log --log-file", "try `vsctl logs`; `vsd status` names the log file"),
-    ("join add", "on a machine of the cluster, `vsctl node add` prints the line to run here"),
+    ("log logs --log --log-file", "try `vsctl logs`; `vsd status` shows the log file"),
+    ("join add", "run `vsctl node add` on an existing node; it prints the command to run here"),
     ("leave remove rm drain", "try `vsctl node rm NODE`"),
     ("new create setup bootstrap", "try `vsd init`"),
     (
@@ -229,7 +229,7 @@ const GUESSES: &[Guess] = &[
     ("leader raft quorum members nodes cluster", "try `vsctl cluster status`"),
     (
         "ls upload download play top doctor backup restore upgrade",
-        "that belongs to the client: see `vsctl help commands`",
+        "that is a vsctl command: see `vsctl help commands`",
     ),
 ];
 

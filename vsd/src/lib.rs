@@ -18,5 +18,5 @@ mod port;
 // a build with planted bugs must not store anybody's videos
 const _: () = assert!(
     !vs_core::mutant::CAN_INJECT,
-    "vsd is not built with mutants: only `.dev/mutants.sh` has them"
+    "vsd cannot be built with mutants enabled: they are only for `.dev/mutants.sh`"
 );

@@ -74,7 +74,7 @@ pub(crate) struct Args {
     /// Repeat until you quit
     #[arg(long = "loop", conflicts_with_all = ["output", "no_clock"])]
     loops: bool,
-    /// Play in random order; alone, the whole library
+    /// Play in random order; by default, all videos
     #[arg(long, conflicts_with = "output")]
     shuffle: bool,
     #[command(flatten)]
@@ -166,7 +166,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     low_water: Option<Duration>,
-    /// Buffer that always starts playback [default: 10]
+    /// Maximum buffer before playback starts [default: 10]
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     start_buffer: Option<Duration>,
@@ -189,7 +189,7 @@ pub(crate) struct Args {
     /// Prefer the nodes of this zone while they are fast enough
     #[arg(long, value_name = "ZONE", help_heading = BUFFER)]
     zone: Option<String>,
-    /// Price of a GiB from a node or zone: the cheapest that is fast enough is used
+    /// Price per GiB of a node or zone; uses the cheapest one that is fast enough
     #[arg(long, value_name = "NAME=PRICE", value_delimiter = ',', value_parser = cost)]
     #[arg(help_heading = BUFFER)]
     cost: Vec<(String, f64)>,
@@ -204,8 +204,8 @@ pub(crate) const GUESSES: &[Guess] = &[
     ("--random -z -Z", "try `--shuffle`"),
     ("--mute --no-audio", "try `--audio off`"),
     ("--no-video --audio-only", "try `--video off`"),
-    ("--volume", "press `?` during playback to see the keys for the volume"),
-    ("--fullscreen --fs -f", "for a window of its own, try `--player mpv`"),
+    ("--volume", "press `?` during playback to see the volume keys"),
+    ("--fullscreen --fs -f", "for a separate window, try `--player mpv`"),
     ("--seek --from --at -s -t", "try `--start 1:30`"),
     ("--rate", "try `--speed 1.5`"),
     ("--sub --subtitles --slang", "try `--subs LANG`"),

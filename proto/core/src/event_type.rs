@@ -48,7 +48,7 @@ event_types! {
     TrackAdded = "track.added", "subtitles, a poster or a rendition were added to a finished video";
     TrackChanged = "track.changed", "a track was replaced, or its details changed";
     TrackRemoved = "track.removed", "a track was removed";
-    LiveStarted = "live.started", "the first seconds of a live stream are recorded";
+    LiveStarted = "live.started", "a live stream has started recording";
     LiveInterrupted = "live.interrupted", "its publisher disconnected and may reconnect";
     LiveResumed = "live.resumed", "the publisher reconnected";
     LiveBreak = "live.break", "its owner started a break";

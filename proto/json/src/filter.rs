@@ -360,7 +360,7 @@ fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, Stri
             Some(age) => {
                 let time = jiff::Timestamp::now().checked_sub(parse_length(age.trim())?);
                 time.map(|time| Operand::Time(Timestamp(time)))
-                    .map_err(|_| format!("`{value}` is too long ago"))
+                    .map_err(|_| format!("`{value}` is too far in the past"))
             }
             None => parse_time(value)
                 .map(Operand::Time)

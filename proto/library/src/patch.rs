@@ -130,7 +130,7 @@ impl VideoPatch {
                 ErrorCode::Invalid,
                 "only an extra can belong to a film or series",
             )
-            .hint("omit either the kind or the film or series it belongs to"));
+            .hint("omit the kind, or do not specify a film or series"));
         }
         Ok(())
     }

@@ -84,7 +84,7 @@ fn only_the_frames_up_to_the_next_keyframe_are_encoded() {
         let id = tools.upload(&clip, &[]).id;
         let shown = tools.show(&id);
         let note = &shown["source"]["streams"][0]["note"];
-        assert_eq!(note, "copied, but for the first 17 frames after its cut", "{name}");
+        assert_eq!(note, "copied, except for the first 17 frames after the cut", "{name}");
 
         let track = tools.download_track(&id, "v0");
         assert_eq!(shown_frames(&track), Vec::from_iter(FIRST_FRAME..FRAMES), "{name}");
@@ -114,8 +114,8 @@ fn frames_behind_the_end_of_the_edit_are_left_out() {
     assert_eq!(frames_of("reordered", "-bf 4 -b_strategy 0"), Vec::from_iter(FIRST_FRAME..=80));
     assert_eq!(
         tools.show("reordered")["source"]["streams"][0]["note"],
-        "copied, but for the first 17 frames after its cut and the last 2 frames, left out with \
-         those cut away"
+        "copied, except for the first 17 frames after the cut and the last 2 frames, dropped with \
+         the trimmed part"
     );
 }
 

@@ -116,7 +116,7 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
         "Since was edited since",
         "tiny-2 had been removed",
         "viewers of 1 folder",
-        "playlist Kept has 2 videos more",
+        "playlist Kept has 2 videos not in the backup",
         "una is still in group:cousins",
         "una keeps folder limits that differ",
         "closed again: the account zed",

@@ -71,7 +71,7 @@ fn an_upload_without_its_original_is_stored_only_with_its_tracks_and_its_loss_is
 
     vsctl(&tools, "node rm n3 --lost --yes").ok().says(&[
         &id[..8],
-        "is not stored",
+        "is unfinished",
         "upload the file again",
     ]);
     assert!(

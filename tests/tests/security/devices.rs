@@ -34,7 +34,7 @@ fn a_code_of_one_gateway_is_confirmed_at_another_and_its_session_works_at_both()
     let page = ask(second, "GET", "/login/code", &ticket).text();
     let code = &page.split_once(r#"id="code">"#).expect("it shows a code").1[..6];
 
-    vsctl(admin, "login approve BBBBBB --yes").fails(6, "VS-E0601").says(&["no device is waiting"]);
+    vsctl(admin, "login approve BBBBBB --yes").fails(6, "VS-E0601").says(&["no pending login"]);
     vsctl(admin, &format!("login approve {code}"))
         .fails(12, "VS-E1201")
         .says(&["confirmation required", "LG TV at 127."]);

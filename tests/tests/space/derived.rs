@@ -255,7 +255,7 @@ fn a_chunk_that_is_damaged_on_its_way_reaches_neither_a_file_nor_a_pipe() {
 
     proxy.damage_next_chunk();
     let download = vsctl(&tools, &format!("download -vvv {id} {}", copy.display()));
-    download.ok().says(&["checking each chunk, to find the wrong one"]);
+    download.ok().says(&["checking each chunk to find the corrupt one"]);
     assert_eq!(sha256(&copy), sha256(&file));
 
     // Its node has the only replica, so the download to the pipe has to end there.

@@ -176,10 +176,7 @@ impl<'a> Sheet<'a> {
         if !node.status().is_up()
             && let Some(silence) = data.silence_of(node)
         {
-            self.text(
-                &format!("These figures are as of {} ago.", human_duration(silence)),
-                self.theme.warn(),
-            );
+            self.text(&format!("Last updated {} ago.", human_duration(silence)), self.theme.warn());
         }
         if node.report.is_some() {
             self.field(

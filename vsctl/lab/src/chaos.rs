@@ -168,8 +168,7 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
         &cluster.endpoints(),
         app,
     );
-    let kept =
-        format!("the videos of this lab are kept: vsctl ls --filter tag={TAG}={}", load.name);
+    let kept = format!("the test videos are kept: vsctl ls --filter tag={TAG}={}", load.name);
     app.ui.set_interrupt_message(Some(format!(
         "interrupted; injected faults end within seconds; {kept}"
     )));
@@ -386,7 +385,7 @@ impl ChaosRun<'_> {
         let has_recovered = self.has_recovered(targets, &corrupted, since_ms).await;
         // The lab ends after a failure, and reports what it has seen so far.
         let has_recovered = has_recovered.unwrap_or_else(|failure| {
-            record.notes.push(format!("the lab ended here: {failure}"));
+            record.notes.push(format!("the lab was aborted: {failure}"));
             false
         });
 

@@ -79,7 +79,7 @@ impl Cluster {
                 "not every node of this cluster allows fault injection",
             );
             failure.why.extend(
-                refusing.iter().map(|node| format!("{}  {} refuses it", node.id, node.addr)),
+                refusing.iter().map(|node| format!("{}  {} does not allow it", node.id, node.addr)),
             );
             return Err(failure.hint("start a cluster for labs with `vsd dev --nodes 3`"));
         }

@@ -143,7 +143,7 @@ impl LoadGenerator {
             self.record(Operation::Upload, OperationResult::Unknown);
             return Err(Failure::new(
                 ErrorCode::Internal,
-                "an upload was acknowledged without the id of its video",
+                "an upload was acknowledged without a video id",
             ));
         };
 

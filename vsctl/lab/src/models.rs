@@ -19,22 +19,22 @@ Examples:
   vsctl lab netem
   vsctl lab netem -o json
 
-Loss limits what one TCP connection carries. To watch a video through a
+Packet loss limits the throughput of a TCP connection. To watch a video with a
 profile: `vsplay @last --netem degraded`.";
 const REDUNDANCY_AFTER_HELP: &str = "\
 Examples:
   vsctl lab redundancy
   vsctl lab redundancy --size 4TB --downtime 5
 
-REPAIR is what is read to replace one byte. UNREADABLE is the share of time in
-which a chunk cannot be read, if nodes are down independently.";
+REPAIR is the number of bytes read to rebuild one byte. UNREADABLE is the share
+of time that a chunk is unavailable, assuming that nodes fail independently.";
 
 /// List the network profiles of the labs
 #[derive(Args, Debug)]
 #[command(after_help = NETEM_AFTER_HELP)]
 pub struct NetemArgs {}
 
-/// Show what each scheme costs and survives
+/// Compare the cost and fault tolerance of each scheme
 #[derive(Args, Debug)]
 #[command(after_help = REDUNDANCY_AFTER_HELP)]
 pub struct RedundancyArgs {

@@ -66,7 +66,7 @@ pub(crate) struct CompletionsArgs {
     /// The shell to generate a script for
     #[arg(value_enum)]
     shell: Shell,
-    /// Accepted for earlier releases, whose scripts were static without it
+    /// Ignored; accepted for compatibility with earlier releases
     #[arg(long = "dynamic", hide = true)]
     _dynamic: bool,
 }

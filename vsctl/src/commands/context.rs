@@ -267,7 +267,7 @@ pub(crate) async fn pin_on_first_use(app: &App) {
 
     let saved = with_answering_cluster(name, app).await.and_then(|(file, _)| file.save());
     if let Err(failure) = saved {
-        tracing::info!(%failure, "cannot note the cluster in the context");
+        tracing::info!(%failure, "cannot save the cluster id in the context");
     }
 }
 

@@ -106,7 +106,10 @@ fn find_dir(nodes: &[v1::NodeInfo], typed: &str) -> Result<(NodeId, DirId), Fail
                 .hint("list the affected videos: `vsctl ls --filter status=damaged`"))
         }
         [(node, dir)] => Ok((node, DirId(dir.id))),
-        _ => Err(Failure::new(ErrorCode::Ambiguous, format!("several nodes have {typed}"))
-            .hint("specify the disk id from `vsctl disk ls`")),
+        _ => Err(Failure::new(
+            ErrorCode::Ambiguous,
+            format!("{typed} matches disks on several nodes"),
+        )
+        .hint("specify the disk id from `vsctl disk ls`")),
     }
 }

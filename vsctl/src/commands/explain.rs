@@ -49,7 +49,7 @@ pub(super) async fn run(args: ExplainArgs, app: &App) -> anyhow::Result<Exit> {
 fn explain(row: &VotersRow) -> String {
     let VotersRow { voters, quorum, survives_failed, byzantine_protocol_survives_lying, .. } = row;
     let even = if voters % 2 == 0 {
-        "\n         One voter fewer tolerates as many failures, and cannot split evenly."
+        "\n         One fewer voter would tolerate as many failures, and avoid ties."
     } else {
         ""
     };

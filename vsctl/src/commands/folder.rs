@@ -52,28 +52,28 @@ Examples:
   vsctl folder rename Clips Family/Clips
   vsctl folder rename Shows/Cost Shows/Coast --dry-run
 
-Viewers, links and limited accounts follow it, and the old path keeps its
-viewers too. It asks first if that changes who sees a video.";
+Viewers, links and account limits move with the folder; the old path also keeps
+its viewers. Asks for confirmation if this changes who can see a video.";
 const VIEWERS_AFTER_HELP: &str = "\
 Examples:
   vsctl folder viewers Family ana,group:adults
   vsctl folder viewers Family --everyone
 
-This also applies to subfolders, and for videos that are added later. A video
-that is private stays private. For an uploader it covers only their own videos.";
+This also applies to subfolders and to videos added later. Private videos stay
+private. When run by an uploader, it affects only their own videos.";
 const MV_AFTER_HELP: &str = "\
 Examples:
   vsctl mv @last Holidays/2024
   vsctl mv 8f3c2a1e 77aa01bc /
 
-It asks before it creates a folder, and if more people would see a video.
+Asks before creating a folder or making a video visible to more people.
 To change a title, use `vsctl rename`.";
 
 /// List and rename folders, and set their viewers
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum FolderCommand {
-    /// List folders, with the number of their videos
+    /// List folders with their video counts
     #[command(alias = "list", after_help = LS_AFTER_HELP)]
     Ls {
         /// The folder to list
@@ -90,7 +90,7 @@ pub(crate) enum FolderCommand {
         /// The folder's current path
         #[arg(add = ArgValueCompleter::new(completion::folders))]
         from: String,
-        /// The whole new path; an existing folder is merged with it
+        /// The full new path; merges if that folder already exists
         #[arg(add = ArgValueCompleter::new(completion::folders))]
         to: String,
     },
@@ -123,7 +123,7 @@ pub(crate) struct MvArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos_and_folders))]
     pub(crate) ids: Vec<String>,
-    /// An existing or a new folder; / is the top
+    /// An existing or new folder; / is the root
     #[arg(add = ArgValueCompleter::new(completion::folders))]
     pub(crate) folder: String,
     #[command(flatten)]
@@ -174,7 +174,7 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
         if left > 0 {
             let videos = counted(left, "video");
             app.ui.confirm(&format!(
-                "the folder would be split in two, since {videos} of other accounts would stay; continue?"
+                "the folder would be split in two, leaving behind {videos} owned by others; continue?"
             ))
             .await?;
         }
@@ -233,7 +233,7 @@ async fn confirm_shortfall(
     let asked = app.ui.confirm(&sanitize(&format!("{}; continue?", shortfall.what))).await;
     asked.map_err(|failure| match &shortfall.move_to {
         Some(to) => failure.hint(sanitize(&format!(
-            "it works outside that folder: add `--yes`, and then run `vsctl folder rename {} {}`",
+            "move it out of the restricted folder: add `--yes`, then run `vsctl folder rename {} {}`",
             shell_quote(path),
             shell_quote(to)
         ))),

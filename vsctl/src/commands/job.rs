@@ -83,8 +83,8 @@ Examples:
   vsctl job cancel j7
 
 Work done so far is kept. Cancelling a drain or removal returns the node to
-service; a cancelled move waits for `vsctl rebalance start` or the next layout.
-Repairs can only be paused.";
+service; a cancelled move restarts on `vsctl rebalance start` or the next layout
+change. Repairs can only be paused.";
 const RETRY_AFTER_HELP: &str = "\
 Examples:
   vsctl job retry j7

@@ -33,7 +33,7 @@ Prints the URL and opens it with $BROWSER, or xdg-open if there is a display.";
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  vsctl play @last\n  vsctl play 8f3c2a1e --start 1:30")]
 pub(crate) struct PlayArgs {
-    /// Videos, and then any options of vsplay [default: the library]
+    /// Videos, followed by any vsplay options [default: the library]
     #[arg(value_name = "ID", allow_hyphen_values = true)]
     #[arg(add = ArgValueCompleter::new(completion::videos))]
     words: Vec<OsString>,

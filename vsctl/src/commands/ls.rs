@@ -81,7 +81,7 @@ pub(crate) struct LsArgs {
     /// Follow changes until interrupted
     #[arg(short, long)]
     pub(crate) watch: bool,
-    /// Draw the poster of each video
+    /// Show each video's poster
     #[arg(long, conflicts_with = "watch")]
     pub(super) posters: bool,
     /// For admins: list what this account sees

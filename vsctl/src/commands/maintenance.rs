@@ -137,7 +137,7 @@ Examples:
     Stop(NodeArgs),
 }
 
-/// Start to compact now
+/// Start compaction now
 #[derive(Args, Debug)]
 #[command(after_help = COMPACT_START_AFTER_HELP)]
 pub(crate) struct CompactStartArgs {

@@ -63,7 +63,7 @@ pub(crate) struct MarkArgs {
     rm: bool,
 }
 
-/// Choose the marks that your players skip by themselves
+/// Choose the marks that your players skip automatically
 #[derive(Args, Debug)]
 #[command(after_help = SKIP_AFTER_HELP)]
 pub(crate) struct SkipArgs {

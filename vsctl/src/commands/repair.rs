@@ -57,7 +57,7 @@ pub(crate) enum RepairCommand {
     Resume(ResumeArgs),
 }
 
-/// Show what is degraded, how far repair is, and what it waits for
+/// Show degraded data, repair progress, and what blocks it
 #[derive(Args, Debug)]
 #[command(after_help = STATUS_AFTER_HELP)]
 pub(crate) struct StatusArgs {}

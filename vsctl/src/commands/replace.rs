@@ -42,7 +42,7 @@ Examples:
 The video keeps its id, links, details and messages. The former file moves to
 the trash as a separate video. Subtitles next to the file replace the old ones.";
 
-/// Give a video a corrected file
+/// Replace a video's file
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ReplaceArgs {

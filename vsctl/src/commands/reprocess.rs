@@ -29,7 +29,7 @@ Examples:
 The id, title, links, added subtitles and poster are kept. The old tracks
 play until the new ones are complete.";
 
-/// Make the tracks of videos anew from their originals
+/// Rebuild the tracks of videos from their originals
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ReprocessArgs {

@@ -67,7 +67,7 @@ pub(crate) struct GetArgs {
     name: String,
 }
 
-/// Change a setting, at once and for all nodes
+/// Change a setting on all nodes immediately
 #[derive(Args, Debug)]
 #[command(after_help = SET_AFTER_HELP)]
 pub(crate) struct SetArgs {

@@ -31,7 +31,7 @@ use crate::tables::tier::{TierSpaceRow, requests};
 /// With fewer nodes than this, each has a copy of everything.
 const REPLICAS: usize = 3;
 
-/// Show disk space: used, free, and what comes back when
+/// Show used, free and reclaimable disk space
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  vsctl df\n  vsctl df -o json")]
 pub(crate) struct DfArgs {}

@@ -17,7 +17,7 @@ use vsctl_terminal::{
     },
 };
 
-/// Show the state of an upgrade, or make it final
+/// Show the status of an upgrade, or finish it
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade finish")]
 pub(crate) enum UpgradeCommand {

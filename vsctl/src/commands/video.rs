@@ -88,7 +88,7 @@ Examples:
   vsctl video watched @last
   vsctl series ls -q \"Bunny Tales\" | xargs vsctl video watched --not";
 
-/// Mark videos as watched by you, or not
+/// Mark videos as watched or unwatched
 #[derive(Args, Debug)]
 #[command(after_help = WATCHED_AFTER_HELP)]
 pub(crate) struct WatchedArgs {
@@ -122,7 +122,7 @@ pub(crate) struct RestoreArgs {
     pub(super) related: RelatedArgs,
 }
 
-/// Remove videos for good; asks first
+/// Delete videos permanently; asks first
 #[derive(Args, Debug)]
 #[command(after_help = PURGE_AFTER_HELP)]
 pub(crate) struct PurgeArgs {

@@ -70,7 +70,7 @@ NODE  SLOTS   IDEAL  ACTUAL  DEVIATION     STORED  DISK
 n1        4  33.3 %  25.0 %    -25.0 %  100.0 MiB     –
 n2        4  33.3 %  25.0 %    -25.0 %  100.0 MiB     –
 n3        4  33.3 %  50.0 %    +50.0 %  200.0 MiB     –
-epoch 1 · standard deviation over mean: 35.4 %
+epoch 1 · relative standard deviation: 35.4 %
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
 }

@@ -393,7 +393,7 @@ fn warnings_of_new_owner(
     let viewers_of = |video: &VideoRecord| rules.viewers(view, &directory, &folder, &video.access);
     if viewers_of(video)? != viewers_of(&given)? {
         warnings.push(format!(
-            "other accounts will see it, because its owners set different viewers for {folder}"
+            "other accounts will see it, because the two owners set different viewers for {folder}"
         ));
     }
 

@@ -93,8 +93,8 @@ pub async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure> {
             .await?;
             tracing::warn!(
                 %authority,
-                "made a new certificate authority: clients need `vsctl context accept`, nodes a \
-                 join token"
+                "created a new certificate authority: clients must run `vsctl context accept`, and \
+                 nodes need a join token"
             );
         }
         Some(known) if known.stage > TlsStage::Accepting && tls.authority().is_none() => {

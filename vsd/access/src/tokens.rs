@@ -533,7 +533,7 @@ impl AccessService {
     /// Ends the token that the caller has shown, if any. Its links stay.
     #[boxed]
     pub async fn log_out(&self, call: &Call) -> Result<(), Failure> {
-        check_not_from_provider(&call.caller, "log out here")?;
+        check_not_from_provider(&call.caller, "be used to log out")?;
         let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };
         let request = v1::RevokeTokenRequest {
             id: hash.to_string(),

@@ -62,7 +62,7 @@ impl OperationsService {
             Ok(Ok(checks)) => checks,
             failed => {
                 if let Ok(Err(error)) = failed {
-                    tracing::error!(%error, "the task of the disk checks failed");
+                    tracing::error!(%error, "the disk check task failed");
                 }
                 let stalled = Check::new("disk-sync", "a disk is not responding");
                 vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
@@ -127,7 +127,7 @@ impl OperationsService {
             if let Some(shrunk_ms) = shrunk_ms
                 && let Err(error) = meta.change_as_node(Command::SnapshotSaved { shrunk_ms }).await
             {
-                tracing::warn!(%error, "cannot note that a snapshot was saved");
+                tracing::warn!(%error, "cannot record that a snapshot was saved");
             }
             stream::empty()
         };

@@ -76,7 +76,7 @@ pub(crate) async fn follow(
     tokio::spawn(async move {
         tokio::select! {
             Err(error) = send_events(follower, applied, &client) => {
-                tracing::debug!(%error, "a stream of events has ended");
+                tracing::debug!(%error, "event stream ended");
             }
             () = client.closed() => {}
             _ = shutdown.wait_for(|stops| *stops) => {}

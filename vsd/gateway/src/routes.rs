@@ -155,7 +155,7 @@ fn library_routes() -> Routes {
             .summary("List the links and copies that let others watch a video")
             .gives_json::<Page<ExposureRow>>(),
         Route::new("POST /videos/{id}/exposures", UPLOAD, sharing::close_exposures)
-            .summary("Close the selected exposures; returns those that remain")
+            .summary("Revoke access through the selected links and copies; returns the rest")
             .takes::<sharing::ClosedExposures>(JSON)
             .gives_json::<Page<ExposureRow>>(),
         Route::new("GET /shares", UPLOAD, sharing::list_links)
@@ -315,7 +315,7 @@ fn upload_routes() -> Routes {
     let check_tus = || from_fn(tus::check_version);
     vec![
         Route::new("POST /upload", UPLOAD, form::upload)
-            .summary("Upload one file, with the fields in any order; Location has the upload's URL")
+            .summary("Upload one file (fields in any order); returns the upload URL in Location")
             .takes::<form::UploadForm>("multipart/form-data")
             .answers_json::<SessionRow>(StatusCode::ACCEPTED),
         Route::new("POST /upload/plan", UPLOAD, upload_plan::plan)
@@ -339,16 +339,16 @@ fn upload_routes() -> Routes {
         Route::new("POST /uploads", UPLOAD, tus::create.layer(check_tus()))
             .summary("tus: create an upload")
             .headers(&[tus::RESUMABLE, tus::LENGTH, tus::METADATA])
-            .answers(StatusCode::CREATED, "Location has the upload's URL"),
+            .answers(StatusCode::CREATED, "Location contains the upload URL"),
         Route::new("HEAD /uploads/{id}", UPLOAD, tus::offset.layer(check_tus()))
             .summary("tus: get the upload offset")
             .headers(&[tus::RESUMABLE])
-            .answers(StatusCode::OK, "Upload-Offset is the number of durable bytes"),
+            .answers(StatusCode::OK, "Upload-Offset is the number of bytes stored"),
         Route::new("PATCH /uploads/{id}", UPLOAD, tus::append.layer(check_tus()))
             .summary("tus: append bytes; the last byte completes the upload")
             .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
             .takes::<form::FileBytes>(tus::BYTES_TYPE)
-            .answers(StatusCode::NO_CONTENT, "Upload-Offset is the number of durable bytes"),
+            .answers(StatusCode::NO_CONTENT, "Upload-Offset is the number of bytes stored"),
         Route::new("POST /uploads/{id}/finish", UPLOAD, sidecars::finish_upload)
             .summary("Send the final bytes with subtitles and a poster, instead of the last PATCH")
             .takes::<sidecars::SidecarForm>("multipart/form-data")

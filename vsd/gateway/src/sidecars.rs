@@ -151,7 +151,7 @@ pub(crate) async fn finish_upload(
     let v1::Session { durable_offset, size, .. } = upload.session;
     if durable_offset + form.rest.len() as u64 != size {
         let what = format!(
-            "this does not complete the upload, which is at byte {durable_offset} of {size}"
+            "the request does not complete the upload (currently at byte {durable_offset} of {size})"
         );
         return Err(Failure::new(ErrorCode::WrongOffset, what).into());
     }

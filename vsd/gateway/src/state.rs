@@ -256,12 +256,8 @@ impl Gateway {
             + self.node.thumbnails.pictures.cached_bytes()
             + self.media.weighted_size();
 
-        to.total("gateway_served_bytes_total", "Bytes of videos sent to players.", served);
-        to.total(
-            "gateway_fetched_bytes_total",
-            "Bytes of chunks that were not in the cache.",
-            fetched,
-        );
+        to.total("gateway_served_bytes_total", "Video bytes sent to players.", served);
+        to.total("gateway_fetched_bytes_total", "Chunk bytes fetched on cache misses.", fetched);
         to.total("gateway_cache_bytes", "Bytes in the cache.", cached);
     }
 }

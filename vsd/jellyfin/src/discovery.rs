@@ -48,7 +48,7 @@ pub async fn keep_answering(config: Arc<Config>, meta: Meta) {
     let web_address = WebAddress::new(&config);
     loop {
         if let Err(error) = answer_next(&socket, &web_address, &meta).await {
-            tracing::debug!(%error, "cannot answer an app that looks for servers");
+            tracing::debug!(%error, "cannot reply to a discovery request");
         }
         tokio::time::sleep(ANSWER_PAUSE).await;
     }

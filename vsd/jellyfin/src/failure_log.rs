@@ -52,7 +52,7 @@ impl FailureLog {
         self.unknown.fetch_add(1, Relaxed);
         let Sender { app, version, .. } = sender;
         if self.is_new(route.to_owned(), sender) {
-            tracing::warn!(route, ?app, ?version, "an app has asked for an unknown route");
+            tracing::warn!(route, ?app, ?version, "an app requested an unknown route");
         }
     }
 
@@ -73,7 +73,7 @@ impl FailureLog {
                 ?why,
                 ?app,
                 ?version,
-                "a request of an app was refused"
+                "an app request was refused"
             );
         }
     }

@@ -66,7 +66,7 @@ fn rating_edit(cut: VideoRecord, age: u8) -> LibraryCommand {
 /// Runs [`update_ages`] after a change that has succeeded. If it fails, the periodic update catches up.
 pub(crate) async fn update_ages_or_warn(meta: &Meta) {
     if let Err(failure) = update_ages(meta).await {
-        tracing::warn!(%failure, "age ratings have not reached related videos yet; will retry");
+        tracing::warn!(%failure, "cannot apply age ratings to related videos; will retry");
     }
 }
 

@@ -43,7 +43,7 @@ impl LiveService {
 
         let note = Command::stream(stream.video, StreamCommand::NotePeak { viewers });
         if let Err(error) = meta.propose(note).await {
-            tracing::debug!(video = %stream.video, %error, "cannot note the viewers of a stream");
+            tracing::debug!(video = %stream.video, %error, "cannot save the peak viewer count");
         }
     }
 }

@@ -178,7 +178,7 @@ impl Receiver {
         };
         let is_recorded = recorded.is_ok();
         if let Err(failure) = recorded {
-            tracing::warn!(%video, %failure, "the last seconds of a publisher were not recorded");
+            tracing::warn!(%video, %failure, "the last seconds of the stream were not recorded");
             self.ingest.stop(failure);
         }
         drop(inputs);

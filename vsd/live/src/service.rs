@@ -154,7 +154,7 @@ impl LiveService {
         match expects_publisher {
             Ok(true) if self.has_role() => ports.open(&self.hub),
             Ok(_) => ports.close(&self.hub),
-            Err(error) => tracing::debug!(%error, "cannot read the streams"),
+            Err(error) => tracing::debug!(%error, "cannot list live streams"),
         }
     }
 
@@ -294,7 +294,7 @@ impl LiveService {
             let why = if self.has_role() {
                 "its UDP port is in use"
             } else {
-                "it does not have the role live"
+                "it does not have the live role"
             };
             Failure::new(ErrorCode::NotSupported, "WebRTC is not available on this node")
                 .because(why)
@@ -347,12 +347,12 @@ impl LiveService {
         to.total("live_channels", "Channels in the cluster.", channels.len() as u64);
 
         let connections = lock(&self.ports).webrtc().map_or(0, |port| port.connections());
-        to.total("live_publishers", "Streams that this node receives.", lock(ingests).len() as u64);
         to.total(
-            "live_viewers",
-            "Viewers of streams at this node.",
-            presence.viewers().values().sum(),
+            "live_publishers",
+            "Streams being published to this node.",
+            lock(ingests).len() as u64,
         );
+        to.total("live_viewers", "Live viewers on this node.", presence.viewers().values().sum());
         to.total(
             "live_webrtc_connections",
             "WebRTC connections of publishers and viewers.",
@@ -363,10 +363,10 @@ impl LiveService {
             ("hls", counters.hls_bytes.load(Relaxed)),
             ("webrtc", counters.webrtc_bytes.load(Relaxed)),
         ];
-        to.by("protocol", "live_sent_bytes_total", "Bytes of streams sent from memory.", sent);
+        to.by("protocol", "live_sent_bytes_total", "Live stream bytes served from memory.", sent);
         to.total(
             "live_received_bytes_total",
-            "Bytes of frames from publishers.",
+            "Media bytes received from publishers.",
             counters.received_bytes.load(Relaxed),
         );
 

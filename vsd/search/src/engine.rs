@@ -100,7 +100,7 @@ pub(crate) trait Engine: Debug + Send + Sync {
 }
 
 pub(crate) fn no_index() -> Failure {
-    Failure::new(ErrorCode::NotFound, "there is no search index yet")
+    Failure::new(ErrorCode::NotFound, "the search index does not exist yet")
 }
 
 /// Passages as engines store them, with a checksum.

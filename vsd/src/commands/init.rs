@@ -36,7 +36,7 @@ pub(crate) struct InitArgs {
     /// Create a library even if the data directory held another one
     #[arg(long, conflicts_with = "join")]
     new: bool,
-    /// Make this user (the service user) own the directories
+    /// Set the owner of the directories to this service user
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
     #[command(flatten)]
@@ -148,9 +148,9 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
 
     let node = data.identity.node;
     let done = if node == previous {
-        format!("✓ {node} has joined the recovered cluster, with its chunks")
+        format!("✓ {node} has joined the recovered cluster and kept its chunks")
     } else {
-        format!("✓ {previous} is now {node}, with its chunks")
+        format!("✓ {previous} is now {node} and kept its chunks")
     };
     report(&done, owner.is_some())
 }

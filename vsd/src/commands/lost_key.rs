@@ -88,7 +88,7 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
             report += &format!("plan: move the chunks of {} to {}\n", dir.id, aside.display());
         } else {
             set_aside(&dir.path, &aside).map_err(failed)?;
-            report += &format!("✓ the chunks of {} are in {}\n", dir.id, aside.display());
+            report += &format!("✓ moved the chunks of {} to {}\n", dir.id, aside.display());
             set_aside_folders.push(shell_quote_path(&aside));
         }
     }

@@ -118,7 +118,7 @@ pub(crate) fn main(
     init_logging(&config.log)?;
     let addresses = RememberedAddresses::path(&config.node.data_dir);
     if addresses.exists() {
-        tracing::info!(path = %addresses.display(), "using the addresses that `vsd start` has saved");
+        tracing::info!(path = %addresses.display(), "using the addresses saved by `vsd start`");
     }
 
     let _traces = start_traces(config);
@@ -442,7 +442,7 @@ impl RunningNode {
             tokio::task::spawn_blocking(move || close_storage(maintenance.workers(), &store));
         if tokio::time::timeout(CLOSE_TIMEOUT, shutdown).await.is_err() {
             tracing::warn!(
-                "a disk does not respond; acknowledged data is safe, but the next start will be \
+                "a disk is not responding; acknowledged data is safe, but the next start will be \
                  slower"
             );
         }

@@ -185,7 +185,7 @@ fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> R
     let what = match request.blow() {
         v1::Blow::Kill if !duration.is_zero() => "was killed on request and will restart later",
         v1::Blow::Freeze if !duration.is_zero() => "was frozen on request and will resume later",
-        _ => "is no longer killed or frozen",
+        _ => "was revived on request",
     };
     eprintln!("{} {what}", node.addr);
     Ok(())

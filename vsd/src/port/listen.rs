@@ -136,7 +136,7 @@ async fn serve_connection(
     let Ok(counted) = gate.count_connection(peer) else { return };
     let tls = gate.meta.tls();
     if let Err(error) = set_socket_options(&stream) {
-        tracing::debug!(%peer, %error, "cannot set the options of a connection");
+        tracing::debug!(%peer, %error, "cannot set socket options");
     }
 
     // A client that sends nothing must not keep the slot.
@@ -191,7 +191,7 @@ async fn serve_connection(
     }
     served.as_mut().graceful_shutdown();
     if timeout(DRAIN, served).await.is_err() {
-        tracing::debug!("closing a connection that did not end in time");
+        tracing::debug!("timed out draining a connection; closing it");
     }
 }
 

@@ -124,7 +124,7 @@ impl ServiceLevels {
             to.push("request_duration_seconds", help, labels, Value::Histogram(durations));
         }
 
-        let help = "Calls and HTTP requests; failed counts those that this node could not serve.";
+        let help = "Calls and HTTP requests; those this node could not serve count as failed.";
         to.by("outcome", "requests_total", help, totals);
     }
 }

@@ -363,7 +363,7 @@ impl State {
                 (&episode.id, &episode.series)
             }
             Some(row @ Row::Video(film)) if row.is_title() => (&film.id, &film.title),
-            _ => return self.tell("move to a film or a series first"),
+            _ => return self.tell("highlight a film or series first"),
         };
         self.open(Place::Related { video: video.clone(), name: name.clone() });
     }
@@ -405,7 +405,7 @@ impl State {
                     v1::PlaylistLinkGrant { playlist: playlist.id.clone(), download: false };
                 return Some(Change::Share(Grant::PlaylistLink(grant)));
             }
-            (_, []) => self.tell("move to a video first"),
+            (_, []) => self.tell("highlight a video first"),
             (Action::Share, [only]) => {
                 let grant = v1::LinkGrant { video: only.id.clone(), download: false };
                 return Some(Change::Share(Grant::Link(grant)));

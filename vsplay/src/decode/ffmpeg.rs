@@ -83,7 +83,7 @@ impl FfmpegProcess {
                 if let Err(error) = feed(stdin, queue, position).await
                     && error.kind() != io::ErrorKind::BrokenPipe
                 {
-                    tracing::warn!(%error, "cannot feed ffmpeg");
+                    tracing::warn!(%error, "cannot write to ffmpeg");
                 }
             });
             let reading = read(stdout, block_bytes, sender);

@@ -121,7 +121,7 @@ impl Outputs {
             if let Some(Writer { chunks, done }) = track.file.take() {
                 drop(chunks);
                 let written = done.await.unwrap_or_else(|error| {
-                    let what = format!("the writer of track {} failed", track.name);
+                    let what = format!("cannot write track {}", track.name);
                     Err(WriteError::Failed(Failure::new(ErrorCode::Internal, what).because(error)))
                 });
                 result = result.and(written);

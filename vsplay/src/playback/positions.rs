@@ -65,7 +65,7 @@ pub(crate) async fn send(
     match cluster.query(SEND_TIMEOUT, request, rpc!(library.set_position)).await {
         // A file that cannot be removed is sent again, and is then known to be old.
         Ok(_) => _ = path_of(video).and_then(fs::remove_file),
-        Err(failure) => tracing::debug!(%failure, "the position stays on this machine"),
+        Err(failure) => tracing::debug!(%failure, "cannot send the position; saved locally only"),
     }
 }
 

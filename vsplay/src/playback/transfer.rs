@@ -133,7 +133,7 @@ pub(crate) fn rebuild(
                 None
             }
             Err(error) => {
-                tracing::warn!(%error, "the task of a rebuild failed");
+                tracing::warn!(%error, "rebuild task failed");
                 None
             }
         };

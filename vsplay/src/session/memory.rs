@@ -81,7 +81,7 @@ impl Memory {
                 let request = v1::Languages::from(languages);
                 let sent = cluster.query(LANGUAGES_TIMEOUT, request, rpc!(library.set_languages));
                 if let Err(failure) = sent.await {
-                    tracing::debug!(%failure, "the languages hold for this run only");
+                    tracing::debug!(%failure, "cannot save the language preferences");
                 }
             }
         })));

@@ -46,7 +46,7 @@ pub fn meaning(code: ErrorCode) -> &'static str {
 pub fn remedy(code: ErrorCode) -> &'static str {
     match code {
         ErrorCode::Internal => {
-            "Look for the cause in `vsctl logs`, and report it with the command."
+            "Look for the cause in `vsctl logs`, and include the command in a bug report."
         }
         ErrorCode::MediaRejected => "Check that `ffprobe` can read it.",
         ErrorCode::LocalFile => "Check its path and its permissions.",
@@ -56,16 +56,16 @@ pub fn remedy(code: ErrorCode) -> &'static str {
             "Free memory on the server, then run `vsctl video reprocess` or upload again."
         }
         ErrorCode::Invalid => "See the command's `--help`.",
-        ErrorCode::Config => "Fix the key in the message. `vsd check-config` checks a node's file.",
+        ErrorCode::Config => "Fix the key named in the error. On a node, run `vsd check-config`.",
         ErrorCode::DataDir => "Do not delete anything. Follow the hint in the message.",
-        ErrorCode::Denied => "`vsctl whoami` shows its scopes. An admin can grant more.",
+        ErrorCode::Denied => "`vsctl whoami` shows your scopes. An admin can grant more.",
         ErrorCode::Unauthenticated => "Log in with `vsctl login`.",
         ErrorCode::Untrusted => "Check the address, and ask its admin before you trust it.",
         ErrorCode::NotFound => "Check the name. `vsctl trash` lists deleted videos.",
         ErrorCode::Ambiguous => "Use one of the ids that the message lists.",
         ErrorCode::Conflict => "See the message for what is blocking it.",
         ErrorCode::WrongOffset => "Run the upload again to resume it.",
-        ErrorCode::Fenced => "Follow it in `vsctl session ls`.",
+        ErrorCode::Fenced => "Check its progress with `vsctl session ls`.",
         ErrorCode::OtherCluster => "Check the address in `vsctl context ls`.",
         ErrorCode::NoQuorum => "Start the nodes that are down. Reads work with `--stale`.",
         ErrorCode::Unreachable => {

@@ -148,7 +148,7 @@ pub fn expand_stdin(names: Vec<String>) -> Result<Vec<String>, Failure> {
     };
     if io::stdin().is_terminal() {
         return Err(invalid("it is a terminal")
-            .hint("pipe them in, one on each line, as `vsctl ls -q` prints them"));
+            .hint("pipe in one id per line, for example from `vsctl ls -q`"));
     }
 
     let mut text = String::new();

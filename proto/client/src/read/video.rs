@@ -280,7 +280,7 @@ impl VideoManifest {
                 Part::decode(&bytes).map_err(|error| invalid_manifest(&error.to_string()))?;
             if part.track != track.name || part.index != no {
                 return Err(invalid_manifest(&format!(
-                    "part {no} of track {} is labelled as another part",
+                    "part {no} of track {} has the header of a different part",
                     track.name
                 )));
             }

@@ -68,7 +68,7 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
         _ if code == "RequestTimeTooSkewed" || skew.is_some() => lasting(
             &format!(
                 "this machine's clock differs from the S3 server's by {}",
-                skew.map_or("too much".to_owned(), duration_in_words)
+                skew.map_or("more than the allowed limit".to_owned(), duration_in_words)
             ),
             "sync the clocks: `timedatectl set-ntp true`",
         ),

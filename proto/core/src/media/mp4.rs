@@ -30,7 +30,7 @@ pub enum Mp4Error {
     Broken(&'static str),
     #[error("the stream ends inside a box")]
     Truncated,
-    #[error("a fragment or init segment does not end within {0} bytes")]
+    #[error("a fragment or init segment exceeds {0} bytes")]
     Unending(usize),
 }
 

@@ -151,7 +151,7 @@ pub(crate) fn check_keeps_list_of_missing(
     let what = format!("{} is the unfinished backup of another library", backup.root.display());
     Err(Failure::new(ErrorCode::Conflict, what)
         .because(format!(
-            "it lists {} that neither it nor this library has; nothing was changed",
+            "it lists {} missing from both the backup and this library; nothing was changed",
             counted(nowhere, "video")
         ))
         .hint("finish it from the original library, or use another folder"))

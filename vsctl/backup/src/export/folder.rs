@@ -317,7 +317,7 @@ impl<'a> ExportFolder<'a> {
         if of_plain_sites > 0 {
             let videos = counted(of_plain_sites, "video");
             self.context.ui.message(&format!(
-                "note: standalone yt-dlp will not recognise {videos} from pages and feeds in {ARCHIVE}"
+                "note: standalone yt-dlp will not recognise {videos} in {ARCHIVE} (imported from pages or feeds)"
             ));
         }
 

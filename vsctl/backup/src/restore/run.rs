@@ -40,7 +40,7 @@ pub async fn restore(
     let has_absent_facts = records.iter().any(|record| !record.own.facts.absent.is_empty());
     if has_absent_facts && !Feature::AbsentFacts.is_in(version) {
         context.ui.message(&format!(
-            "! details set to `none` are guessed again; keeping them requires cluster version {}: \
+            "! details set to `none` will be auto-detected again; keeping them requires cluster version {}: \
              `vsctl cluster upgrade status`",
             Feature::AbsentFacts.version()
         ));

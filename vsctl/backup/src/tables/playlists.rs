@@ -204,7 +204,7 @@ pub(crate) async fn warn_of_conflicts(backup: &Backup, context: &Context) -> Res
         let extra = present.videos.iter().filter(|video| !saved_videos.contains(video)).count();
         if extra > 0 && present.kind == Kind::Named {
             context.ui.message(&sanitize(&format!(
-                "! the playlist {} has {} more than in the backup, visible through its links; \
+                "! the playlist {} has {} not in the backup, visible to anyone with a link; \
                  check for any that you had removed: `vsctl playlist show {}`",
                 present.name,
                 counted(extra, "video"),

@@ -137,7 +137,7 @@ impl ClusterData {
         if self.outage.is_none()
             && self.now_ms.saturating_sub(self.status_at_ms) > STATUS_AGE_MAX_MS
         {
-            self.begin_outage("no node responds".to_owned());
+            self.begin_outage("no node responded".to_owned());
         }
     }
 

@@ -184,7 +184,7 @@ impl Bench<'_> {
     async fn chunks(&self, video: &str) -> Result<(), Failure> {
         let manifest =
             VideoManifest::load_from(self.app.cluster(), video, false, CALL_TIMEOUT).await?;
-        let lost = || Failure::new(ErrorCode::NotFound, "no node that is up has the test video");
+        let lost = || Failure::new(ErrorCode::NotFound, "no running node has the test video");
         let largest = manifest.stored_tracks().max_by_key(|track| track.bytes);
         let part = manifest.part(largest.ok_or_else(lost)?, 0).await?;
 

@@ -44,7 +44,7 @@ pub(crate) static TARGETS: [Target; 14] = [
         "ms",
         "the slowest player, from its start to its first chunk",
     ),
-    target("rebuffers", (AtMost, 1.0), "", "the most of any player"),
+    target("rebuffers", (AtMost, 1.0), "", "maximum per player"),
     target("buffer", (Above, 20.0), "s", "the lowest average of any player"),
     target(
         "chunk_get",
@@ -67,12 +67,7 @@ pub(crate) static TARGETS: [Target; 14] = [
         "concurrent players that finish in real time",
     ),
     target("throughput", (Above, 40.0), "Mbit/s", "verified chunks from one node, one at a time"),
-    target(
-        "load_spread",
-        (Below, 15.0),
-        "%",
-        "deviation of the chunks that nodes send to the players",
-    ),
+    target("load_spread", (Below, 15.0), "%", "variation between nodes in chunks sent to players"),
     target(
         "failover",
         (Below, 5_000.0),
@@ -85,7 +80,7 @@ pub(crate) static TARGETS: [Target; 14] = [
         "ms",
         "95th percentile of the slowest of list, search, edit, status",
     ),
-    target("upload_rate", (AtLeast, 1_000.0), "/h", "videos of 1 MB, until they are ready"),
+    target("upload_rate", (AtLeast, 1_000.0), "/h", "1 MB videos, uploaded and processed"),
     target(
         "node_viewers",
         (AtLeast, 100.0),

@@ -48,7 +48,7 @@ pub struct ConsensusArgs {
     /// Scenario to run [default: normal, or with --serve each in turn]
     #[arg(long, value_name = "NAME", value_enum)]
     scenario: Option<Scenario>,
-    /// Draw the steps in a browser [default: on a free port]
+    /// Show the steps in a browser [default: on a free port]
     #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "0")]
     serve: Option<u16>,
 }

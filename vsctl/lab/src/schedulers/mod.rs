@@ -44,7 +44,7 @@ pub struct CompareArgs {
     #[arg(long, value_name = "N", default_value_t = 30)]
     #[arg(value_parser = clap::value_parser!(u16).range(3..=10_000))]
     seeds: u16,
-    /// How many of the three nodes have the profile
+    /// How many of the three nodes the profile applies to
     #[arg(long, value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=3))]
     affected: u8,
@@ -55,7 +55,7 @@ pub struct CompareArgs {
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60")]
     #[arg(value_parser = clap::value_parser!(u32).range(4..=600))]
     real: Option<u32>,
-    /// Draw buffers and stalls in a browser [default: on a free port]
+    /// Show buffers and stalls in a browser [default: on a free port]
     #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "0", conflicts_with = "real")]
     serve: Option<u16>,
 }

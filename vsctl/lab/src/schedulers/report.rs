@@ -272,7 +272,7 @@ impl Report {
 
         let mut parts = vec![
             format!(
-                "Means of the simulated runs; the profile is on {} of 3 nodes\n{}",
+                "Averages of the simulated runs; the profile applies to {} of 3 nodes\n{}",
                 self.affected,
                 output::table(style, &MEANS, &means)
             ),

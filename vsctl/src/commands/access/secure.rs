@@ -75,7 +75,8 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     }
 
     app.ui.set_interrupt_message(Some(
-        "interrupted; the switch continues; rerun the command to wait for it".to_owned(),
+        "interrupted; the switch to TLS is still running; rerun the command to wait for it"
+            .to_owned(),
     ));
     let goals: &[&str] = if prepare { &["dialing", "required"] } else { &["required"] };
     wait_for_stage(goals, addrs, app).await?;

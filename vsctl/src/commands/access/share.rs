@@ -98,7 +98,7 @@ async fn make_link(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     let (grant, title) = grant_and_title(&args, app).await?;
     let usage = match grant {
         _ if args.embed => {
-            "paste this into your page; anyone who sees the page can use the link, and any chat open to guests"
+            "paste this into your page; anyone who sees the page can use the link and join any chat open to guests"
         }
         Grant::FolderLink(_) => {
             "open it in a browser; it includes subfolders, except items with their own viewer list"

@@ -99,13 +99,13 @@ pub(crate) struct AccountArgs {
     /// Upload quota, such as 500GiB, or none
     #[arg(long, value_name = "SIZE", value_parser = parse_quota)]
     quota: Option<u64>,
-    /// Limit to these folders and videos shared by name
+    /// Limit to these folders, plus directly shared videos
     #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
     only: Option<Vec<String>>,
     /// Remove the --only limit
     #[arg(long, conflicts_with = "only")]
     everything: bool,
-    /// Hide videos unrated or rated above this age; or none
+    /// Age limit, or none; also hides unrated videos
     #[arg(long, value_name = "YEARS", value_parser = parse_age)]
     age: Option<AgeLimit>,
     /// Allow unrated videos in these folders despite --age

@@ -139,7 +139,7 @@ async fn offer_to_close(
     if closed > 0 {
         app.ui.message(&format!("✓ revoked access through {closed} of these"));
     } else if !app.ui.asks() && exposures.iter().any(|exposure| !exposure.remedy.is_empty()) {
-        app.ui.message("  to close these, repeat the command with --close-all");
+        app.ui.message("  to revoke this access, repeat the command with --close-all");
     }
     Ok(())
 }

@@ -169,9 +169,9 @@ async fn turn_on(
     let nightly = format!("every night at {:02}:{:02} UTC", minute / 60, minute % 60);
     let schedule = set(request, app).await?;
     app.report_change(
-        &format!("back up to {place} now, and {nightly}"),
+        &format!("back up to {place} now and then {nightly}"),
         &format!(
-            "backing up to {place} now, and {nightly}\n  check the result: vsctl backup schedule"
+            "backing up to {place} now and then {nightly}\n  check the result: vsctl backup schedule"
         ),
     );
     Ok(schedule)

@@ -60,8 +60,8 @@ overwritten there. Rerun the command to resume.";
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct DownloadArgs {
-    /// Ids, unique prefixes, exact titles or @last. A second word that names no other video is the
-    /// file to write, - for stdout
+    /// Ids, unique prefixes, exact titles or @last. A second argument that is not a video is the
+    /// output file, or - for stdout
     #[arg(value_name = "ID", required_unless_present = "all")]
     #[arg(add = ArgValueCompleter::new(completion::videos_or_paths))]
     pub(crate) words: Vec<PathBuf>,
@@ -71,7 +71,7 @@ pub(crate) struct DownloadArgs {
     /// Every video that is not in the trash
     #[arg(long, requires = "to", conflicts_with = "words")]
     all: bool,
-    /// The tag that names subfolders; `upload -r` sets `folder`
+    /// Name subfolders by this tag; `upload -r` sets `folder`
     #[arg(long, value_name = "K", default_value = FOLDER_TAG, requires = "to")]
     folder_tag: String,
     /// The track: the uploaded file, or one listed by `show`

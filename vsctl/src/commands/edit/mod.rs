@@ -58,7 +58,7 @@ pub(crate) struct EditArgs {
     /// The cut, such as Extended; empty for none
     #[arg(long, value_name = "NAME")]
     pub(super) edition: Option<String>,
-    /// Make it an extra of this film or series
+    /// Mark as an extra for this film or series
     #[arg(long, value_name = "NAME")]
     pub(super) extra_of: Option<String>,
     /// The series that it belongs to; empty for none
@@ -91,7 +91,7 @@ pub(crate) struct EditArgs {
     /// Age rating, such as PG-13
     #[arg(long, value_name = "TEXT")]
     pub(super) age_rating: Option<String>,
-    /// The set of films, such as a trilogy
+    /// The film set it belongs to, such as a trilogy
     #[arg(long, value_name = "NAME")]
     pub(super) set: Option<String>,
     /// Reset these fields, such as year,genres

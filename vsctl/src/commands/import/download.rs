@@ -227,7 +227,7 @@ pub(super) fn ending_without_space(error: anyhow::Error) -> anyhow::Result<RunOu
     match error.downcast_ref::<Failure>() {
         Some(failure) if failure.code == ErrorCode::NoSpace => {
             let hint = failure.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
-            Ok(RunOutcome::aborted(format!("{failure}{hint}; the videos after it were not tried")))
+            Ok(RunOutcome::aborted(format!("{failure}{hint}; the remaining videos were not tried")))
         }
         _ => Err(error),
     }

@@ -79,7 +79,7 @@ pub(crate) struct ImportArgs {
     /// Also fetch purged videos
     #[arg(long)]
     again: bool,
-    /// Add missing subtitles, details; tag delisted videos
+    /// Add missing subtitles and details; tag delisted videos
     #[arg(long)]
     refresh: bool,
     /// Delay before each video, such as 10s

@@ -60,7 +60,7 @@ pub(crate) struct ShowArgs {
     epoch: Option<Epoch>,
 }
 
-/// Compare what nodes hold with what they should
+/// Compare each node's actual and ideal share
 #[derive(Args, Debug)]
 #[command(after_help = BALANCE_AFTER_HELP)]
 pub(crate) struct BalanceArgs {}
@@ -133,7 +133,7 @@ async fn balance(app: &App) -> anyhow::Result<Exit> {
         );
         let epoch = layout.epoch.0;
         output::table(style, &NODE_BALANCES, &rows)
-            + &format!("epoch {epoch} · standard deviation over mean: {spread}\n")
+            + &format!("epoch {epoch} · relative standard deviation: {spread}\n")
     })?;
     Ok(Exit::Ok)
 }

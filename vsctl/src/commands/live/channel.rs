@@ -52,7 +52,7 @@ Examples:
   vsctl live channel rm Chapel
   vsctl live channel rm 8f3c --yes";
 
-/// Keep one key and one address for many streams
+/// Manage channels, which reuse a stream key and URL
 #[derive(Debug, Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) enum ChannelCommand {
@@ -96,7 +96,7 @@ pub(crate) struct AddArgs {
     grace: Option<u64>,
     /// Who can use the chat: everyone, accounts or off
     ///
-    /// The default is accounts in a folder with viewers, and otherwise everyone.
+    /// Defaults to accounts if the folder has a viewer list, otherwise everyone.
     #[arg(long, value_name = "MODE", value_parser = ChatMode::from_name)]
     chat: Option<ChatMode>,
 }

@@ -19,7 +19,7 @@ use crate::{
     tables::live::{CHAT_RULES, MESSAGES},
 };
 
-/// Read, write and moderate the messages beside a stream or a video
+/// Read, post and moderate chat on a stream or video
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl chat ls Wedding\n  vsctl chat mode Wedding off")]
 pub(crate) enum ChatCommand {

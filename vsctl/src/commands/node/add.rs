@@ -47,8 +47,8 @@ Examples:
   vsctl node add
   vsctl node add 10.0.0.16:7400 --zone eu-2 --weight 2
 
-It prints the line to run on the new machine, and waits for the node to join:
-an hour in a terminal, and otherwise up to --timeout. Interrupting the command
+Prints a command to run on the new machine, then waits for the node to join (up
+to an hour in a terminal, otherwise up to --timeout). Interrupting the command
 does not stop the data move. --dry-run works before the node exists.";
 
 /// How long a person has to paste the line, and so how long its token is valid.
@@ -242,7 +242,7 @@ fn not_joined(addr: Option<&str>, nodes: &[v1::NodeInfo], limit: Duration) -> Fa
     for info in nodes {
         failure.why.push(format!("{}  {}", NodeId(info.id), sanitize(&info.addr)));
     }
-    failure.hint("run this command again, and then run the line that it prints on the new machine")
+    failure.hint("run this command again, then run the printed command on the new machine")
 }
 
 /// Sets the zone and weight. Returns the node and, if something has changed, the epoch at that

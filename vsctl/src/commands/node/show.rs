@@ -56,7 +56,7 @@ pub(crate) struct ShowArgs {
     node: NodeId,
 }
 
-/// Measure how fast nodes answer
+/// Measure node response times
 #[derive(Args, Debug)]
 #[command(after_help = PING_AFTER_HELP)]
 pub(crate) struct PingArgs {

@@ -22,7 +22,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// A node may itself wait for an engine that is away.
 const NODE_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// Look at the search index, or build it again
+/// Inspect or rebuild the search index
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl search-index status\n  vsctl search-index rebuild")]
 pub(crate) enum IndexCommand {

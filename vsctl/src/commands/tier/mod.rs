@@ -41,7 +41,7 @@ Examples:
 
 Each node reads its own AWS_* variables. A new key is written to NAME.key.";
 
-/// Keep videos in a bucket of S3
+/// Store videos in an S3 bucket
 #[derive(Debug, Subcommand)]
 #[command(
     after_help = "Examples:\n  vsctl tier add cold s3://films/tier --credentials-file keys\n  vsctl tier ls"
@@ -69,7 +69,7 @@ pub(crate) enum TierCommand {
     Rm(TierName),
 }
 
-/// Try a bucket, and make it a tier
+/// Test a bucket and add it as a tier
 #[derive(Args, Debug)]
 #[command(after_help = ADD_AFTER_HELP)]
 pub(crate) struct AddArgs {
@@ -79,7 +79,7 @@ pub(crate) struct AddArgs {
     place: String,
     #[command(flatten)]
     bucket: NewBucketOptions,
-    /// tier.auto sends videos here [default: the first]
+    /// Use for tier.auto [default: the first tier]
     #[arg(long)]
     default: bool,
     /// Take over another library's prefix; asks first
@@ -87,7 +87,7 @@ pub(crate) struct AddArgs {
     claim: bool,
 }
 
-/// Try the store, and look for missing objects
+/// Test bucket access and look for missing objects
 #[derive(Args, Debug)]
 #[command(
     after_help = "Examples:\n  vsctl tier check\n  vsctl tier check cold --deep\n\nExits 8 when a video is damaged."
@@ -100,7 +100,7 @@ pub(crate) struct CheckArgs {
     deep: bool,
 }
 
-/// Change how a tier is reached, or enter its secrets again
+/// Change a tier's connection settings or secrets
 #[derive(Args, Debug)]
 #[command(
     after_help = "Examples:\n  vsctl tier set cold --credentials-file new-keys\n  vsctl tier set nas --default"

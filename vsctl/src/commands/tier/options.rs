@@ -35,7 +35,7 @@ pub(crate) struct NewBucketOptions {
     /// Encrypt with this key file; created if missing
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
-    /// Do not encrypt, even if the nodes do at rest
+    /// Do not encrypt, even if nodes encrypt at rest
     #[arg(long, conflicts_with_all = ["encrypt", "key_file"])]
     no_encrypt: bool,
     /// Use server-side encryption (SSE-S3)

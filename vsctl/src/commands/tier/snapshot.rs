@@ -23,7 +23,7 @@ Examples:
 The leader writes snapshots automatically once the tier has a key. For an
 unencrypted tier, this command creates a key and writes it to NAME.key.";
 
-/// Write the metadata to a tier, so that it survives a fire
+/// Write the metadata to a tier for disaster recovery
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct SnapshotArgs {

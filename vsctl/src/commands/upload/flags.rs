@@ -13,7 +13,7 @@ pub(crate) struct TransferArgs {
     /// Limit the upload rate, as in 5MiB/s
     #[arg(long, value_name = "RATE", value_parser = parse_limit)]
     pub(crate) bwlimit: Option<u64>,
-    /// Wait for stored, ready or none
+    /// Wait until: stored, ready or none
     #[arg(long, value_name = "UNTIL", value_parser = wait_parser(), default_value = "ready")]
     #[arg(hide_possible_values = true)]
     pub(crate) wait: WaitUntil,

@@ -279,10 +279,13 @@ fn lines(
             "renditions  up to {} more, for playback in browsers",
             human_bytes(automatic)
         ));
-        lines.push("            to make only what is watched: vsctl settings set renditions.background off".to_owned());
+        lines.push(
+            "            to encode only on demand: vsctl settings set renditions.background off"
+                .to_owned(),
+        );
     } else if automatic > 0 {
         lines.push(format!(
-            "renditions  up to {} more, but only for what is watched",
+            "renditions  up to {} more, encoded only on demand",
             human_bytes(automatic)
         ));
     }
@@ -300,7 +303,7 @@ fn lines(
     if encoded_s > 0 && (target.makes_renditions || other > 0) {
         let encoding = human::length(encoded_s.saturating_mul(1_000));
         lines.push(format!(
-            "            {encoding} of encoding, for a worker that encodes in real time"
+            "            {encoding} of encoding, assuming one worker at real-time speed"
         ));
     }
     lines

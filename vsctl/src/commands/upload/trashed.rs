@@ -34,7 +34,7 @@ pub(super) async fn settle(
     let what = counted(videos.len(), "video");
     let restores = match choice {
         Some(OnTrashed::Ask) => {
-            agrees(&format!("restore {what} in this upload that had been trashed or trimmed?"), app)
+            agrees(&format!("restore {what} in this upload (previously trashed or trimmed)?"), app)
                 .await?
         }
         Some(OnTrashed::Restore) => true,

@@ -37,7 +37,7 @@ pub struct ReaderGone;
 
 impl fmt::Display for ReaderGone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the reader of standard output has closed the pipe")
+        f.write_str("standard output was closed by the reader")
     }
 }
 

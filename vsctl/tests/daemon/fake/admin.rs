@@ -180,6 +180,7 @@ impl admin_server::Admin for FakeDaemon {
             Some(self.start_node_job("drain", node.id)?)
         };
         if request.dry_run {
+            self.state().storage.jobs.retain(|started| Some(started.id) != job);
             return Ok(Response::new(v1::DrainNodeResponse {
                 node: Some(node),
                 changed,

@@ -124,7 +124,7 @@ pub async fn to_file(
     let mut file = PartFile::new(file, part.clone());
     match source.download_to(&mut file, ChunkCheck::WholeTrack).await {
         Err(error) if is_integrity_failure(&error) => {
-            debug!(%error, "checking each chunk, to find the wrong one");
+            debug!(%error, "checking each chunk to find the corrupt one");
             source.download_to(&mut file, ChunkCheck::EachChunk).await?;
         }
         ended => ended?,

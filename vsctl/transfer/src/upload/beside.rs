@@ -72,7 +72,7 @@ pub async fn base_folder(
     let is_wider = is_wider(&new, &known, is_private, context).await?;
 
     let what = sanitize(&format!(
-        "the library has {} of this upload under {}, but {} would not be put there{}",
+        "the library has {} from this upload in {}, but {} would go elsewhere{}",
         counted(known.videos.len(), "file"),
         known.base,
         counted(new.len(), "new file"),

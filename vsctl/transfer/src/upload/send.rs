@@ -287,7 +287,7 @@ impl Driver<'_> {
 
     async fn connect_to_host(&mut self, addr: String) -> Result<(), Failure> {
         let host = self.context.connect_to(std::slice::from_ref(&addr)).await?;
-        info!(addr, "connected to the node that has the bytes");
+        info!(addr, "connected to the node that holds the partial upload");
         self.client_before_host = Some(std::mem::replace(&mut self.client, host));
         Ok(())
     }
@@ -315,7 +315,7 @@ impl Driver<'_> {
         let Upload { source, file_name, limiter, task, .. } = self.upload;
         task.start_stage("sending", file_name, from, source.size().unwrap_or(0), "bytes");
         if from > 0 {
-            info!(from, "resuming from the offset of the server");
+            info!(from, "resuming from the server's offset");
         }
 
         let blocks = match source {
@@ -420,7 +420,9 @@ pub(crate) async fn hash_with_progress(
 
 async fn read_state(states: &mut Streaming<v1::Session>) -> Result<v1::Session, Failure> {
     let state = states.message().await.map_err(|status| stream_failure(&status))?;
-    state.ok_or_else(|| Failure::new(ErrorCode::Unreachable, "lost the stream of upload progress"))
+    state.ok_or_else(|| {
+        Failure::new(ErrorCode::Unreachable, "the upload progress stream was interrupted")
+    })
 }
 
 /// An unknown hash is sent as no bytes.

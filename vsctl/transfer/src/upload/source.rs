@@ -132,7 +132,16 @@ impl FileSource {
     fn of_parts(path: &Path, parts: Vec<Piece>) -> Result<Self, Failure> {
         let shown = path.display();
         if path.try_exists().is_ok_and(|exists| !exists) {
-            return Err(Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")));
+            let mut failure = Failure::new(ErrorCode::NotFound, format!("no such file: {shown}"));
+
+            // Users of `cp` name the destination last.
+            if path.as_os_str().as_encoded_bytes().ends_with(b"/") {
+                failure = failure.hint(format!(
+                    "to upload into a folder of the library, use `--folder {}`",
+                    shell_quote_path(path)
+                ));
+            }
+            return Err(failure);
         }
         let metadata = metadata(&parts[0].path)?;
         if metadata.is_dir() {
@@ -143,7 +152,7 @@ impl FileSource {
         if !metadata.is_file() {
             return Err(Failure::new(ErrorCode::Invalid, format!("{shown} is not a regular file"))
                 .hint(format!(
-                    "read it as standard input: `vsctl upload - < {}`",
+                    "read it from standard input: `vsctl upload - < {}`",
                     shell_quote_path(path)
                 )));
         }

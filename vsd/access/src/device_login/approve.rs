@@ -62,7 +62,7 @@ impl AccessService {
         let found = self.device_showing(code).await.transpose();
         let Some(found) = found else {
             devices.wrong.fetch_add(1, Relaxed);
-            return Err(Failure::new(ErrorCode::Conflict, "no device is waiting with this code")
+            return Err(Failure::new(ErrorCode::Conflict, "no pending login matches this code")
                 .because("it is mistyped, has expired, or was already confirmed")
                 .hint("check the code on the TV screen, or get a new one there"));
         };

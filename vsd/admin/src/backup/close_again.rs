@@ -174,7 +174,7 @@ impl Comparison<'_> {
         if !lost_links.is_empty() {
             let lost = counted(lost_links.len(), "link");
             plan.name_conflict(format!(
-                "the recovery lost {lost}; create new ones with `vsctl share`"
+                "{lost} did not survive the recovery; create new ones with `vsctl share`"
             ));
         }
         Ok(())
@@ -200,7 +200,7 @@ impl Comparison<'_> {
                     viewers: Some(viewers.clone()),
                 };
                 plan.close(
-                    format!("the folder {} to all but its later viewers", rule.folder),
+                    format!("the folder {} to viewers who are not in the backup", rule.folder),
                     command,
                 );
             }

@@ -112,7 +112,7 @@ fn precautions(health: &Health) -> [Check; 3] {
         health.sinks.notifiers.iter().map(|notifier| notifier.name.clone()).collect();
     [
         health.check(Subject::Scattered, "no single-copy video spans multiple disks"),
-        health.check(Subject::BackupDisk, "the library does not rely on a backup on its own disks"),
+        health.check(Subject::BackupDisk, "the library does not rely on a same-disk backup"),
         health.check(
             Subject::Notifiers,
             list_or(&notifiers, "none configured; run `vsctl notify add URL` to get alerts"),
@@ -163,7 +163,7 @@ fn data(health: &Health) -> [Check; 9] {
     };
 
     let survival = health.status.survivable_losses.map_or_else(
-        || "no videos counted on the nodes yet".to_owned(),
+        || "no videos have been counted yet".to_owned(),
         |losses| vs_json::cluster::survival(losses.into(), 0),
     );
 

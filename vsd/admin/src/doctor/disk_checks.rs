@@ -74,7 +74,7 @@ pub(crate) fn run(config: &Config) -> Vec<Check> {
             "elections may time out: move node.data_dir to a faster or dedicated disk",
         ),
         smart(&dirs),
-        Check::new("memory-file-system", list_or(&in_memory, "no directory is in memory")).fail_if(
+        Check::new("memory-file-system", list_or(&in_memory, "no directory is on a RAM disk")).fail_if(
             !in_memory.is_empty(),
             "its contents are lost on reboot: stop vsd, and move the directory to a disk",
         ),

@@ -136,7 +136,7 @@ impl Health {
 
         to.total(
             "cluster_version",
-            "The command version that all nodes apply.",
+            "Command version in use across the cluster.",
             self.version.into(),
         );
         to.total("cluster_logical_bytes", "Bytes of all tracks.", self.status.logical_bytes);

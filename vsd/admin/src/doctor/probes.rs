@@ -67,7 +67,7 @@ pub fn routes() -> Vec<Route<Probes>> {
     let monitor = Need::Scope(Scope::Metrics);
     vec![
         Route::new("GET /ping", Need::Nothing, async || "pong\n")
-            .summary("Measures the round trip")
+            .summary("Measure round-trip time")
             .gives(TEXT),
         Route::new("GET /livez", Need::Nothing, async || "ok\n")
             .summary("Liveness check")

@@ -192,14 +192,14 @@ impl Obstacle {
             }
             Self::DamagedStripes => {
                 format!(
-                    "{videos} with erasure coding cannot be converted to replicas, because of damage"
+                    "{videos} with erasure coding cannot be converted to replicas: the data is damaged"
                 )
             }
             Self::MigrationCancelled => format!(
-                "{videos} with erasure coding cannot be converted, because a job for that was cancelled"
+                "{videos} with erasure coding cannot be converted: the conversion job was cancelled"
             ),
             Self::TierUnavailable => format!(
-                "{videos} with erasure coding cannot move to a tier, because it is not writable"
+                "{videos} with erasure coding cannot move to a tier: the tier is not writable"
             ),
             Self::NodeMissing => {
                 format!("{videos} would lose another replica while a node is down")
@@ -219,7 +219,7 @@ impl Obstacle {
                 )
             }
             Self::ErasureChosen => format!("allow replicas again: `vsctl redundancy clear {ids}`"),
-            Self::DamagedStripes => "repair the damage first; `vsctl doctor` says how".to_owned(),
+            Self::DamagedStripes => "repair the damage first; see `vsctl doctor`".to_owned(),
             Self::MigrationCancelled => {
                 "find that job with `vsctl job ls --all`, and run `vsctl job retry JOB`".to_owned()
             }

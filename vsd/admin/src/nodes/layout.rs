@@ -289,7 +289,7 @@ impl LayoutPlan {
         }
         let videos = counted(self.reduced, "video");
         Some(format!(
-            "{videos} will have only {}, fewer than were chosen",
+            "{videos} will have only {}, fewer than requested",
             counted(self.layout.width(), "replica")
         ))
     }

@@ -118,7 +118,7 @@ impl AdminService {
                 let short = upload.id.short();
                 let name = &upload.file_name;
                 warnings.push(format!(
-                    "upload {short} of {name} is not stored yet and is lost with {id}: upload the file \
+                    "upload {short} ({name}) is unfinished and will be lost with {id}: upload the file \
                      again"
                 ));
             }

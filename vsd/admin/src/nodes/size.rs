@@ -117,10 +117,7 @@ fn lost_failover(eligible: &[NodeId], leaving: NodeId) -> Option<String> {
         return None;
     }
     Some(if after == 1 {
-        format!(
-            "failover ends: it needs 3 nodes, so the library will depend on {} alone",
-            remaining[0]
-        )
+        format!("failover requires 3 nodes, so the library will depend on {} alone", remaining[0])
     } else {
         format!(
             "the cluster will tolerate {} instead of {}",

@@ -37,7 +37,7 @@ pub(super) fn find(
         None if added_until(deadline_ms) > 0 => {
             problems.push(Problem::warning(
                 Subject::Backup,
-                "no backup was ever completed",
+                "no backup has been completed yet",
                 remedy,
             ));
         }

@@ -448,7 +448,7 @@ pub(crate) fn of_notifiers(sinks: &[SinkRecord]) -> Vec<Problem> {
 }
 
 pub(crate) fn of_policy_without_tier() -> Problem {
-    let what = "tier.auto is on, but there is no tier";
+    let what = "tier.auto is on, but no tier is configured";
     let remedy = "`vsctl tier add`, or `vsctl settings reset tier.auto`";
     Problem::warning(Subject::Tiers, what.to_owned(), remedy.to_owned())
 }

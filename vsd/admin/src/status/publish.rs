@@ -28,7 +28,7 @@ impl AdminService {
 
             match self.survey(&Caller::AuthDisabled).await {
                 Ok(survey) => drop(lists.send_replace(to_list(survey))),
-                Err(failure) => tracing::warn!(%failure, "cannot look for problems; will retry"),
+                Err(failure) => tracing::warn!(%failure, "cannot check for problems; will retry"),
             }
         }
     }

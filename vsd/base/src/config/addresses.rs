@@ -16,8 +16,7 @@ use vs_core::{
 use crate::files::{data_dir_error, write_atomically};
 
 const FILE: &str = "addresses.toml";
-const HEADER: &str =
-    "# The addresses that `vsd start` was given. Delete this file to forget them.\n";
+const HEADER: &str = "# Addresses saved by `vsd start`. Delete this file to reset them.\n";
 
 const LISTEN_KEY: &str = "node.listen";
 /// The keys that are remembered.

@@ -85,7 +85,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
 
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
     let is_below = upload.spool_full_percent <= storage.full_percent;
-    found.require(is_below, "upload.spool_full_percent", "must not be above storage.full_percent");
+    found.require(is_below, "upload.spool_full_percent", "must not exceed storage.full_percent");
     let why = format!("{} is not between 1 and 64", upload.concurrency);
     found.require((1..=64).contains(&upload.concurrency), "upload.concurrency", why);
 
@@ -99,7 +99,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.require(
         is_within,
         "media.stall_timeout",
-        "must be at least 1s and not above media.timeout",
+        "must be at least 1s and at most media.timeout",
     );
 
     for (key, path) in [
@@ -137,7 +137,7 @@ impl Findings {
         self.require(
             !oidc.issuer.contains("/.well-known/"),
             "oidc.issuer",
-            "must end before /.well-known",
+            "must not include the /.well-known path",
         );
 
         let is_issuer = |url: Uri| is_safe_url(&url) && !oidc.issuer.contains(['?', '#', '@']);

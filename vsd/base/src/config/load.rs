@@ -403,7 +403,7 @@ mod tests {
         );
         assert!(
             shown(from("[upload]\nspool_full_percent = 97\n", &[], &[]))
-                .contains("above storage.full_percent")
+                .contains("exceed storage.full_percent")
         );
         assert!(
             shown(from("[storage]\nwarn_percent = 100\n", &[], &[]))

@@ -12,7 +12,7 @@ use super::{
 /// What the variable parts of paths mean.
 const PATH_VARIABLES: [(&str, &str); 12] = [
     ("action", "What to do with the job."),
-    ("name", "Its name."),
+    ("name", "The name of the resource."),
     ("list", "The name of a list."),
     ("secret", "The secret of an invitation."),
     ("folder", "The folder of the file."),
@@ -65,7 +65,7 @@ pub fn describe(routes: &[RouteSpec], api_version: &str) -> Value {
             "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } },
             "responses": {
                 "Problem": {
-                    "description": "A failure",
+                    "description": "An error",
                     "content": { PROBLEM_JSON: { "schema": problem } },
                 },
             },

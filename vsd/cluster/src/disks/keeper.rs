@@ -227,7 +227,7 @@ impl DiskKeeper {
 
         let mut notes = lock(&self.notes)[at];
         if let Err(error) = notes.save(dir, is_draining) {
-            tracing::warn!(path = %dir.path().display(), %error, "cannot write in a chunk directory");
+            tracing::warn!(path = %dir.path().display(), %error, "cannot write to a chunk directory");
         }
         lock(&self.notes)[at] = notes;
         lock(&self.updating_dirs).remove(&at);

@@ -298,13 +298,13 @@ impl ChunkSender {
         to.by(
             "kind",
             "moved_copies_total",
-            "Copies written to a new location.",
+            "Replicas moved.",
             moved.iter().map(|(kind, sums)| (kind, sums.0)),
         );
         to.by(
             "kind",
             "moved_bytes_total",
-            "Bytes of copies written to a new location.",
+            "Bytes written when moving replicas.",
             moved.iter().map(|(kind, sums)| (kind, sums.1)),
         );
     }

@@ -320,10 +320,10 @@ impl NodeHost for DaemonHost {
                 tracing::warn!(%failure, "redundancy migration failed; will retry")
             }
             RepairEvent::Shrunk { asset, saved_bytes } => {
-                tracing::info!(%asset, saved_bytes, "the original is derived now")
+                tracing::info!(%asset, saved_bytes, "the original is now rebuilt from its tracks")
             }
             RepairEvent::NotShrunk { asset, why, is_final: true } => {
-                tracing::info!(%asset, why, "the original stays stored")
+                tracing::info!(%asset, why, "keeping the stored original")
             }
             RepairEvent::NotShrunk { asset, why, is_final: false } => {
                 tracing::warn!(%asset, why, "cannot derive the original; will retry")

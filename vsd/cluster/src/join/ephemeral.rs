@@ -39,7 +39,7 @@ pub fn check_not_removed(meta: &Meta) -> Result<(), Failure> {
 pub fn warn_if_permanent(config: &Config, meta: &Meta) {
     if config.node.ephemeral && !is_ephemeral(meta, meta.node()) {
         tracing::warn!(
-            "node.ephemeral has no effect, since this node has joined as a permanent one"
+            "node.ephemeral has no effect, since this node joined as a permanent member"
         );
     }
 }

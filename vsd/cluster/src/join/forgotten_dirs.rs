@@ -55,7 +55,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
                 && let Err(error) = fs::remove_file(&marker)
             {
                 let path = marker.display();
-                tracing::warn!(%path, %error, "a chunk directory in use stays marked as retired");
+                tracing::warn!(%path, %error, "cannot unmark an active chunk directory as retired");
             }
         }
         return Ok(());

@@ -72,7 +72,7 @@ impl MarkerFile {
                 tracing::warn!(
                     path = %self.path().display(),
                     %error,
-                    "cannot read the marker, so the addresses of other nodes in it are not used"
+                    "cannot read the marker file; ignoring the node addresses saved in it"
                 );
                 None
             }

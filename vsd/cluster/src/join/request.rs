@@ -292,8 +292,8 @@ async fn send_join_requests(
             Ok(answer) if answer.incarnation < identity.incarnation => {
                 tracing::warn!(
                     member,
-                    "the member has an earlier incarnation of the cluster; start it with `--join` \
-                     first"
+                    "that node has data from before the cluster was recovered; restart it with \
+                     `--join` first"
                 );
             }
             Ok(answer) => {

@@ -32,7 +32,7 @@ pub fn is_outdated(meta_dir: &Path, disks: &DiskSurvey) -> bool {
 pub fn check_and_clear(meta_dir: &Path, disks: &DiskSurvey) -> Result<(), Failure> {
     if is_outdated(meta_dir, disks) {
         return Err(Failure::new(ErrorCode::DataDir, "the disks have changed since this recovery")
-            .because("the library has run on them with another data directory")
+            .because("they have been used with a different data directory")
             .hint(
                 "use that data directory, or recover its changes with `vsd recover --from-disks`",
             ));

@@ -92,7 +92,7 @@ impl DiskCache {
         match block_in_place(|| self.write(chunk, plain)) {
             Ok(bytes) => self.files.insert(chunk, bytes).await,
             Err(error) => {
-                tracing::debug!(%error, "a chunk from a tier is not cached");
+                tracing::debug!(%error, "cannot cache a chunk from a tier");
                 let _ = fs::remove_file(self.path_of(chunk));
             }
         }

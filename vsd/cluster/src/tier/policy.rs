@@ -32,7 +32,7 @@ impl TierService {
         loop {
             let began = Instant::now();
             if let Err(failure) = self.apply_policy().await {
-                tracing::debug!(%failure, "cannot apply the policy of tiers; will retry");
+                tracing::debug!(%failure, "cannot apply the tiering policy; will retry");
             }
             sleep(
                 (began.elapsed() * PAUSE_FACTOR)

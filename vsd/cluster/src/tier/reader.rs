@@ -129,7 +129,7 @@ impl TierReader {
         };
 
         if let Err(failure) = record_failed_read(&client, object.key, &error).await {
-            tracing::debug!(%asset, %failure, "the failed read is not recorded");
+            tracing::debug!(%asset, %failure, "cannot record the failed read");
         }
         let record = self.host.local_state().view().asset(asset)?;
         let is_lost = Loss::proven_by(&error, object.key.id).is_some()

@@ -113,9 +113,9 @@ fn managing() -> Routes {
         Route::new("GET /edit/{id}/exposures", UPLOAD, exposures::page)
             .summary("Page listing how others can still watch a video")
             .gives(HTML)
-            .answers(StatusCode::SEE_OTHER, "No exposures"),
+            .answers(StatusCode::SEE_OTHER, "No other access"),
         Route::new("POST /edit/{id}/exposures", UPLOAD, exposures::close)
-            .summary("Close the selected exposures")
+            .summary("Revoke access through the selected links and copies")
             .takes::<exposures::ExposuresForm>(FORM)
             .answers(StatusCode::SEE_OTHER, "Redirects back to the page"),
         Route::new("GET /trim/{id}", UPLOAD, trim::page)

@@ -40,7 +40,7 @@ pub(crate) async fn master_playlist(request: AppRequest) -> Reply {
     let audio = tracks.audio.as_ref().and_then(|name| offered.stream(name));
     let has_lost_video = video.is_empty() && (audio.is_none() || offered.picture().is_some());
     if has_lost_video || audio.is_some() != tracks.audio.is_some() {
-        return Err(not_found("such track any more").hint("restart the video").into());
+        return Err(not_found("such track in this video").hint("restart the video").into());
     }
     Ok(typed(HLS, chosen_playlist(&offered, &video, audio)))
 }

@@ -50,7 +50,7 @@ impl Clipper {
             self.uploader.begin_handle(&as_node, v1::BeginRequest { size, ..request }).await;
         let mut upload = begun.map_err(|failure| match failure.code {
             ErrorCode::NoSpace => {
-                failure.because(format!("the clip is a new file of {}", human_bytes(size)))
+                failure.because(format!("the clip requires {} for a new file", human_bytes(size)))
             }
             _ => failure,
         })?;

@@ -169,7 +169,7 @@ impl TrackHost for OriginalHost {
                 tracing::warn!(%asset, track, why, "cannot regenerate the track")
             }
             UploadEvent::OriginalNotDerived(why) => {
-                tracing::info!(%asset, %why, "the original is stored, not derived")
+                tracing::info!(%asset, %why, "the original is stored as a separate file, not rebuilt from the tracks")
             }
             UploadEvent::Progress(_) | UploadEvent::GroupAttempted(None) => {}
             event => tracing::debug!(%asset, ?event, "regenerating tracks"),

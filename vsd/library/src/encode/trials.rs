@@ -88,6 +88,6 @@ async fn try_encoder(media: &MediaConfig, worker: &WorkerConfig, kind: EncoderKi
         Ok(encoder) => Outcome::Works(encoder),
         Err(failure) => Outcome::Failed(failure.what),
     };
-    tracing::info!(encoder = %kind, ?outcome, "an encoder was tried");
+    tracing::info!(encoder = %kind, ?outcome, "tested an encoder");
     Trial { kind, outcome }
 }

@@ -197,9 +197,9 @@ impl ChildProcess {
                 Err(ProcessError::Failed(summarize_stderr(details, source)))
             }
             _ => {
-                let mut why = format!("{} ended with {status}", program.display());
+                let mut why = format!("{} failed ({status})", program.display());
                 if !errors.is_empty() {
-                    why += &format!(", after it said: {}", summarize_stderr(&errors, source));
+                    why += &format!(": {}", summarize_stderr(&errors, source));
                 }
                 if was_killed(status) && !has_hung {
                     Err(ProcessError::Killed(why))
@@ -284,7 +284,7 @@ pub(crate) enum ChildReadError {
     Stalled(Duration),
     #[error("it took longer than {} s", .0.as_secs())]
     TooLong(Duration),
-    #[error("the pipe broke: {0}")]
+    #[error("cannot read from the pipe: {0}")]
     Pipe(String),
 }
 
@@ -364,8 +364,8 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
 /// Longest standard output of a program.
 const ANSWER_BYTES_MAX: usize = 4 << 20;
 
-const HOW_TO_REPAIR: &str = "a camera or a copy stopped before the end. A program such as untrunc \
-                             can often repair it with a whole file from the same camera";
+const HOW_TO_REPAIR: &str = "recording or copying was interrupted. A program such as untrunc \
+                             can often repair it using an intact file from the same camera";
 
 /// Probes the file at this URL and plans its tracks.
 #[boxed]
@@ -506,7 +506,7 @@ async fn read(
             read if answer.len() + read <= ANSWER_BYTES_MAX => {
                 answer.extend_from_slice(&buffer[..read])
             }
-            _ => return Err(ProcessError::Failed(format!("the answer of {work} is too long"))),
+            _ => return Err(ProcessError::Failed(format!("the output of {work} is too long"))),
         }
     }
 }

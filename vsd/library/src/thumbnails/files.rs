@@ -72,7 +72,7 @@ impl ThumbnailFiles {
         if let Err(error) = fs::remove_file(self.path(asset))
             && error.kind() != ErrorKind::NotFound
         {
-            tracing::warn!(%asset, %error, "cannot delete a thumbnail before the next start");
+            tracing::warn!(%asset, %error, "cannot delete a thumbnail; will retry at the next start");
         }
     }
 

@@ -182,7 +182,7 @@ impl Thumbnails {
     /// A full disk must not keep a page from showing the picture.
     fn keep(&self, asset: AssetId, version: &str, jpeg: &[u8]) {
         if let Err(error) = block_in_place(|| self.files.write(asset, version, jpeg)) {
-            tracing::warn!(%asset, %error, "cannot keep a thumbnail");
+            tracing::warn!(%asset, %error, "cannot cache a thumbnail");
         }
     }
 

@@ -279,7 +279,7 @@ impl TrackHost for DaemonUploadHost {
                 );
             }
             UploadEvent::OriginalNotDerived(why @ NotDerived::LittleGain) => {
-                tracing::info!(%upload, %why, "the original is stored, not derived")
+                tracing::info!(%upload, %why, "the original is stored as a separate file, not rebuilt from the tracks")
             }
             UploadEvent::OriginalNotDerived(why) => {
                 tracing::warn!(%upload, %why, "cannot derive the original; it is stored instead")

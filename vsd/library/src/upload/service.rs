@@ -257,7 +257,7 @@ impl Uploader {
         drop(state);
 
         let asset = asset.filter(|asset| asset.state == AssetState::Live).ok_or_else(|| {
-            Failure::new(ErrorCode::Conflict, "the upload has no stored video")
+            Failure::new(ErrorCode::Conflict, "the upload has not produced a video")
                 .hint("upload the file again")
         })?;
         let failure = Box::pin(verify_asset(self.host(), &asset)).await?;

@@ -559,8 +559,8 @@ fn fill_repair(
             .notices
             .push("the library's copy of this file was unusable and was replaced with this one".into()),
         Some(RepairOutcome::KeptBeside(old)) => session.warnings.push(format!(
-            "the library cannot read its copy of this file now, so this is a second video; video {} \
-             stays, because its subtitles or its poster may come back. If it stays damaged, only \
+            "the library's copy of this file is currently unreadable, so a second video was created; video {} \
+             was kept because its subtitles or poster may be recoverable. If it stays damaged, only \
              `vsctl backup restore` repairs it",
             old.short()
         )),
@@ -572,7 +572,9 @@ fn fill_repair(
         session.verified_at_ms = asset.objects.verified_ms.unwrap_or(0);
         // Before the cluster version is raised, such a video still counts as a duplicate.
         if view.is_in_doubt(asset)? {
-            session.warnings.push("the library cannot read its copy now, so keep your file".into());
+            session
+                .warnings
+                .push("the library's copy is currently unreadable; keep your file".into());
         }
     }
     Ok(())

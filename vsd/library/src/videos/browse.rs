@@ -364,7 +364,7 @@ impl Library {
         context: &DescribeContext<'_>,
     ) -> Result<v1::Video, Failure> {
         let record = view.video(id)?.ok_or_else(|| {
-            Failure::new(ErrorCode::Internal, format!("video {id} is in the catalog only"))
+            Failure::new(ErrorCode::Internal, format!("video {id} exists only in the catalog"))
         })?;
         Ok(self.describe(view, &record, context)?.0)
     }

@@ -42,15 +42,16 @@ pub(super) fn find_video_among(
     match found? {
         VideoMatch::One(record) => Ok(*record),
         VideoMatch::None => {
-            Err(Failure::new(ErrorCode::NotFound, format!("no video `{name}`")).hint("vsctl ls"))
+            Err(Failure::new(ErrorCode::NotFound, format!("video `{name}` not found"))
+                .hint("vsctl ls"))
         }
         VideoMatch::Ambiguous(candidates) => {
             let mut failure =
-                Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one video"));
+                Failure::new(ErrorCode::Ambiguous, format!("`{name}` matches more than one video"));
             for video in candidates {
                 failure = failure.because(format!("{}  {}", video.id, video.naming().title));
             }
-            Err(failure.hint("give more characters of the id"))
+            Err(failure.hint("use a longer id prefix"))
         }
     }
 }
@@ -59,7 +60,7 @@ pub(super) fn find_video_among(
 pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
     let video = find_video(view, caller, name)?;
     if video.trashed.is_some() {
-        return Err(Failure::new(ErrorCode::NotFound, format!("no video `{name}`"))
+        return Err(Failure::new(ErrorCode::NotFound, format!("video `{name}` not found"))
             .because("it is in the trash")
             .hint(format!("vsctl restore {}", video.id)));
     }
@@ -76,7 +77,7 @@ pub fn find_own_video(
     caller.require(Need::Scope(Scope::Upload))?;
 
     if !caller.may_change(&video.access) {
-        let what = "an uploader changes only what it has uploaded";
+        let what = "uploaders can only change their own uploads";
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }
     Ok(video)
@@ -94,7 +95,7 @@ pub(super) fn find_own_content(
     let sharing = view.videos_of(video.asset, PAGE_ITEMS_MAX)?;
     let visibility = Visibility::new(view, caller)?;
     if !sharing.iter().all(|other| visibility.sees(other) && caller.may_change(&other.access)) {
-        let what = "a video of another account has the same content";
+        let what = "another account has a video with the same content";
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }
     Ok(video)
@@ -124,14 +125,16 @@ pub fn find_channel(
     match <[_; 1]>::try_from(found) {
         Ok([only]) => Ok(only),
         Err(none) if none.is_empty() => {
-            Err(Failure::new(ErrorCode::NotFound, format!("no channel `{name}`"))
+            Err(Failure::new(ErrorCode::NotFound, format!("channel `{name}` not found"))
                 .hint("vsctl live channel ls"))
         }
         Err(several) => {
-            let failure =
-                Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one channel"));
+            let failure = Failure::new(
+                ErrorCode::Ambiguous,
+                format!("`{name}` matches more than one channel"),
+            );
             let lines = several.iter().map(|channel| format!("{}  {}", channel.id, channel.name));
-            Err(lines.fold(failure, Failure::because).hint("name it by its id"))
+            Err(lines.fold(failure, Failure::because).hint("specify it by id"))
         }
     }
 }
@@ -146,7 +149,7 @@ pub fn find_own_channel(
     caller.require(Need::Scope(Scope::Upload))?;
 
     if !caller.may_change(&channel.access) {
-        let what = "an uploader changes only its own channels";
+        let what = "uploaders can only change their own channels";
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }
     Ok(channel)

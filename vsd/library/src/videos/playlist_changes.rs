@@ -336,7 +336,7 @@ fn check_may_share(
         if !caller.may_change(&video.access) {
             let what = format!("this token cannot share {}", video.naming().title);
             return Err(Failure::new(ErrorCode::Denied, what)
-                .because("a link to the playlist would play it"));
+                .because("anyone with a link to the playlist could watch it"));
         }
         private +=
             usize::from(rules.viewers(view, &directory, &video.folder(), &video.access)?.is_some());

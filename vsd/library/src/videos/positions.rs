@@ -165,7 +165,11 @@ impl Positions {
         let waiting = lock(&self.waiting).len() as u64;
 
         to.total("position_reports_total", "Positions that players have reported.", reports);
-        to.total("position_commits_total", "Commands that have stored positions.", commits);
+        to.total(
+            "position_commits_total",
+            "Metadata writes that saved playback positions.",
+            commits,
+        );
         to.total("positions_waiting", "Positions that are not stored yet.", waiting);
     }
 }

@@ -17,6 +17,7 @@ use vs_core::{
     manifest::{MisplacedReplica, Track},
     state::{NodeState, ReplicaState},
     text::copies_on_nodes,
+    text::counted,
 };
 use vs_wire::v1;
 use vsd_base::boxed;
@@ -254,7 +255,7 @@ fn note(
         });
     }
     if unwritten > 0 {
-        notes.push(format!("{unwritten} replicas are still to be written"));
+        notes.push(format!("{} still to be written", counted(unwritten, "replica")));
     }
     if !unresponsive.is_empty() {
         let names: Vec<_> = unresponsive.iter().map(NodeId::to_string).collect();

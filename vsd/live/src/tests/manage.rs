@@ -54,7 +54,7 @@ async fn an_uploader_cannot_control_the_stream_of_another() {
     let studio = Studio::new().await;
     for action in [StreamAction::End, StreamAction::Remove, StreamAction::SetKey] {
         let refused = studio.control(&studio.ben, action).await;
-        assert_refused(refused, ErrorCode::Denied, "only what it has uploaded");
+        assert_refused(refused, ErrorCode::Denied, "only change their own uploads");
     }
 }
 

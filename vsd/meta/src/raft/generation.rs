@@ -114,7 +114,7 @@ pub(crate) enum StateError {
     Snapshot(#[from] SnapshotError),
     #[error("{0}")]
     Open(String),
-    #[error("the snapshot holds the state after {held:?}, not after {named:?}")]
+    #[error("the snapshot ends at {held:?}, expected {named:?}")]
     OtherSnapshot { held: Option<LogId>, named: Option<LogId> },
 }
 

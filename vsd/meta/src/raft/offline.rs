@@ -153,7 +153,9 @@ fn addresses(members: &openraft::Membership<RaftId, BasicNode>) -> BTreeMap<Node
 /// The incarnation of the state in a metadata folder; none when there is no state that can be read.
 pub fn read_incarnation(dir: &Path) -> Option<u64> {
     let state = OfflineState::open(&dir.join("state"))
-        .inspect_err(|error| tracing::warn!(%error, "cannot open the state for its incarnation"))
+        .inspect_err(
+            |error| tracing::warn!(%error, "cannot open the state to read its incarnation"),
+        )
         .ok()??;
     let cluster = View::new(&state.tables())
         .cluster()

@@ -259,8 +259,8 @@ impl Peers {
             warned_at: Instant::now(),
         });
         tracing::error!(
-            "the cluster continued as incarnation {incarnation} after a recovery; this node has \
-             incarnation {} and is refused. Stop it and run `{}`: its chunks are kept",
+            "the cluster was recovered as incarnation {incarnation} and rejects this node, which has \
+             incarnation {}. Stop it and run `{}`: its chunks are kept",
             me.incarnation,
             complete_hint(&format!("vsd serve --join {addr} --data-dir {}", data_dir.display())),
         );
@@ -558,7 +558,7 @@ fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     };
     if text(metadata, CLUSTER) != me.cluster.to_string() {
         return Err(refused(format!(
-            "it belongs to cluster {}, the caller to another",
+            "it belongs to cluster {}, but the caller does not",
             me.cluster
         )));
     }

@@ -107,7 +107,7 @@ impl MetaNode {
             Ok(removed) => removed,
             Err(error) => {
                 LOGGED.call_once(|| {
-                    tracing::error!(%node, %error, "cannot read whether a node was removed");
+                    tracing::error!(%node, %error, "cannot check whether a node was removed");
                 });
                 false
             }
@@ -281,7 +281,7 @@ impl MetaNode {
 
         let why = match refused.code {
             ErrorCode::NotFound => {
-                "it joined after the entry that the cluster was recovered from; its chunks are \
+                "it joined after the point that the cluster was recovered to; its chunks are \
                  kept but not used"
             }
             _ => "its directory was not changed",

@@ -213,7 +213,7 @@ impl ClusterMonitor {
             let dir = self.0.meta_dir.clone();
             let written = tokio::task::spawn_blocking(move || incidents::file::save(&dir, known));
             if let Ok(Err(error)) = written.await {
-                tracing::warn!(%error, "cannot save the failures of nodes and the elections");
+                tracing::warn!(%error, "cannot save the history of node failures and elections");
             }
         }
     }

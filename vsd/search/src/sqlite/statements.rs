@@ -155,7 +155,7 @@ pub(super) fn passages(db: &Connection, id: VideoId) -> Result<String> {
     let packed: Option<Vec<u8>> =
         statement.query_row([id.as_bytes()], |row| row.get(0)).optional()?;
     unpack(&packed.unwrap_or_default())
-        .ok_or_else(|| Error::from(FromSqlError::Other("a wrong checksum".into())))
+        .ok_or_else(|| Error::from(FromSqlError::Other("checksum mismatch".into())))
 }
 
 pub(super) fn incomplete(db: &Connection, count: usize) -> Result<Vec<VideoId>> {

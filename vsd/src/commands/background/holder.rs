@@ -95,8 +95,8 @@ impl Daemon {
 pub(super) fn held_by_other(data_dir: &Path, holder: &str) -> Failure {
     Failure::new(ErrorCode::Conflict, format!("{} is in use", data_dir.display()))
         .because(format!("held by {holder}"))
-        .because("that is another command, or a daemon of another user or container")
-        .hint("wait for it to finish, or stop it where it was started")
+        .because("this is another vsd command, or a daemon run by another user or in a container")
+        .hint("wait for it to finish, or stop that process")
 }
 
 #[cfg(test)]

@@ -45,7 +45,7 @@ use crate::commands::{
 
 #[derive(Debug, Args)]
 pub(crate) struct StartArgs {
-    /// First join the cluster of these nodes; `vsctl node add` prints the line
+    /// Join a cluster through these nodes first; see `vsctl node add`
     #[arg(long, value_name = "ADDR", value_delimiter = ',', value_parser = host_port)]
     join: Vec<String>,
     #[command(flatten)]
@@ -158,7 +158,7 @@ fn defer_to_unit(unit: &Unit, args: &StartArgs, sources: &ConfigSources) -> Resu
             ""
         };
         let init = unit.init_command(&format!("--join {}{token}", args.join.join(",")));
-        failure.because("to join with the service, set node.listen in its configuration").hint(
+        failure.because("to join as a systemd service, set node.listen in its configuration").hint(
             format!(
                 "then use `{init}` in place of `vsd start`, and run `{}`",
                 unit.systemctl("restart")
@@ -218,7 +218,7 @@ fn check_not_alone(config: &Config) -> Result<(), Failure> {
         format!("{} already holds another library", data_dir.display()),
     )
     .because("nothing was changed, and the join token is still valid")
-    .hint("run the same line with an empty directory: add `--data-dir DIR`"))
+    .hint("run the same command with an empty directory: add `--data-dir DIR`"))
 }
 
 /// Returns the address under which `members` reach this machine, if the node would advertise another one.
@@ -311,7 +311,7 @@ fn still_starting(data_dir: &Path) -> Failure {
         format!("the node is not ready after {}", duration_in_words(START_TIMEOUT)),
     )
     .because(format!(
-        "it keeps starting in the background; its log is {}",
+        "it is still starting in the background; its log is {}",
         log_file::path(data_dir).display()
     ))
     .hint("check on it with `vsd status`")

@@ -175,8 +175,7 @@ fn suspect_dirs(
         if !dirs.iter().any(|dir| dir.key == known.key) {
             let severity =
                 if known.state == DirState::Missing { Severity::Note } else { Severity::Attention };
-            let why =
-                format!("last seen at {}, is not among the configured directories", known.path);
+            let why = format!("not among the configured directories (last seen at {})", known.path);
             report.findings.push(Finding::new("directory_missing", known.id, severity, why));
         }
         if let Some(reason) = known.uncleared_fault() {

@@ -14,7 +14,7 @@ pub(crate) struct RecoverArgs {
     /// Continue even if changes or directories may be missing
     #[arg(long, requires = "from_disks", conflicts_with = "force_new_cluster")]
     pub(super) accept_loss: bool,
-    /// Make this user (the service user) own the files
+    /// Set the owner of the files to this service user
     #[arg(
         long,
         value_name = "NAME",

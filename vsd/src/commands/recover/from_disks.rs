@@ -203,7 +203,7 @@ impl Plan {
             .because(&leader.line)
             .because("nothing was changed")
             .hint(format!(
-                "get the metadata from it with `vsd rejoin {}`",
+                "fetch the metadata from the cluster with `vsd rejoin {}`",
                 self.summary.addrs[&leader.node]
             )))
     }

@@ -194,13 +194,13 @@ impl std::fmt::Display for RecoveryPlan {
         }
         writeln!(
             f,
-            "\nlost: everything that was acknowledged after entry {last}; this node cannot tell \
-             how much that is"
+            "\nlost: everything that was acknowledged after entry {last}; the amount cannot be \
+             determined from this node"
         )?;
         if *unconfirmed > 0 {
             writeln!(
                 f,
-                "may appear: entries {} to {last}, which may never have been acknowledged",
+                "entries {} to {last} may take effect, although they may never have been acknowledged",
                 applied + 1
             )?;
         }

@@ -33,7 +33,9 @@ pub(super) enum Loss {
     NoLog,
     #[error("the journal in {} cannot be read, and may have newer changes", .0.display())]
     Unreadable(PathBuf),
-    #[error("the node has run on older metadata, and only one of its two histories is recovered")]
+    #[error(
+        "the node was run with older metadata, so it has two histories; only one can be recovered"
+    )]
     Fork,
     #[error(
         "the chunk directory that was at {0} is missing, along with its unmirrored videos and possibly a newer journal"
@@ -69,7 +71,7 @@ impl<'a> Sources<'a> {
                 "no complete metadata journal found in these directories",
             )
             .because(
-                "it is stored in at most two chunk directories, on a sole voter; nothing was changed",
+                "only a sole voter keeps a journal, in at most two chunk directories; nothing was changed",
             )
             .hint(
                 "specify all chunk directories. Without a journal, use `vsd snapshot load FILE` \

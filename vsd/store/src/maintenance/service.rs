@@ -168,10 +168,10 @@ type Counter = (&'static str, &'static str, fn(&ScrubCounters) -> u64);
 const COUNTERS: &[Counter] = &[
     ("scrubbed_chunks_total", "Chunks that a scrub checked.", |counts| counts.scrubbed_chunks),
     ("scrubbed_bytes_total", "Bytes that a scrub checked.", |counts| counts.scrubbed_bytes),
-    ("scrub_damaged_total", "Times that a scrub found a chunk damaged.", |counts| {
+    ("scrub_damaged_total", "Damaged chunks detected during scrubs.", |counts| {
         counts.scrub_damaged
     }),
-    ("scrub_unreadable_total", "Times that a scrub could not read a chunk.", |counts| {
+    ("scrub_unreadable_total", "Failed chunk reads during scrubs.", |counts| {
         counts.scrub_unreadable
     }),
     ("scrub_passes_total", "Completed scrub passes.", |counts| counts.scrub_passes),

@@ -129,7 +129,10 @@ async fn put_chunk(
 ) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
     if headers.contains_key(header::ORIGIN) {
-        return Err(HttpError::new(StatusCode::FORBIDDEN, "a web page cannot store chunks"));
+        return Err(HttpError::new(
+            StatusCode::FORBIDDEN,
+            "chunks cannot be uploaded from a web page",
+        ));
     }
     let index = parse_number(&headers, INDEX_HEADER)?;
     let frees_space = parse_number(&headers, FREES_SPACE_HEADER)? == Some(1_u64);
@@ -260,7 +263,7 @@ async fn rebuild(
 ) -> Result<(Bytes, OwnedSemaphorePermit), HttpError> {
     // Clients take 500 for a damaged copy on this node, which has none.
     let rebuilt = api.assets.rebuild(asset, hash).await.map_err(|failure| {
-        tracing::debug!(%asset, %hash, %failure, "cannot supply a chunk that no node stores");
+        tracing::debug!(%asset, %hash, %failure, "cannot serve a derived or tiered chunk");
         HttpError::new(StatusCode::SERVICE_UNAVAILABLE, failure.to_string())
     })?;
     let bytes = rebuilt.ok_or_else(not_found)?;

@@ -70,7 +70,7 @@ const GETS: &[OutcomeCounter] =
 type DirCounter = (&'static str, &'static str, fn(&Counters) -> &AtomicU64);
 /// Counters without a sum for the node.
 const DIR_COUNTERS: &[DirCounter] = &[
-    ("puts_given_up_total", "PUTs that went elsewhere because the disk stalled.", |counters| {
+    ("puts_given_up_total", "PUTs redirected because the disk stalled.", |counters| {
         &counters.puts_given_up
     }),
     ("healed_chunks_total", "Damaged copies rewritten from another disk.", |counters| {

@@ -41,8 +41,8 @@ impl RecoveryCheck {
             if !response.lost.is_empty() {
                 let videos = counted(response.lost.len(), "video");
                 app.ui.message(&format!(
-                    "! {videos} went missing when the library was recovered; uploading the files \
-                     that are still here again"
+                    "! {videos} went missing when the library was recovered; re-uploading the files \
+                     that are still here"
                 ));
             }
 

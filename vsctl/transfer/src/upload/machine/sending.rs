@@ -48,10 +48,12 @@ impl Transfer {
         if let Some(size) = self.setup.file_size
             && from > size
         {
-            let failure =
-                Failure::new(ErrorCode::Conflict, "the server has more bytes than the file")
-                    .because(format!("{from} of {size}"))
-                    .hint(format!("cancel that upload: `vsctl session cancel {upload}`"));
+            let failure = Failure::new(
+                ErrorCode::Conflict,
+                "the server has received more bytes than the file contains",
+            )
+            .because(format!("{from} of {size}"))
+            .hint(format!("cancel that upload: `vsctl session cancel {upload}`"));
             return self.fail_sending(sending, failure);
         }
 

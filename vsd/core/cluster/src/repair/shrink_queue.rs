@@ -38,7 +38,8 @@ const TURN_MAX: Duration = Duration::from_secs(60);
 /// time of all others.
 const RETRY_DELAY_FACTOR: u32 = 20;
 
-const WAITING_NOTE: &str = "some videos are waiting until all their nodes are up and no repair, move or encoding needs them";
+const WAITING_NOTE: &str =
+    "some videos are waiting for a node to come back, or for a repair, move or encoding to finish";
 
 /// What is remembered between turns.
 #[derive(Debug, Default)]

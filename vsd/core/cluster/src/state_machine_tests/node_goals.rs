@@ -252,7 +252,7 @@ fn node_is_drained_then_removed() {
     }
 
     let epoch = set_desired_layout(&mut meta);
-    assert_eq!(run_node_jobs(&mut meta), [], "the asset is placed by the epoch before");
+    assert_eq!(run_node_jobs(&mut meta), [], "the asset still uses the previous epoch");
     let placed = Command::AssetPlaced {
         asset,
         version: Version(1),
@@ -473,7 +473,7 @@ fn job_log_keeps_the_newest_lines() {
         assert_eq!(
             lines,
             ["line 0", "line 1", "line 2", "paused"],
-            "nothing is lost, nothing twice"
+            "nothing is lost or duplicated"
         );
     }
     let record = job(&meta, 1);

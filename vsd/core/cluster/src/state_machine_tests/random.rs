@@ -435,7 +435,7 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
         assert_eq!(meta.tables, before, "an older ballot never writes: {command:?}");
     }
 
-    assert!(meta.view().cluster_time().expect("readable") >= now, "time never runs back");
+    assert!(meta.view().cluster_time().expect("readable") >= now, "time never goes backwards");
     let after = invariant::fates(&meta.tables, 100);
     assert!(
         fates.iter().zip(&after).all(|(was, is)| was <= is),

@@ -97,7 +97,7 @@ fn chunks_are_kept_from_the_begin_of_a_track_until_its_removal() {
     assert_eq!(
         meta.run(request(ASSET, &["360p"], true)),
         Response::Done,
-        "a removed rendition stays away"
+        "a removed rendition stays removed"
     );
     for name in [ORIGINAL_TRACK, "v0"] {
         refuse(&mut meta, remove(name), Reason::TrackNeeded { track: name.to_owned() });

@@ -267,7 +267,7 @@ fn accepts_file_header(bytes: &[u8]) -> bool {
                 ..HEADER_RESERVED.end]
                 .fill(0);
             fix_file_header(&mut canonical);
-            assert!(header.encode()[..] == canonical, "encoded otherwise: {header:?}");
+            assert!(header.encode()[..] == canonical, "encoding differs: {header:?}");
             true
         }
         FileHeaderCheck::Newer(version) => {
@@ -287,7 +287,7 @@ fn accepts_record(bytes: &[u8]) -> bool {
     assert_eq!(decoded.kind == StoredKind::Tombstone, decoded.payload_bytes == 0);
     RECORD_RESERVED.into_iter().for_each(|range| header[range].fill(0));
     fix_last(header, salt, offset);
-    assert!(decoded.encode(salt, offset) == *header, "encoded otherwise: {decoded:?}");
+    assert!(decoded.encode(salt, offset) == *header, "encoding differs: {decoded:?}");
     true
 }
 
@@ -319,7 +319,7 @@ fn accepts_footer(bytes: &[u8]) -> bool {
     footer[listed..end].fill(0);
     footer[end..][TRAILER_RESERVED].fill(0);
     fix_footer(footer, salt, file_bytes);
-    assert!(again == *footer, "encoded otherwise: {entries:?}");
+    assert!(again == *footer, "encoding differs: {entries:?}");
     true
 }
 

@@ -281,7 +281,7 @@ impl Inode {
             let free = old == 0
                 || self.flipped.contains(&at)
                 || self.failed_punches.iter().any(|range| range.contains(&at));
-            assert!(free || old == bytes[at - offset], "synced byte {at} is written over");
+            assert!(free || old == bytes[at - offset], "synced byte {at} was overwritten");
         }
     }
 }

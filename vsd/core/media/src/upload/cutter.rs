@@ -41,7 +41,7 @@ pub(crate) enum TrackError {
     Failed(String),
     #[error("an edit list hides its first frames")]
     HiddenStart,
-    #[error("its clock jumps by {} s", .0 / 1_000_000)]
+    #[error("its timestamps jump by {} s", .0 / 1_000_000)]
     ClockJump(u64),
 }
 

@@ -549,8 +549,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
         // Any other upload becomes a second video then, and the old one stays.
         if let Some(obstacle) = obstacle.filter(|_| self.record.repair.target.is_some()) {
-            let why = "subtitles or the poster of the video cannot be read now, and a repair would \
-                       lose them; start the nodes that are down, and the store of its tier";
+            let why = "the video's subtitles or poster are currently unreadable, and a repair would \
+                       lose them; start any nodes that are down, and check that its tier is reachable";
             let refusal = Failure::new(ErrorCode::Integrity, "the video was not repaired");
             return Err(AttemptError::Rejected(refusal.because(why).because(obstacle)));
         }

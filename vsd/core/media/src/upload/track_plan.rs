@@ -132,7 +132,7 @@ impl MediaPlan {
         let room = upgrade.tracks_max() - 1 - sidecars.len();
         for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
             if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
-                self.leave_out(stream, "a file beside the video takes its place");
+                self.leave_out(stream, "replaced by a sidecar file");
             } else if track.kind == TrackKind::Poster && !upgrade.supports(Feature::MediaDetails) {
                 self.leave_out(stream, "cover art, not video");
             } else if at >= room {
@@ -290,7 +290,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
         let count = |kind| tracks.iter().filter(|track| track.track.kind == kind).count();
         match stream.classify(has_moving_video) {
             Ok((TrackKind::Poster, _)) if count(TrackKind::Poster) > 0 => {
-                seen.note = Some(left_out("a further picture"))
+                seen.note = Some(left_out("an additional image"))
             }
             Ok((kind, mode)) => {
                 let mode = stream.mode_in(&source.container, kind, mode);

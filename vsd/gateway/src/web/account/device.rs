@@ -226,7 +226,7 @@ fn rights_fields(is_app: bool, has_screens: bool) -> Markup {
             label.row { input type="radio" name="rights" value="all" checked[!has_screens]; (all) }
         }
         @if has_screens && !is_app {
-            (seats::pin_field("A PIN, so that children cannot switch to this person (optional)", false))
+            (seats::pin_field("PIN to stop children from switching to this account (optional)", false))
         }
     }
 }

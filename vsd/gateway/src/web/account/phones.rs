@@ -103,7 +103,7 @@ fn deletion_warning() -> Markup {
         p.note {
             strong { "Do not let the app delete videos after uploading them." }
             " A video that is removed here stays on the phone's list, so that it is not sent every night. "
-            "It still looks backed up to the app, although the phone may have the only copy."
+            "The app still shows it as backed up, although the phone may have the only copy."
         }
     }
 }
@@ -113,7 +113,7 @@ fn removed_files(phone: &v1::Phone) -> Markup {
     let unnamed = phone.removed_count.saturating_sub(phone.removed_paths.len() as u64);
     html! {
         details {
-            summary { (counted(phone.removed_count, "file")) " trashed, deleted or trimmed since" }
+            summary { (counted(phone.removed_count, "file")) " later trashed, deleted or trimmed" }
             @for path in &phone.removed_paths { p.muted dir="auto" { (path) } }
             @if unnamed > 0 { p.muted { "and " (counted(unnamed, "older one")) } }
         }

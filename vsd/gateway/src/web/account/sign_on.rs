@@ -85,14 +85,14 @@ fn provider_of(gateway: &Gateway) -> Result<&Provider, Failure> {
         .logins
         .provider
         .as_ref()
-        .ok_or_else(|| not_found("single sign-on here").hint("set oidc.issuer"))
+        .ok_or_else(|| not_found("single sign-on provider is configured").hint("set oidc.issuer"))
 }
 
 /// Shows why single sign-on has failed. The page says little about a mistake in the set-up, so the
 /// log has the rest.
 fn explain(gateway: &Gateway, call: &Call, failure: Failure) -> Response {
     if failure.code == ErrorCode::OtherServer {
-        tracing::warn!(%failure, "single sign-on has failed");
+        tracing::warn!(%failure, "single sign-on failed");
     }
     show_failure(gateway, call, failure)
 }

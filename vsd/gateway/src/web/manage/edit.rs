@@ -87,7 +87,7 @@ pub(crate) async fn save(
             let consequence = related
                 .iter()
                 .any(|video| video.is_narrower)
-                .then_some("videos with stricter privacy settings keep them");
+                .then_some("videos that are more restricted will stay restricted");
             return Ok(RelatedQuestion {
                 title: "Show it to more people",
                 consequence,

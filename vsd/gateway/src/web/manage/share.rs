@@ -317,7 +317,7 @@ fn options(form: &ShareForm, target: &Target, related: &[v1::RelatedVideo]) -> M
                 }
             }
             label {
-                "Who it is for (to find it later)"
+                "Recipient (for your reference)"
                 input name="whom" maxlength="40" placeholder="Optional";
             }
             label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
@@ -414,7 +414,7 @@ pub(crate) async fn create(
 /// What somebody should know who puts the player of a link into a site.
 fn notes_on_embedding(link: &v1::TokenInfo) -> Vec<String> {
     let mut notes = vec![
-        "Anyone who visits that site gets the link, including any chat open to guests.".to_owned(),
+        "Anyone who visits that site can use the link and any chat open to guests.".to_owned(),
     ];
     if !link.frame_sites.is_empty() {
         notes.push(format!("The player can only be embedded on {}.", link.frame_sites.join(", ")));

@@ -121,7 +121,7 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
         ErrorCode::NoSpace => ("the library is full", ask),
         ErrorCode::NotSupported => ("this is not available until the upgrade is finished", ask),
         _ if code.is_retryable() => ("the library is not ready right now", "try again in a minute"),
-        _ => ("something went wrong in the library", ask),
+        _ => ("something went wrong on the server", ask),
     }
 }
 

@@ -90,7 +90,7 @@ async fn a_video_that_the_caller_may_not_see_is_missing() {
 
     for name in [id.as_str(), "Diary"] {
         let text = refused(library.find(&ben.caller, name).await, ErrorCode::NotFound);
-        assert_eq!(text, format!("no video `{name}`"));
+        assert_eq!(text, format!("video `{name}` not found"));
     }
 }
 

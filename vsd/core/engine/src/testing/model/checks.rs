@@ -69,7 +69,7 @@ impl Model {
             assert_eq!(
                 has,
                 reader.chunk_bytes(&key(name)).is_some(),
-                "ENG-LIVE: {name} is listed, or is there"
+                "ENG-LIVE: {name} is listed or still exists"
             );
         }
     }
@@ -103,7 +103,7 @@ impl Model {
                 let absent = matches!(error, ChunkReadError::NotFound);
                 assert!(
                     absent || expectation.possible || expectation.is_unchecked,
-                    "ENG-DEL: something of {name} is left: {error}"
+                    "ENG-DEL: part of {name} remains: {error}"
                 );
                 expectation.possible &= !absent
                     || expectation.is_unchecked
@@ -167,7 +167,7 @@ impl Model {
         }
 
         let left = self.engine().reader().superblocks();
-        assert!(left.len() <= 2, "ENG-SPACE: everything was deleted, and {left:?} stay");
+        assert!(left.len() <= 2, "ENG-SPACE: everything was deleted, but {left:?} remain");
         self.count("emptied");
     }
 

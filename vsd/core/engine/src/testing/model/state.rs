@@ -306,7 +306,7 @@ impl Model {
         let (engine, recovery) = match opened {
             Ok(opened) => opened,
             Err(_) if self.killing => return,
-            Err(error) => panic!("DSK-1: damage is no reason not to open: {error}"),
+            Err(error) => panic!("DSK-1: damage must not prevent opening: {error}"),
         };
 
         let uncertain = self.killing || (read_fault && self.faults().read_fails_after.is_none());
@@ -422,7 +422,7 @@ impl Model {
             let wanted = self.case.reserve_blocks - RECORDS_START / BLOCK_BYTES;
             assert!(
                 kept + deletes >= wanted,
-                "ENG-SPACE: a chunk was taken, and only {kept} of {wanted} blocks are kept"
+                "ENG-SPACE: a chunk was accepted, but only {kept} of {wanted} blocks are kept"
             );
         }
 
@@ -473,7 +473,7 @@ impl Model {
                 self.count("already durable");
             }
 
-            Ok(other) => panic!("{other:?} is no answer to a put"),
+            Ok(other) => panic!("unexpected put result: {other:?}"),
             Err(error) => {
                 expectation.put_in_doubt = true;
                 self.saw_error(error);
@@ -510,7 +510,7 @@ impl Model {
                 self.count("absent");
             }
 
-            Ok(other) => panic!("{other:?} is no answer to a delete"),
+            Ok(other) => panic!("unexpected delete result: {other:?}"),
             Err(error) => {
                 expectation.delete_in_doubt = true;
                 self.saw_error(error);
@@ -556,7 +556,7 @@ impl Model {
             match answer {
                 Ok(WriteOutcome::Moved) => self.count("moved"),
                 Ok(WriteOutcome::Outdated) => self.count("outdated"),
-                Ok(other) => panic!("{other:?} is no answer to a move"),
+                Ok(other) => panic!("unexpected move result: {other:?}"),
                 Err(WriteError::Io(error)) => {
                     assert!(writes_fail, "DSK-1: a move failed without cause: {error}")
                 }
@@ -621,6 +621,6 @@ impl Model {
                 return;
             }
         }
-        panic!("ENG-SPACE: compaction finds no end");
+        panic!("ENG-SPACE: compaction does not terminate");
     }
 }

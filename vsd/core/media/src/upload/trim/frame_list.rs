@@ -34,14 +34,14 @@ impl Cut {
 
     /// What is said of its stream, unless all its visible frames are copied.
     pub(crate) fn note(&self) -> Option<String> {
-        let opening = format!("the first {} after its cut", counted(self.opening, "frame"));
+        let opening = format!("the first {} after the cut", counted(self.opening, "frame"));
         let lost =
-            format!("the last {}, left out with those cut away", counted(self.lost, "frame"));
+            format!("the last {}, dropped with the trimmed part", counted(self.lost, "frame"));
         match (self.opening, self.lost) {
             (0, 0) => None,
-            (_, 0) => Some(format!("copied, but for {opening}")),
-            (0, _) => Some(format!("copied, but for {lost}")),
-            _ => Some(format!("copied, but for {opening} and {lost}")),
+            (_, 0) => Some(format!("copied, except for {opening}")),
+            (0, _) => Some(format!("copied, except for {lost}")),
+            _ => Some(format!("copied, except for {opening} and {lost}")),
         }
     }
 }
@@ -49,11 +49,11 @@ impl Cut {
 /// Why the stream has to be transcoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CutError {
-    #[error("ffmpeg's list of its frames cannot be read")]
+    #[error("cannot parse the frame list from ffmpeg")]
     Unreadable,
-    #[error("no keyframe follows its cut")]
+    #[error("no keyframe after the cut")]
     NoKeyframe,
-    #[error("an edit list hides frames in its middle")]
+    #[error("an edit list hides frames in the middle")]
     HiddenInside,
 }
 

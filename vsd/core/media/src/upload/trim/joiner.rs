@@ -41,11 +41,11 @@ pub struct Trim {
 pub enum JoinError {
     #[error("{0}")]
     Mp4(#[from] Mp4Error),
-    #[error("its frames are not those that ffmpeg has listed")]
+    #[error("its frames do not match the frame list from ffmpeg")]
     OtherFrames,
     #[error("its first keyframe after the cut depends on hidden frames")]
     OpenGroup,
-    #[error("its first frames cannot be encoded to fit the others")]
+    #[error("its first frames cannot be encoded to match the rest")]
     OtherFormat,
 }
 

@@ -137,13 +137,13 @@ settings! {
     TierAuto = "tier.auto", Switch, default 0, 0 => 1,
         "whether videos move to the default tier automatically, and move back when watched";
     TierAfter = "tier.after", Milliseconds, default 90 * DAY, 0 => 36_500 * DAY,
-        "how long a video is unwatched before it moves to the tier; 0 keeps all there";
+        "time without views before a video moves to the tier; 0 keeps all videos there";
     TierFullPercent = "tier.full_percent", Count, default 100, 1 => 100,
         "disk usage above which the least recently watched videos also move to the tier";
     TierRate = "tier.rate", BytesPerSecond, default TIB, 64 * KIB => TIB,
         "maximum cluster-wide upload rate to tiers";
     TierScrubInterval = "tier.scrub_interval", Milliseconds, default 180 * DAY, SECOND => 3_650 * DAY,
-        "how often all objects of a tier are read and checked, which a store may charge for";
+        "how often all objects in a tier are read and checked; providers may charge for it";
     TierScrubRate = "tier.scrub_rate", BytesPerSecond, default 4 * MIB, 64 * KIB => TIB,
         "maximum read rate for checking a tier";
     LiveGrace = "live.grace", Milliseconds, default 300 * SECOND, SECOND => HOUR,
