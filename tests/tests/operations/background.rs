@@ -147,17 +147,25 @@ const TWO_MACHINES: &str = r#"
     if grep vs1_ scripted; then exit 1; fi
 
     mkfifo keys
-    script -qefc 'stty cols 80; vsctl node add' screen <> keys &
-    adding=$!
-    until line=$(grep -so 'echo .* --token-file -' screen); do sleep 0.1; done
-    echo "$line" | on_second two
-    wait $adding
+    add_second() {
+        script -qefc 'stty cols 80; vsctl node add' "$1" <> keys &
+        adding=$!
+        until line=$(grep -so 'echo .* --token-file -' "$1"); do sleep 0.1; done
+        echo "$line" | on_second two
+        wait $adding
+    }
+    add_second first-screen
 
     if grep -as 'vs1[_]' /proc/[0-9]*/cmdline | grep -v grep; then exit 1; fi
     if echo "$line" | sed 's/0.0.0.0:7400/0.0.0.0:7401/' | on_second three; then exit 1; fi
 
     echo 'vsd stop && vsd start' | on_second two
     until vsctl node ls --columns id,addr,state -o csv | grep 'n2,192.0.2.2:7400,up'; do sleep 0.2; done
+
+    # The same steps bring a removed machine back.
+    vsctl node rm n2 --yes 2> removed
+    grep -o 'vsd stop' removed | on_second two
+    add_second second-screen
 "#;
 
 #[test]
@@ -181,5 +189,7 @@ fn the_printed_line_joins_a_node_in_another_network_namespace() {
         "started n2",
         "n2 has joined from 192.0.2.2:7400",
         "✓ added n2",
+        "rejoins as n3",
+        "✓ added n3",
     ]);
 }

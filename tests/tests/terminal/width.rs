@@ -4,8 +4,9 @@ use unicode_width::UnicodeWidthStr;
 use vs_tests::{
     Node,
     line::{must, vsctl},
-    media::Clip,
+    media::{Clip, numbered},
     program, repo,
+    screen::Screen,
 };
 
 const LONG_NAME: &str =
@@ -98,4 +99,25 @@ fn every_listing_fits_at_each_width() {
     }
 
     vsctl(tools, "node ls").ok().says(&["ROLES", "VERSION"]);
+}
+
+#[test]
+fn progress_leaves_one_line_for_each_file_and_erases_nothing() {
+    const FILES: u8 = 8;
+    let node = Node::start(&[]);
+    let folder = node.tools().home().join("videos");
+    std::fs::create_dir(&folder).expect("the folder is created");
+    for number in 1..=u64::from(FILES) {
+        drop(numbered(Clip::Short, number, &folder));
+    }
+
+    let screen = Screen::open(node.tools(), 80, 60, "echo earlier output; vsctl upload -r videos");
+    let shown = screen.shows(&["exit 0"]);
+
+    assert!(shown.contains("earlier output") && !shown.contains('━'), "{shown}");
+    assert_eq!(
+        shown.lines().filter(|line| line.contains(" stored)")).count(),
+        usize::from(FILES),
+        "{shown}"
+    );
 }

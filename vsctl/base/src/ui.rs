@@ -63,7 +63,7 @@ pub trait ProgressDisplay: Debug + Send + Sync {
 pub type ProgressTask = Box<dyn TaskDisplay>;
 
 pub trait TaskDisplay: Debug + Send + Sync {
-    /// Starts a stage. The line of the last one stays as it is.
+    /// Starts a stage, which replaces the last one.
     fn start_stage(
         &self,
         stage: &'static str,

@@ -120,11 +120,12 @@ impl Cluster {
 
         let locked: io::Result<_> = supervisors.into_iter().map(lock).collect();
         locked.map_err(|error| match error.kind() {
-            io::ErrorKind::AddrInUse => {
-                Failure::new(ErrorCode::Conflict, "another lab is using this cluster")
-                    .because("two labs at once could cause more failures than it tolerates")
-                    .hint("wait for it, or start another cluster: `vsd dev --nodes 3 --port 7410`")
-            }
+            io::ErrorKind::AddrInUse => Failure::new(
+                ErrorCode::Conflict,
+                "another `vsctl lab` command is using this cluster",
+            )
+            .because("two labs at once could cause more failures than it tolerates")
+            .hint("wait for it, or start another cluster: `vsd dev --nodes 3 --port 7410`"),
             _ => Failure::new(ErrorCode::Internal, "cannot lock the cluster for this lab")
                 .because(error),
         })

@@ -210,7 +210,9 @@ fn render_text(video: &Value, style: &Style) -> String {
         lines.extend(source_lines(&video["source"], style));
     }
     lines.extend(abridged(&video["tracks"], style, |track| track_line(track, style)));
-    lines.extend(abridged(&video["hidden_tracks"], style, |track| track_line(track, style)));
+    if style.format == OutputFormat::Wide {
+        lines.extend(abridged(&video["hidden_tracks"], style, |track| track_line(track, style)));
+    }
 
     for chapter in video["chapters"].as_array().into_iter().flatten() {
         let start = format_hms(Duration::from_millis(number(chapter, "start_ms")));

@@ -214,7 +214,7 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
             Some("awaits_upgrade") => "after the upgrade: `vsctl cluster upgrade status`",
             _ => "as stored originals are shrunk: `vsctl job ls`",
         };
-        lines.push(format!("shrinks   about {} will be freed {when}", size("shrinkable_bytes")));
+        lines.push(format!("pending   about {} will be freed {when}", size("shrinkable_bytes")));
     }
     if number(row, "unneeded_bytes") > 0 {
         let when = reclaim_time(number(row, "reclaim_delay_ms"));

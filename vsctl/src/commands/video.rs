@@ -105,7 +105,7 @@ pub(crate) struct WatchedArgs {
 #[command(after_help = RM_AFTER_HELP)]
 pub(crate) struct RmArgs {
     /// Ids, unique prefixes, exact titles or @last
-    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos_and_folders))]
     pub(crate) ids: Vec<String>,
     #[command(flatten)]
     pub(super) related: RelatedArgs,

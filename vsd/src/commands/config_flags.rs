@@ -128,7 +128,7 @@ pub(super) fn install_hint_target(sources: &ConfigSources, config: &Config) {
 }
 
 /// Whether a key and its value say that the join token comes from standard input.
-pub(super) fn is_token_on_stdin(key: &str, value: &str) -> bool {
+fn is_token_on_stdin(key: &str, value: &str) -> bool {
     key == "node.token_file" && value == "-"
 }
 

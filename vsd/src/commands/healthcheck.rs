@@ -33,19 +33,23 @@ pub(crate) struct HealthcheckArgs {
 /// Runs `vsd healthcheck`.
 pub(crate) fn main(args: &HealthcheckArgs) -> Result<Exit, Failure> {
     let addr = args.config.load()?.node.local_addr();
-    let began = Instant::now();
+    wait_until_ready(addr, args.wait.unwrap_or_default())?;
+    print("ready\n").map(|()| Exit::Ok)
+}
 
+/// Asks the node at this address until it is ready, or `limit` has passed. It asks at least once.
+pub(super) fn wait_until_ready(addr: SocketAddr, limit: Duration) -> Result<(), Failure> {
+    let began = Instant::now();
     while let Err(failure) = check_ready(addr) {
-        if began.elapsed() >= args.wait.unwrap_or_default() {
+        if began.elapsed() >= limit {
             return Err(failure);
         }
         thread::sleep(RETRY_INTERVAL);
     }
-    print("ready\n").map(|()| Exit::Ok)
+    Ok(())
 }
 
-/// Asks the node at this address whether it is ready.
-pub(super) fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
+fn check_ready(addr: SocketAddr) -> Result<(), Failure> {
     let why = match get_readyz(addr) {
         Ok(response) if response.starts_with("HTTP/1.1 200") => return Ok(()),
         Ok(response) => response.lines().next().unwrap_or("it is starting").to_owned(),

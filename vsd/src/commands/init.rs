@@ -130,11 +130,26 @@ fn suggest_mirror(config: &Config) -> Option<String> {
 pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
     let owner = FileOwner::of_data_dir(&config);
+    let (previous, node) = rejoin_node(&config, &args.members).await?;
+
+    let done = if node == previous {
+        format!("✓ {node} has joined the recovered cluster and kept its chunks")
+    } else {
+        format!("✓ {previous} is now {node} and kept its chunks")
+    };
+    report(&done, owner.is_some())
+}
+
+/// Asks the cluster to take a stopped node back. Returns its old id and its new one.
+pub(super) async fn rejoin_node(
+    config: &Config,
+    named: &[String],
+) -> Result<(NodeId, NodeId), Failure> {
     let root = &config.node.data_dir;
-    let members = members_for_rejoin(&config, &args.members, MarkerFile::of(&config).as_ref())?;
+    let members = members_for_rejoin(config, named, MarkerFile::of(config).as_ref())?;
 
     // If the data directory was lost, the chunk directories say which node this is.
-    let mut data = match owner_of_chunks(&config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
+    let mut data = match owner_of_chunks(config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
         Some((cluster, node)) => {
             DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?
         }
@@ -144,15 +159,9 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     };
 
     let previous = data.identity.node;
-    admitted_in_time(&members, rejoin_cluster(&mut data, &config, &members)).await?;
+    admitted_in_time(&members, rejoin_cluster(&mut data, config, &members)).await?;
 
-    let node = data.identity.node;
-    let done = if node == previous {
-        format!("✓ {node} has joined the recovered cluster and kept its chunks")
-    } else {
-        format!("✓ {previous} is now {node} and kept its chunks")
-    };
-    report(&done, owner.is_some())
+    Ok((previous, data.identity.node))
 }
 
 async fn admitted_in_time(

@@ -499,13 +499,13 @@ fn spawn_background(
 }
 
 async fn become_member(config: &Config, data: &mut DataDir, meta: &Meta) -> Result<(), Failure> {
-    wait_for_log(meta).await?;
+    wait_for_log(config, meta).await?;
     data.set_member()?;
     switch::prepare(config, meta).await
 }
 
 /// Waits until a leader has sent the beginning of the log.
-async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
+async fn wait_for_log(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let mut warn = tokio::time::interval(LOG_WAIT_WARN_INTERVAL);
     warn.tick().await;
     loop {
@@ -522,7 +522,8 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
         tokio::select! {
             () = tokio::time::sleep(LOG_WAIT_POLL_INTERVAL) => {}
             _ = warn.tick() => {
-                tracing::warn!("still waiting for the leader: can it reach this node's address?")
+                let addr = config.node.advertised_addr();
+                tracing::warn!("the leader has not reached this node at {addr} yet; check the firewall")
             }
         }
     }

@@ -42,6 +42,11 @@ impl HintTarget {
             completed.push(char);
             let (before, after) = text.split_at(at + char.len_utf8());
             let arguments = after.split(['`', '\n']).next().unwrap_or_default();
+
+            // The daemon suggests this for another machine. It alone has no endpoints.
+            if self.endpoints.is_empty() && arguments.starts_with(" node add") {
+                continue;
+            }
             for (command, flag, value) in &self.flags {
                 if needs_flag(command, flag, before, arguments) {
                     completed.push_str(format!(" {flag} {value}").trim_end());

@@ -116,8 +116,9 @@ impl Matches {
     pub fn explain(&self, typed: &str, mut failure: Failure) -> Failure {
         failure.why.push(format!("{}:", self.summary(typed)));
         failure.why.extend(self.lines(CANDIDATES_MAX));
-        failure
-            .hint("use an id or an exact title; words and folders are matched only in a terminal")
+        failure.hint(
+            "use an id or an exact title; other names need a terminal, with no pipe or `--yes`",
+        )
     }
 }
 

@@ -288,9 +288,13 @@ impl ClientConfig {
 /// # Errors
 /// When there is none.
 pub fn read_token(path: &Path) -> Result<Token, Failure> {
+    /// Standard input can be read only once, and a node that joins may have to ask twice.
+    static STDIN_TOKEN: std::sync::OnceLock<Token> = std::sync::OnceLock::new();
     const FILE_BYTES_MAX: u64 = 4_096;
+
     let mut bytes = Vec::new();
     let read = match path.to_str() {
+        Some("-") if let Some(token) = STDIN_TOKEN.get() => return Ok(*token),
         Some("-") => io::stdin().take(FILE_BYTES_MAX).read_to_end(&mut bytes),
         _ => File::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes)),
     };
@@ -299,9 +303,13 @@ pub fn read_token(path: &Path) -> Result<Token, Failure> {
             .because(error)
     })?;
 
-    String::from_utf8_lossy(&bytes)
+    let token = String::from_utf8_lossy(&bytes)
         .parse()
-        .map_err(|failure: Failure| failure.because(format!("in {}", path.display())))
+        .map_err(|failure: Failure| failure.because(format!("in {}", path.display())))?;
+    if path == Path::new("-") {
+        STDIN_TOKEN.get_or_init(|| token);
+    }
+    Ok(token)
 }
 
 fn local_endpoint() -> String {

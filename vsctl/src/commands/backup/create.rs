@@ -51,10 +51,10 @@ pub(crate) struct CreateArgs {
     /// Start a new backup if the old one is missing
     #[arg(long)]
     new: bool,
-    /// Keep daily runs for N days [default: 31]
+    /// Keep daily backups for N days [default: 31]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=3_660))]
     keep_days: Option<u16>,
-    /// Keep monthly runs for N months [default: 12]
+    /// Keep monthly backups for N months [default: 12]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=1_200))]
     keep_months: Option<u16>,
 }

@@ -103,7 +103,10 @@ pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let info = match known {
-        Some(info) => info.clone(),
+        Some(info) => {
+            app.ui.message(&format!("{} has already joined", NodeId(info.id)));
+            info.clone()
+        }
         None => {
             print_join_line(addr, &nodes, app).await?;
             wait_until_registered(addr, &nodes, app).await?
@@ -302,7 +305,8 @@ async fn wait_until_in_layout(
 
         if !has_warned && began.elapsed() >= UNREACHABLE_AFTER {
             app.ui.message(&format!(
-                "! {node} is not ready yet. Check the log on its machine, and that the other nodes can reach {}",
+                "! {node} is not ready yet; check that the other nodes can reach {}\n  \
+                 if that address is wrong, stop the node and run: vsctl node rm {node} --lost",
                 sanitize(&info.addr)
             ));
             has_warned = true;

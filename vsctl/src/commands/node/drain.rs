@@ -43,8 +43,8 @@ Examples:
   vsctl node drain n5
 
 Its data moves to the other nodes, and it gets no new data until you undrain it.
-It asks first if videos would lose a replica or have to be converted. Ctrl-C
-does not stop the move. Exits 11 if the data does not fit on the others.";
+It asks first if there are warnings, such as a lost replica. Ctrl-C does not
+stop the move. Exits 11 if the data does not fit on the others.";
 const UNDRAIN_AFTER_HELP: &str = "\
 Examples:
   vsctl node undrain n5 --dry-run
@@ -230,9 +230,11 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     let other_addrs: Vec<_> = others.into_iter().map(|other| other.addr).collect();
     app.cluster().add_endpoints(other_addrs.iter().cloned());
     if is_only_endpoint {
+        // A context keeps its token only while one of its addresses stays.
+        let endpoints = [other_addrs, app.connection.endpoints.value.clone()].concat();
         let context = shell_quote(app.connection.context_name().unwrap_or("home"));
         let switch =
-            format!("vsctl context add {context} {} --use", shell_quote(&other_addrs.join(",")));
+            format!("vsctl context add {context} {} --use", shell_quote(&endpoints.join(",")));
         output::warn(&sanitize(&format!(
             "! vsctl connects only to {node}; to use the other nodes, run: {switch}"
         )));
@@ -321,11 +323,17 @@ async fn wait_and_report(
 
 /// A line such as `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1 minute 12 seconds`.
 pub(crate) fn move_summary(done: &str, node: NodeId, moved: &MoveStats, app: &App) -> String {
+    let took = duration_in_words(std::time::Duration::from_millis(moved.took_ms));
+
+    // What conversions and repairs have moved is counted by their own jobs.
+    if moved.chunks == 0 && moved.reads_failed.unwrap_or(0) == 0 {
+        return format!("✓ {done} {node} in {took}\n");
+    }
+
     let failed =
         moved.reads_failed.map_or_else(String::new, |failed| format!(", {failed} failed reads"));
     let chunks = group_digits(moved.chunks);
     let size = human::bytes(&app.style, moved.bytes);
-    let took = duration_in_words(std::time::Duration::from_millis(moved.took_ms));
     format!("✓ {done} {node}: {chunks} chunks ({size}) moved{failed}, {took}\n")
 }
 

@@ -74,18 +74,25 @@ pub(super) fn vsd_command(verb: &str, node: &v1::NodeInfo, nodes: &[v1::NodeInfo
     let (host, port) = split(&node.addr);
     let shares_machine = |other: &v1::NodeInfo| {
         let other_host = split(&other.addr).0;
-        other.id != node.id && (other_host == host || is_loopback(host) || is_loopback(other_host))
+        !other.is_removed()
+            && other.id != node.id
+            && (other_host == host || is_loopback(host) || is_loopback(other_host))
     };
-    if !nodes.iter().any(shares_machine) {
-        return format!("vsd {verb}");
-    }
 
     let dirs = node.report.iter().flat_map(|report| &report.disks).flat_map(|disks| &disks.dirs);
-    let mut parents = dirs.filter_map(|dir| dir.path.strip_suffix("/chunks"));
-    let data_dir = parents.find(|parent| {
-        parent.ends_with("/v-stack") || parent.ends_with(&format!("/v-stack-{port}"))
-    });
-    sanitize(&format!("vsd {verb} --data-dir {}", data_dir.map_or("DIR".to_owned(), shell_quote)))
+    let parents: Vec<_> = dirs.filter_map(|dir| dir.path.strip_suffix("/chunks")).collect();
+    if let Some(data_dir) =
+        parents.iter().find(|parent| parent.ends_with(&format!("/v-stack-{port}")))
+    {
+        return sanitize(&format!("vsd {verb} --data-dir {}", shell_quote(data_dir)));
+    }
+
+    let has_default_dir = parents.iter().any(|parent| parent.ends_with("/v-stack"));
+    if has_default_dir || !nodes.iter().any(shares_machine) {
+        format!("vsd {verb}")
+    } else {
+        format!("vsd {verb} --data-dir DIR")
+    }
 }
 
 /// Fails if the new node is on another machine, and the cluster can be reached only from its own.

@@ -19,7 +19,10 @@ use std::io::{self, Write};
 
 use serde::Serialize;
 use serde_json::{Value, json};
-use vs_client::cli::{OutputFormat, wrap::wrap};
+use vs_client::cli::{
+    OutputFormat,
+    wrap::{terminal_columns, wrap},
+};
 
 use formats::escape_json;
 use schema::Schema;
@@ -130,5 +133,5 @@ pub fn write(text: &str) -> anyhow::Result<()> {
 /// Writes a line to standard error, even with `--quiet`. Unlike `eprintln!`, it does not panic if
 /// that is closed.
 pub fn warn(line: &str) {
-    let _ = writeln!(io::stderr().lock(), "{line}");
+    let _ = writeln!(io::stderr().lock(), "{}", wrap(line, terminal_columns(io::stderr())));
 }

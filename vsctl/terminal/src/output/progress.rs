@@ -158,7 +158,7 @@ fn write_line(mode: &Mode, state: &TaskState) {
     let _ = writeln!(io::stderr().lock(), "{line}");
 }
 
-/// A task whose progress is shown until it is dropped. Its last lines stay.
+/// A task whose progress is shown until it is dropped.
 #[derive(Debug)]
 pub(crate) struct TerminalTask {
     mode: Mode,
@@ -210,7 +210,7 @@ impl TaskDisplay for TerminalTask {
         }
         if let (Mode::Bars { all, color, widths }, Ok(mut bar)) = (&self.mode, self.bar.lock()) {
             if let Some(ended) = bar.take() {
-                finish(&ended);
+                remove(all, &ended);
             }
             let next = all.add(ProgressBar::new(total.max(1)));
             next.set_style(style(*color, *widths));
@@ -254,15 +254,19 @@ impl Drop for TerminalTask {
         if let (Mode::Json, Ok(state)) = (&self.mode, self.state.lock()) {
             write_line(&self.mode, &state);
         }
-        if let Some(bar) = self.bar.lock().ok().and_then(|mut bar| bar.take()) {
-            finish(&bar);
+        if let Mode::Bars { all, .. } = &self.mode
+            && let Some(bar) = self.bar.lock().ok().and_then(|mut bar| bar.take())
+        {
+            remove(all, &bar);
         }
     }
 }
 
-/// Leaves the line of a bar on the screen, unless it has never counted anything.
-fn finish(bar: &ProgressBar) {
-    if bar.position() == 0 { bar.finish_and_clear() } else { bar.abandon() }
+/// Takes a bar off the screen, where the command's result takes its place. Bars that stayed behind
+/// would make indicatif erase lines that were printed between them.
+fn remove(all: &MultiProgress, bar: &ProgressBar) {
+    bar.finish_and_clear();
+    all.remove(bar);
 }
 
 fn style(color: bool, widths: BarWidths) -> ProgressStyle {

@@ -12,6 +12,7 @@ use vs_core::{
     id::{Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
     limit::{DEFAULT_WEIGHT_MILLI, WEIGHT_MILLI_MAX},
+    state::NodeState,
     text::counted,
     unit::human_bytes,
 };
@@ -103,7 +104,7 @@ impl AdminService {
     }
 
     /// Refuses to drain or remove a node if the others have no room for its chunks. Returns warnings
-    /// for videos whose redundancy changes.
+    /// for videos whose redundancy changes, and for nodes that hold the move up.
     pub(crate) async fn check_fits(
         &self,
         node: NodeId,
@@ -117,8 +118,8 @@ impl AdminService {
         let why = plan.problems(&nodes);
         if why.is_empty() {
             return Ok(plan
-                .reduction_warning()
-                .into_iter()
+                .down_warnings(&nodes)
+                .chain(plan.reduction_warning())
                 .chain(plan.conversion_warning())
                 .collect());
         }
@@ -281,6 +282,20 @@ impl LayoutPlan {
             .iter()
             .map(|(obstacle, unplaceable)| obstacle.describe(unplaceable, self.layout.width()));
         too_full.map(ToString::to_string).chain(obstacles).collect()
+    }
+
+    /// Returns a warning for each node that is to receive data, and is down.
+    fn down_warnings(&self, nodes: &[v1::NodeInfo]) -> impl Iterator<Item = String> {
+        let receives = |node: &NodeId| {
+            self.diff.nodes.get(node).is_some_and(|transfer| transfer.incoming.chunks > 0)
+        };
+        let down = nodes
+            .iter()
+            .filter(|node| node.status() == NodeState::Down)
+            .map(|node| NodeId(node.id));
+        down.filter(receives).map(|node| {
+            format!("{node} is down, so the move will wait until it is back or replaced")
+        })
     }
 
     fn reduction_warning(&self) -> Option<String> {

@@ -65,7 +65,7 @@ pub async fn join_cluster(
     match data.identity.stage {
         NodeStage::Joining if members.is_empty() => {
             return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
-                .hint("specify a node of the cluster with `vsd serve --join HOST:PORT`"));
+                .hint("on a machine of the cluster, `vsctl node add` prints the line with `--join` to run here"));
         }
         NodeStage::Joining => {}
         NodeStage::Bootstrapping | NodeStage::Admitted | NodeStage::Member => {
@@ -216,8 +216,8 @@ async fn return_as_member(
     Ok(seeds)
 }
 
-/// Reads the join token, if one is configured. That is done once for all rounds, since it may come
-/// from standard input. A returning member must start even if the token that it joined with is gone.
+/// Reads the join token, if one is configured. A returning member must start even if the token that it
+/// joined with is gone.
 fn join_token(
     data: &DataDir,
     config: &Config,

@@ -526,7 +526,7 @@ fn failure_of_session(
     let failure = Failure::new(code, what).because(reason);
     match code {
         ErrorCode::MediaRejected if state == SessionState::Rejected => {
-            failure.hint("keep your file; `vsctl upload --keep-unplayable` stores it anyway")
+            failure.hint("keep your file; to store it anyway, use `vsctl upload --keep-unplayable`")
         }
         ErrorCode::NoSpace if reason == NO_INODES => failure.hint(NO_INODES_HINT),
         ErrorCode::NoSpace => failure.hint("free some space, and upload it again; see `vsctl df`"),

@@ -108,7 +108,7 @@ impl Rollback {
                 "recover the changes from the disks with `vsd recover --from-disks`".to_owned()
             }
             Witness::Peer { .. } if self.divergence == Divergence::Forked => {
-                "to keep the videos of both, follow \"Two histories\" in the guide's \
+                "to keep the videos from both, see \"Two histories\" in the guide's \
                  operate/disaster-recovery.md"
                     .to_owned()
             }

@@ -123,9 +123,8 @@ impl From<MetaError> for Failure {
             }
             MetaError::Removed { member, .. } => {
                 failure.because(format!("the cluster is still running at {member}")).hint(format!(
-                    "to re-add it with its chunks under a new id, stop it and run `vsd rejoin \
-                     {member}` there, with the --config or --data-dir of its `vsd serve`. With \
-                     TLS, add --token-file with a token from `vsctl node token`"
+                    "connect to another node with `--endpoint {member}`. To add this one again, stop it and paste \
+                     the line of `vsctl node add` there, or run `vsd rejoin {member}`"
                 ))
             }
             MetaError::NoQuorum(call) => {

@@ -27,14 +27,19 @@ use crate::{
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub const JOIN_HINT: &str =
-    "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
+pub const JOIN_HINT: &str = "on a machine of the cluster, `vsctl node add` prints a new line to paste, and `vsctl node token` a token \
+     for `--token-file FILE`";
 
 /// Returns the error for a removed ephemeral node. The hint omits `vsd rejoin`, since the node has
 /// no chunks to keep.
 pub fn ephemeral_removed() -> Failure {
     Failure::new(ErrorCode::Conflict, "this ephemeral node was removed from the cluster")
         .hint("start it again with an empty node.data_dir")
+}
+
+/// Whether a cluster has refused this node because it was removed.
+pub fn is_refusal_of_removed(failure: &Failure, node: NodeId) -> bool {
+    failure.what == MetaError::Removed { node, member: String::new() }.to_string()
 }
 
 /// The refusal of a node that has no valid certificate or join token.

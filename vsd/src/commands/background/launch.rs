@@ -98,6 +98,7 @@ fn wait_until_ready(
     let mut message = [0; 64];
     let mut lines = Vec::new();
     let mut shown = 0;
+    let mut is_announced = false;
 
     while began.elapsed() < START_TIMEOUT {
         if socket.recv(&mut message).is_ok_and(|length| &message[..length] == b"READY=1") {
@@ -114,6 +115,9 @@ fn wait_until_ready(
         }
 
         if began.elapsed() >= QUIET_TIME {
+            if !std::mem::replace(&mut is_announced, true) {
+                eprintln!("the node is still starting; Ctrl-C leaves it running in the background");
+            }
             for warning in lines[shown..].iter().filter(|line| line.contains("WARN")) {
                 eprintln!("{warning}");
             }

@@ -3,9 +3,10 @@
 use std::{
     fs,
     io::{self, IsTerminal},
-    net::{IpAddr, TcpListener, ToSocketAddrs, UdpSocket},
+    net::{IpAddr, SocketAddr, TcpListener, ToSocketAddrs, UdpSocket},
     path::Path,
     process::ExitStatus,
+    time::Duration,
 };
 
 use clap::Args;
@@ -26,22 +27,26 @@ use vsd_cluster::join::{
     first_start::{StartMode, open_data_dir},
     marker::MarkerFile,
 };
-use vsd_meta::tls::node::TLS_FILE;
+use vsd_meta::{service::admission::is_refusal_of_removed, tls::node::TLS_FILE};
 
 use super::{
     holder::{Daemon, Holder, held_by_other},
     launch::{Launch, START_TIMEOUT, launch},
     log_file,
-    status::describe_running,
+    status::{NOT_READY_CAUSES, describe_running},
     summary::{describe, node_name},
     unit::Unit,
 };
 use crate::commands::{
-    config_flags::{ConfigFlags, host_port, install_hint_target, is_token_on_stdin},
+    config_flags::{ConfigFlags, host_port, install_hint_target},
     file_owner::{FileOwner, check_access},
-    init::create_node,
+    healthcheck::wait_until_ready,
+    init::{create_node, rejoin_node},
     serve::cannot_listen,
 };
+
+/// How long a node that has started may take to reach its quorum, before that is mentioned.
+const QUORUM_WAIT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
 pub(crate) struct StartArgs {
@@ -83,7 +88,7 @@ pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
         sources.overrides.push(("node.advertise".to_owned(), addr));
         config = Config::load(&sources)?;
     }
-    if is_new || sources.overrides.iter().any(|(key, value)| is_token_on_stdin(key, value)) {
+    if is_new || !args.join.is_empty() {
         join(&config, &args.join)?;
         sources.overrides.retain(|(key, _)| key != "node.token_file");
     }
@@ -187,9 +192,8 @@ fn already_running(
     if !args.join.is_empty() {
         return Err(Failure::new(ErrorCode::Conflict, what)
             .because(format!("its data is in {}", data_dir.display()))
-            .hint(
-                "to run another node on this machine, add `--data-dir DIR` and choose another port",
-            ));
+            .because("a second node on this machine needs `--data-dir DIR` and another port")
+            .hint("if it was removed from its cluster, run `vsd stop`, and then this line again"));
     }
 
     let has_other_addresses = has_addresses(sources)
@@ -238,11 +242,12 @@ fn address_towards(config: &Config, members: &[String]) -> Option<String> {
     socket.connect(member).ok()?;
     let ip: IpAddr = socket.local_addr().ok()?.ip();
 
-    let addr = std::net::SocketAddr::new(ip, listen.port()).to_string();
+    let addr = SocketAddr::new(ip, listen.port()).to_string();
     if ip.is_loopback() || addr == config.node.advertised_addr() { None } else { Some(addr) }
 }
 
-/// Asks `members` to admit this node. Without members, it fails with the reason why there is no node.
+/// Asks `members` to admit this node, or to take it back if it was removed.
+/// Without members, it fails with the reason why there is no node.
 #[tokio::main(flavor = "current_thread")]
 async fn join(config: &Config, members: &[String]) -> Result<(), Failure> {
     if members.is_empty() {
@@ -255,7 +260,32 @@ async fn join(config: &Config, members: &[String]) -> Result<(), Failure> {
     let listen = config.node.listen;
     TcpListener::bind(listen).map_err(|error| cannot_listen(listen, "--listen ", &error))?;
 
-    create_node(config, &StartMode::Join(members.to_vec())).await.map(drop)
+    warn_if_address_is_foreign(config);
+
+    let Err(refusal) = create_node(config, &StartMode::Join(members.to_vec())).await else {
+        return Ok(());
+    };
+    match data_dir::load_identity(&config.node.data_dir) {
+        Ok(known) if is_refusal_of_removed(&refusal, known.node) => {
+            let (previous, node) = rejoin_node(config, members).await?;
+            print(&format!("{previous} was removed from this cluster, and rejoins as {node}\n"))
+        }
+        _ => Err(refusal),
+    }
+}
+
+/// The line may have been pasted on the wrong machine. That is no error, since a router may forward the address.
+#[allow(clippy::print_stderr, reason = "a warning for the user")]
+fn warn_if_address_is_foreign(config: &Config) {
+    if let Ok(advertised) = config.node.advertise.parse::<SocketAddr>()
+        && UdpSocket::bind((advertised.ip(), 0))
+            .is_err_and(|error| error.kind() == io::ErrorKind::AddrNotAvailable)
+    {
+        eprintln!(
+            "! {} is not an address of this machine; the node stays down unless it is forwarded here",
+            advertised.ip()
+        );
+    }
 }
 
 fn report_started(
@@ -275,10 +305,18 @@ fn report_started(
     } else if other_settings(sources).next().is_some() {
         text += &complete_hint("! only addresses are remembered; next time run: vsd start\n");
     }
+    if !is_serving(config) {
+        text += &format!("! it is not serving yet: {NOT_READY_CAUSES}\n");
+    }
     if !had_tls && data_dir.join(ADMIN_TOKEN_FILE).exists() {
         text += &first_login(config).map_err(|error| data_dir_error(data_dir, &error))?;
     }
     print(&text).map(|()| Exit::Ok)
+}
+
+/// A node starts without its cluster, and may need a moment to find it.
+fn is_serving(config: &Config) -> bool {
+    wait_until_ready(config.node.local_addr(), QUORUM_WAIT).is_ok()
 }
 
 /// Says how to log in to a library that has just got accounts. The link is a secret, so only a terminal gets it.

@@ -1,19 +1,22 @@
 //! `vsd status`: says whether the node of a data directory is running and ready.
 
-use std::{fs, os::unix::fs::MetadataExt};
+use std::{fs, os::unix::fs::MetadataExt, time::Duration};
 
 use vs_client::cli::complete_hint;
 use vs_core::error::{Exit, Failure};
 use vsd_base::{config::Config, system::print};
-use vsd_cluster::join::data_dir;
 
 use super::{
     holder::{Daemon, Holder, held_by_other},
     log_file,
-    summary::{describe, node_name, start_command},
+    summary::{describe, member_id, node_name, start_command},
     unit::Unit,
 };
-use crate::commands::{healthcheck::check_ready, stopped_node::NodeArgs};
+use crate::commands::{healthcheck::wait_until_ready, stopped_node::NodeArgs};
+
+/// Why a running node may not be ready. It tells the exact reason only to those who are logged in.
+pub(super) const NOT_READY_CAUSES: &str =
+    "it may have no quorum, or have been removed from its cluster";
 
 /// Runs `vsd status`. It exits with 0 only if the node is ready.
 pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
@@ -37,7 +40,7 @@ pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
         }
         Holder::Other(holder) => Err(held_by_other(data_dir, &holder)),
         Holder::Nobody => {
-            let node = data_dir::load_identity(data_dir)?.node;
+            let node = member_id(data_dir)?;
             print(&format!("{node} is not running\n  start it: {}\n", start_command(&config)))?;
             Ok(Exit::Unavailable)
         }
@@ -80,11 +83,11 @@ fn report_unit(unit: &Unit, config: &Config) -> Result<Exit, Failure> {
 }
 
 fn report_running(heading: &str, config: &Config, details: &str) -> Result<Exit, Failure> {
-    if check_ready(config.node.local_addr()).is_ok() {
+    if wait_until_ready(config.node.local_addr(), Duration::ZERO).is_ok() {
         return print(&format!("{heading}\n{details}")).map(|()| Exit::Ok);
     }
 
-    let advice = complete_hint("  find out why: vsctl doctor\n");
+    let advice = complete_hint(&format!("! {NOT_READY_CAUSES}\n  find out why: vsctl doctor\n"));
     print(&format!("{heading}, but not ready\n{details}{advice}"))?;
     Ok(Exit::Unavailable)
 }

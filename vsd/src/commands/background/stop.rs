@@ -11,11 +11,10 @@ use vs_core::{
     unit::duration_in_words,
 };
 use vsd_base::system::print;
-use vsd_cluster::join::data_dir;
 
 use super::{
     holder::{Holder, held_by_other},
-    summary::{node_name, start_command},
+    summary::{member_id, node_name, start_command},
     unit::Unit,
 };
 use crate::commands::stopped_node::NodeArgs;
@@ -50,7 +49,7 @@ pub(crate) fn main(args: &NodeArgs) -> Result<Exit, Failure> {
         Holder::Daemon(daemon) => daemon,
         Holder::Other(holder) => return Err(held_by_other(data_dir, &holder)),
         Holder::Nobody => {
-            let node = data_dir::load_identity(data_dir)?.node;
+            let node = member_id(data_dir)?;
             return print(&format!("{node} is not running\n")).map(|()| Exit::Ok);
         }
     };

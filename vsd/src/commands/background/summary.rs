@@ -3,8 +3,15 @@
 use std::{fmt::Write, path::Path};
 
 use vs_client::cli::complete_hint;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::NodeId,
+};
 use vsd_base::{call::Call, config::Config, web_address::WebAddress};
-use vsd_cluster::join::{data_dir, marker::MarkerFile};
+use vsd_cluster::join::{
+    data_dir::{self, NodeStage},
+    marker::MarkerFile,
+};
 use vsd_core_state::meta::table::Role;
 use vsd_meta::tls::node::TLS_FILE;
 
@@ -12,6 +19,16 @@ use vsd_meta::tls::node::TLS_FILE;
 pub(super) fn node_name(data_dir: &Path) -> String {
     data_dir::load_identity(data_dir)
         .map_or_else(|_| "the node".to_owned(), |identity| identity.node.to_string())
+}
+
+/// Returns the id of the node in a directory. A node that no cluster has admitted has none.
+pub(super) fn member_id(data_dir: &Path) -> Result<NodeId, Failure> {
+    let identity = data_dir::load_identity(data_dir)?;
+    if identity.stage == NodeStage::Joining {
+        return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
+            .hint("on a machine of the cluster, `vsctl node add` prints the line to run here"));
+    }
+    Ok(identity.node)
 }
 
 /// Returns the command that starts a node as it last ran, which may be with more flags than this command has.

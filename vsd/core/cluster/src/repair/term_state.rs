@@ -427,7 +427,7 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
     if survey.totals.short_of_nodes > 0 {
         let nodes = context.current_layout().map_or(0, Layout::width);
         lines.push(format!(
-            "{} cannot be moved to only {}",
+            "{} spread over more than {}; what the policy has erasure-coded is converted first",
             counted(survey.totals.short_of_nodes, "video"),
             counted(nodes, "node")
         ));

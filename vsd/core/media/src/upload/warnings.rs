@@ -76,7 +76,7 @@ fn bitmap_warning(streams: &[SourceStream], has_original: bool) -> Option<String
         )
     } else {
         format!(
-            "the file had bitmap subtitles{languages}, which are not stored without its original"
+            "the file had bitmap subtitles{languages}, which are kept only if the original file is stored"
         )
     })
 }
