@@ -81,7 +81,7 @@ async function confirm(phone, tv, account, pin) {
   await phone.getByLabel('Sign in as').selectOption(account);
   if (pin) {
     await phone.getByLabel('including private videos').check();
-    await phone.getByLabel('A PIN').fill(pin);
+    await phone.getByLabel('PIN to stop').fill(pin);
   }
   await press(phone, 'Sign in');
   await tv.waitForURL((url) => url.pathname === '/');

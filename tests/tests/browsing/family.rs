@@ -63,7 +63,7 @@ fn a_new_film_is_not_put_beside_its_folder_unnoticed() {
     write_video(admin, "Films/Alien.mp4");
 
     let refused = vsctl(admin, "upload -r videos/Films");
-    refused.exits(NOT_CONFIRMED).says(&["2 files", "under Films", "--folder=Films"]);
+    refused.exits(NOT_CONFIRMED).says(&["2 files", "upload in Films", "--folder=Films"]);
     assert_eq!(admin.ls(&[]).len(), 3);
 
     let offered = answering(admin, "upload -r videos/Films", "y\n").ok();

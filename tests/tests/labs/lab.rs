@@ -232,7 +232,7 @@ fn a_second_lab_on_the_same_cluster_is_refused() {
     for second in [&["lab", "failover"][..], &["lab", "chaos", "--seconds", "1"]] {
         let refused = dev.tools().vsctl(second);
         refused.fails(6, "VS-E0601");
-        assert!(refused.err.contains("another lab"), "{refused}");
+        assert!(refused.err.contains("another `vsctl lab`"), "{refused}");
     }
 
     let pid = Pid::from_raw(i32::try_from(first.pid()).expect("a process id fits"));

@@ -8,7 +8,7 @@ const TITLES: [&str; 4] =
     ["Algebra", "Linear Algebra", "Ana's \"day\": 1!", "Cost $(touch run) `id` a\\b"];
 
 /// The keys before the tab, and the last word afterwards.
-const CASES: [(&str, &str); 14] = [
+const CASES: [(&str, &str); 16] = [
     ("vsctl rm Line", TITLES[1]),
     ("vsctl rm Linear\\ A", TITLES[1]),
     ("vsctl rm \"Linear A", TITLES[1]),
@@ -16,6 +16,8 @@ const CASES: [(&str, &str); 14] = [
     ("vsctl show 'An", TITLES[2]),
     ("vsctl show Cos", TITLES[3]),
     ("vsplay \"Cos", TITLES[3]),
+    ("vsplay touch", TITLES[3]),
+    ("vsctl ls Ou", "Our trips/"),
     ("vsplay --playlist Ma", "Maths course"),
     ("vsctl ls --folder=Our", "--folder=Our trips/"),
     ("vsctl ls --sort -len", "-length"),

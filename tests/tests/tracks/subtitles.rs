@@ -178,5 +178,5 @@ fn an_upload_says_what_becomes_of_bitmap_subtitles() {
         .says(&["bitmap subtitles (English)", "mpv shows them from the original"]);
     library
         .upload(&["Pgs.mkv", "--keep-original=false"])
-        .says(&["bitmap subtitles (English), which are not stored"]);
+        .says(&["bitmap subtitles (English), which are kept only"]);
 }

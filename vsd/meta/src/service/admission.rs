@@ -27,8 +27,8 @@ use crate::{
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub const JOIN_HINT: &str = "on a machine of the cluster, `vsctl node add` prints a new line to paste, and `vsctl node token` a token \
-     for `--token-file FILE`";
+pub const JOIN_HINT: &str = "on a machine of the cluster, `vsctl node add` prints a new line to paste, \
+                             and `vsctl node token` a token for `--token-file FILE`";
 
 /// Returns the error for a removed ephemeral node. The hint omits `vsd rejoin`, since the node has
 /// no chunks to keep.

@@ -68,12 +68,13 @@ pub(crate) fn main(args: &StartArgs) -> Result<Exit, Failure> {
     repeated.overrides.retain(|(key, _)| key != "node.token_file");
     install_hint_target(&repeated, &config);
 
-    check_access(&data_dir)?;
-    let holder = Holder::of(&data_dir)?;
-    if let Some(unit) = Unit::meant_by(&config, holder.pid()) {
+    // The unit comes first, since the directory of a service is closed to other users.
+    let holder = Holder::of(&data_dir);
+    if let Some(unit) = Unit::meant_by(&config, holder.as_ref().ok().and_then(Holder::pid)) {
         return defer_to_unit(&unit, args, &sources);
     }
-    match holder {
+    check_access(&data_dir)?;
+    match holder? {
         Holder::Nobody => {}
         Holder::Daemon(daemon) => return already_running(daemon, args, &sources, &config),
         Holder::Other(holder) => return Err(held_by_other(&data_dir, &holder)),

@@ -151,7 +151,7 @@ fn an_older_backup_proves_only_links_to_videos() {
 fn a_lost_link_is_named_but_not_opened() {
     let mut library = Recovered::new();
     library.saved.links.push("07070707".to_owned());
-    library.assert_plan(&[], &["lost 1 link"]);
+    library.assert_plan(&[], &["1 link did not survive"]);
 }
 
 #[test]
