@@ -204,7 +204,7 @@ const GUESSES: &[Guess] = &[
     ("-f --foreground run server", "to run in the foreground, use `vsd serve`"),
     ("restart reload", "run `vsd stop`, and then `vsd start`"),
     ("down kill shutdown quit", "try `vsd stop`"),
-    ("ps info", "try `vsd status`"),
+    ("ps info is-active", "try `vsd status`"),
     ("log logs --log --log-file", "try `vsctl logs`; `vsd status` shows the log file"),
     ("join add", "run `vsctl node add` on an existing node; it prints the command to run here"),
     ("leave remove rm drain", "try `vsctl node rm NODE`"),

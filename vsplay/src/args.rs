@@ -207,6 +207,7 @@ pub(crate) const GUESSES: &[Guess] = &[
     ("--volume", "press `?` during playback to see the volume keys"),
     ("--fullscreen --fs -f", "for a separate window, try `--player mpv`"),
     ("--seek --from --at -s -t", "try `--start 1:30`"),
+    ("--vo", "try `--video half`; `vsplay --help` lists the other modes"),
     ("--rate", "try `--speed 1.5`"),
     ("--sub --subtitles --slang", "try `--subs LANG`"),
     ("--lang --alang", "try `--audio LANG`"),

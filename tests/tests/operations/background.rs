@@ -90,7 +90,9 @@ fn stop_spares_a_process_that_has_the_id_of_a_dead_daemon() {
 
     let mut bystander = program::start(program::bare("sleep").arg("1000"), None);
     let lock = format!("vsd, process {}, listening on 127.0.0.1:7400\n", bystander.pid());
-    fs::write(machine.tools.home().join("data/v-stack/LOCK"), lock).expect("it is written");
+    let lock_file = machine.tools.home().join("data/v-stack/vsd/LOCK");
+    assert!(lock_file.exists(), "`vsd init` has locked its directory");
+    fs::write(lock_file, lock).expect("it is written");
 
     machine.run("vsd stop").ok().says(&["not running"]);
     assert!(bystander.is_alive());

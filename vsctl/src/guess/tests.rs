@@ -75,6 +75,8 @@ fn a_guess_without_a_plain_meaning_leads_on() {
         ("node stop n2", "vsd stop"),
         ("cp a b.mp4", "vsctl download ID FILE"),
         ("download a -o b.mp4", "vsctl download ID FILE"),
+        ("config get-contexts", "vsctl context ls"),
+        ("top nodes", "try `vsctl top`"),
         ("restart", "vsd start"),
         ("rm -rf Films", "vsctl rm FOLDER"),
     ] {

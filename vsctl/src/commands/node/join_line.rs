@@ -87,7 +87,7 @@ pub(super) fn vsd_command(verb: &str, node: &v1::NodeInfo, nodes: &[v1::NodeInfo
         return sanitize(&format!("vsd {verb} --data-dir {}", shell_quote(data_dir)));
     }
 
-    let has_default_dir = parents.iter().any(|parent| parent.ends_with("/v-stack"));
+    let has_default_dir = parents.iter().any(|parent| parent.ends_with("/v-stack/vsd"));
     if has_default_dir || !nodes.iter().any(shares_machine) {
         format!("vsd {verb}")
     } else {

@@ -149,7 +149,8 @@ impl AdminService {
             current.ok_or_else(|| Failure::new(ErrorCode::NotFound, "there is no layout yet"))?;
         let (desired, newcomers) = self.desired_nodes(&state.view(), &current, changes)?;
         if !desired.iter().any(|node| node.desired_state == DesiredState::In) {
-            return Err(Failure::new(ErrorCode::Conflict, "no node would be left to store data"));
+            return Err(Failure::new(ErrorCode::Conflict, "no node would be left to store data")
+                .hint("add another node first: `vsctl node add`"));
         }
 
         let changed = desired != current.nodes;
