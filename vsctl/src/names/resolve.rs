@@ -57,8 +57,9 @@ pub(crate) async fn resolve(command: &mut Commands, app: &App) -> Result<Resolve
         typed.clone()
     };
 
-    // An untouched path keeps bytes that are not UTF-8.
     let statuses = arguments.statuses;
+
+    // An untouched path keeps bytes that are not UTF-8.
     if names != typed {
         arguments.names.set(names.clone());
     }

@@ -222,23 +222,9 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     let named = format!("{node} ({})", sanitize(&info.addr));
     app.ui.confirm(&format!("permanently remove {named}?")).await?;
 
-    // The node may be the only endpoint, and answers no more once it is removed.
-    let is_only_endpoint = is_only_endpoint(node, app).await;
-    let mut others = fetch_nodes(app).await?;
-    let stop = vsd_command("stop", &info, &others);
-    others.retain(|other| !other.is_removed() && other.id != node.0);
-    let other_addrs: Vec<_> = others.into_iter().map(|other| other.addr).collect();
-    app.cluster().add_endpoints(other_addrs.iter().cloned());
-    if is_only_endpoint {
-        // A context keeps its token only while one of its addresses stays.
-        let endpoints = [other_addrs, app.connection.endpoints.value.clone()].concat();
-        let context = shell_quote(app.connection.context_name().unwrap_or("home"));
-        let switch =
-            format!("vsctl context add {context} {} --use", shell_quote(&endpoints.join(",")));
-        output::warn(&sanitize(&format!(
-            "! vsctl connects only to {node}; to use the other nodes, run: {switch}"
-        )));
-    }
+    let nodes = fetch_nodes(app).await?;
+    let stop = vsd_command("stop", &info, &nodes);
+    switch_to_other_nodes(node, &nodes, app).await;
 
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
     let answer = app.mutate_long_running(request, call).await?;
@@ -258,6 +244,27 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
         app.ui.message(&format!("  you can now run `{stop}` on its machine"));
     }
     Ok(exit)
+}
+
+/// Lets this command go on through the other nodes, since a removed one no longer answers. If later
+/// commands know no other, it says how to add them.
+async fn switch_to_other_nodes(leaving: NodeId, nodes: &[v1::NodeInfo], app: &App) {
+    let is_only_endpoint = is_only_endpoint(leaving, app).await;
+
+    let others = nodes.iter().filter(|other| !other.is_removed() && other.id != leaving.0);
+    let mut endpoints: Vec<_> = others.map(|other| other.addr.clone()).collect();
+    app.cluster().add_endpoints(endpoints.iter().cloned());
+    if !is_only_endpoint {
+        return;
+    }
+
+    // A context keeps its token only while one of its addresses stays.
+    endpoints.extend_from_slice(&app.connection.endpoints.value);
+    let context = shell_quote(app.connection.context_name().unwrap_or("home"));
+    let switch = format!("vsctl context add {context} {} --use", shell_quote(&endpoints.join(",")));
+    output::warn(&sanitize(&format!(
+        "! vsctl connects only to {leaving}; to use the other nodes, run: {switch}"
+    )));
 }
 
 /// Whether this user reaches the cluster only through this node. False if that is not known.

@@ -16,6 +16,8 @@ use vs_client::cli::{ProgressWhen, wrap::terminal_columns};
 use vs_core::{text::sanitize, unit::human_bytes};
 use vsctl_base::ui::{ProgressDisplay, ProgressTask, TaskDisplay};
 
+use super::table::shorten;
+
 const PLAIN_INTERVAL: Duration = Duration::from_secs(5);
 const JSON_INTERVAL: Duration = Duration::from_secs(1);
 /// A terminal of this width has room for long labels and bars.
@@ -354,17 +356,6 @@ impl TaskState {
         });
         super::formats::escape_json(&object.to_string())
     }
-}
-
-/// Cuts a text to so many columns, and marks the cut.
-fn shorten(text: &str, columns: usize) -> String {
-    if text.width() <= columns {
-        return text.to_owned();
-    }
-
-    let mut kept = text.to_owned();
-    while kept.width() >= columns && kept.pop().is_some() {}
-    if columns > 0 { kept + "…" } else { kept }
 }
 
 #[cfg(test)]
