@@ -1,5 +1,6 @@
 // What is converted on request: HEVC with AC-3 for a browser that decodes neither, and sizes for a slow line.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { FULL_ONLY, Node, clock, remux } from './nodes.js';
 import { scenario, visit, watch } from './players.js';
 
@@ -76,4 +77,40 @@ scenario('with the ladder, the page begins with the upload, and turns to a small
     return currentTime > 0.5 && /tracks\/\d+p\//.test(hls.levels[hls.currentLevel]?.uri);
   });
   assert.equal(tracks[0], 'v0');
+}));
+
+/** A video of 8 Mbit/s that is stored on its side, as phones store upright clips. */
+async function heavyUprightClip() {
+  const rate = '-b:v 8M -maxrate 8M -bufsize 8M -nal-hrd cbr';
+  const level = await remux('level.mp4', `-y -f lavfi -i testsrc2=s=854x480:r=1:d=60 -c:v libx264 -preset ultrafast -g 2 ${rate}`);
+
+  // The matrix of the track header, which comes last in the file, becomes a quarter turn.
+  const file = readFileSync(level);
+  const matrixAt = file.lastIndexOf('tkhd') + 44;
+  [0, 0x10000, 0, -0x10000, 0].forEach((value, at) => file.writeInt32BE(value, matrixAt + 4 * at));
+  writeFileSync(level, file);
+  return level;
+}
+
+scenario('without a setting, a guest on a slow line gets an upright clip in a smaller size', {}, () => visit({}, async (page) => {
+  const node = await Node.withAccounts();
+  const id = await node.upload(await heavyUprightClip());
+  const link = `${node.url}${new URL(await node.vsctl('share', id)).pathname}`;
+  const masterPlaylist = async () => (await fetch(`${link}/master.m3u8`)).text();
+  const before = await masterPlaylist();
+
+  await page.goto(link);
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send('Network.enable');
+  await devtools.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: 120_000, uploadThroughput: -1 });
+  await page.reload();
+  await page.locator('video').evaluate((video) => { video.play().catch(() => {}); });
+  await page.waitForFunction(() => {
+    const { hls, currentTime } = document.querySelector('video');
+    return currentTime > 2 && hls.levels[hls.currentLevel]?.uri.includes('tracks/360p-quick/');
+  });
+
+  const { width, height } = await page.locator('video').evaluate((video) => ({ width: video.videoWidth, height: video.videoHeight }));
+  assert(width < height && width <= 360, `the picture is ${width}x${height}`);
+  assert.equal(await masterPlaylist(), before);
 }));

@@ -103,6 +103,8 @@ pub enum Feature {
     PrivatePhones,
     /// Wrong PINs are counted for the whole cluster.
     PinAttempts,
+    /// The erasure schemes 2+1, 2+2 and 3+1, and replicated parts in an erasure-coded asset.
+    NarrowStripes,
 }
 
 impl Feature {
@@ -156,7 +158,8 @@ impl Feature {
             | Self::UnratedFolders
             | Self::TrashedFiles
             | Self::PrivatePhones
-            | Self::PinAttempts => 25,
+            | Self::PinAttempts
+            | Self::NarrowStripes => 25,
         }
     }
 

@@ -7,14 +7,15 @@
 //!   [`member_at`](ChunkGroup::member_at)`(i)`.
 //! - A chunk that is derived or in a tier is in no group, so repair, moves and garbage collection
 //!   never see it.
-//! - Stripe `k` of a manifest part has the data chunks `3k..3k+3` in play order (the last stripe
-//!   may have fewer) and the parity `part.parity[k]`. No stripe crosses a part.
+//! - With `d` data chunks in the scheme, stripe `k` of a manifest part has the chunks `dk..dk+d` in
+//!   play order (the last stripe may have fewer) and the parity `part.parity[k]`. No stripe crosses
+//!   a part.
+//! - A part without parity is [replicated](Part::scheme_within), also in an erasure-coded asset.
 
 use crate::{
     hash::Hash,
     id::{AssetId, NodeId},
     layout::{Layout, Scheme, stripe_key},
-    limit::STRIPE_DATA,
     manifest::{ChunkRef, Part, StripeParity},
 };
 
@@ -93,21 +94,33 @@ impl ChunkGroup {
 }
 
 impl Part {
-    /// The groups of this part in play order. A stripe without parity is left out; such a part is
-    /// never committed.
+    /// The scheme of this part in an asset with the given scheme.
+    ///
+    /// While too few nodes are up for a stripe's write quorum, parts are written as replicas. They
+    /// have no parity until a migration codes them.
+    #[must_use]
+    pub fn scheme_within(&self, asset_scheme: Scheme) -> Scheme {
+        if asset_scheme.is_erasure_coded() && self.parity.is_empty() {
+            Scheme::REPLICATED
+        } else {
+            asset_scheme
+        }
+    }
+
+    /// The groups of this part in play order. `scheme` is that of its asset.
     pub fn groups(&self, asset: AssetId, scheme: Scheme) -> impl Iterator<Item = ChunkGroup> + '_ {
         let stored = if self.is_on_nodes() { &self.segments } else { &[][..] };
         let chunks = move || stored.iter().flat_map(|segment| &segment.chunks).copied();
 
         // The two schemes give iterators of different types. Exactly one of the pair is present.
-        let (replicated, coded) = match scheme {
+        let (replicated, coded) = match self.scheme_within(scheme) {
             Scheme::Replicate(copies) => {
                 (Some(chunks().map(move |chunk| ChunkGroup::replicated(chunk, copies))), None)
             }
             Scheme::Erasure { .. } => {
                 let data: Vec<_> = chunks().collect();
                 let stripe = move |(k, parity): (usize, &StripeParity)| {
-                    let data = data.iter().skip(k * STRIPE_DATA).take(STRIPE_DATA);
+                    let data = data.iter().skip(k * scheme.data_count()).take(scheme.data_count());
                     self.stripe(asset, data.copied().collect(), parity)
                 };
                 (None, Some(self.parity.iter().enumerate().filter_map(stripe)))
@@ -125,34 +138,39 @@ impl Part {
         scheme: Scheme,
         chunk: &ChunkRef,
     ) -> (ChunkGroup, usize) {
-        match scheme {
+        match self.scheme_within(scheme) {
             Scheme::Replicate(copies) => (ChunkGroup::replicated(*chunk, copies), 0),
             Scheme::Erasure { .. } => self
-                .stripe_of(asset, chunk)
+                .stripe_of(asset, scheme, chunk)
                 .unwrap_or_else(|| (ChunkGroup::replicated(*chunk, 1), 0)),
         }
     }
 
-    fn stripe_of(&self, asset: AssetId, chunk: &ChunkRef) -> Option<(ChunkGroup, usize)> {
+    fn stripe_of(
+        &self,
+        asset: AssetId,
+        scheme: Scheme,
+        chunk: &ChunkRef,
+    ) -> Option<(ChunkGroup, usize)> {
         let is_parity =
             |stripe: &StripeParity| stripe.chunks.iter().any(|parity| parity.hash == chunk.hash);
         let mut data = self.chunks();
         let data_position = data.position(|data| data.hash == chunk.hash);
         let at = match data_position {
-            Some(position) => position / STRIPE_DATA,
+            Some(position) => position / scheme.data_count(),
             None => self.parity.iter().position(is_parity)?,
         };
 
-        let group = self.stripe_at(asset, at)?;
+        let group = self.stripe_at(asset, scheme, at)?;
         let member = group.members.iter().position(|member| member.hash == chunk.hash)?;
         Some((group, member))
     }
 
     /// Stripe `at` of this part, counted from 0.
     #[must_use]
-    pub fn stripe_at(&self, asset: AssetId, at: usize) -> Option<ChunkGroup> {
-        let data = self.chunks();
-        let data = data.skip(at.checked_mul(STRIPE_DATA)?).take(STRIPE_DATA).copied().collect();
+    pub fn stripe_at(&self, asset: AssetId, scheme: Scheme, at: usize) -> Option<ChunkGroup> {
+        let first = at.checked_mul(scheme.data_count())?;
+        let data = self.chunks().skip(first).take(scheme.data_count()).copied().collect();
         self.stripe(asset, data, self.parity.get(at)?)
     }
 
@@ -222,6 +240,38 @@ mod tests {
                 &group.members[member],
             );
             assert_eq!(found, (group.clone(), member));
+        }
+    }
+
+    #[test]
+    fn stripes_take_their_width_from_the_scheme() {
+        let mut part = part(&[&[1], &[2, 3]], &[(0, [11, 0]), (1, [13, 0])]);
+        part.parity.iter_mut().for_each(|stripe| stripe.chunks.truncate(1));
+        let scheme = Scheme::Erasure { data: 2, parity: 1 };
+
+        let groups: Vec<_> = part.groups(AssetId(5), scheme).collect();
+        assert_eq!(groups[0].members, [1, 2, 11].map(chunk));
+        assert_eq!(groups[1].members, [3, 13].map(chunk));
+        assert_eq!(part.group_of(AssetId(5), scheme, &chunk(3)), (groups[1].clone(), 0));
+        assert_eq!(groups[0].write_quorum(3), 3);
+    }
+
+    #[test]
+    fn a_full_stripe_has_the_write_quorum_of_its_scheme() {
+        for scheme in Scheme::ERASURE_SCHEMES {
+            let members = vec![chunk(1); scheme.width()];
+            let stripe = ChunkGroup::stripe(AssetId(5), "v0", 0, members, scheme.data_count());
+            assert_eq!(stripe.write_quorum(5), scheme.write_quorum(5));
+        }
+    }
+
+    #[test]
+    fn part_without_parity_is_replicated_in_a_coded_asset() {
+        let part = part(&[&[1]], &[]);
+        let replicated = ChunkGroup::replicated(chunk(1), 3);
+        for scheme in Scheme::ERASURE_SCHEMES {
+            assert_eq!(part.groups(AssetId(5), scheme).next(), Some(replicated.clone()));
+            assert_eq!(part.group_of(AssetId(5), scheme, &chunk(1)).0, replicated);
         }
     }
 

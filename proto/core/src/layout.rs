@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     hash::Hash,
     id::{AssetId, Epoch, NodeId},
-    limit::{SLOT_NODES_MAX, SLOTS, STRIPE_DATA, STRIPE_PARITY},
+    limit::{SLOT_NODES_MAX, SLOTS},
 };
 
 /// The state of a node that the operator wants. Liveness never changes a layout.
@@ -82,14 +82,78 @@ pub enum Scheme {
 impl Scheme {
     /// For videos that are watched, and until they can be erasure-coded.
     pub const REPLICATED: Self = Self::Replicate(3);
-    /// For videos that are rarely watched.
-    #[allow(clippy::cast_possible_truncation, reason = "both are small")]
-    pub const ERASURE_CODED: Self =
-        Self::Erasure { data: STRIPE_DATA as u8, parity: STRIPE_PARITY as u8 };
+    /// What `erasure` alone means, and the default for videos that are rarely watched.
+    pub const ERASURE_CODED: Self = Self::Erasure { data: 3, parity: 2 };
+    /// Every erasure scheme, beginning with the default. The setting `redundancy.cold` stores a position in this list.
+    pub const ERASURE_SCHEMES: [Self; 4] = [
+        Self::ERASURE_CODED,
+        Self::Erasure { data: 2, parity: 1 },
+        Self::Erasure { data: 2, parity: 2 },
+        Self::Erasure { data: 3, parity: 1 },
+    ];
+    /// The erasure schemes as they are typed, in the same order.
+    pub const ERASURE_OPTIONS: [&'static str; 4] =
+        ["erasure:3+2", "erasure:2+1", "erasure:2+2", "erasure:3+1"];
+
+    /// Parses `erasure`, or one of [`Self::ERASURE_OPTIONS`].
+    #[must_use]
+    pub fn parse_erasure(option: &str) -> Option<Self> {
+        if option == "erasure" {
+            return Some(Self::ERASURE_CODED);
+        }
+        let position = Self::ERASURE_OPTIONS.iter().position(|known| *known == option)?;
+        Some(Self::ERASURE_SCHEMES[position])
+    }
+
+    /// The scheme as it is typed: `replicate:3` or `erasure:2+1`.
+    #[must_use]
+    pub fn to_option(self) -> String {
+        match self {
+            Self::Replicate(copies) => format!("replicate:{copies}"),
+            Self::Erasure { data, parity } => format!("erasure:{data}+{parity}"),
+        }
+    }
 
     #[must_use]
     pub fn is_erasure_coded(self) -> bool {
         matches!(self, Self::Erasure { .. })
+    }
+
+    /// Whether it is an erasure scheme for fewer than five nodes. Clients and nodes before command version 25 know only 3+2.
+    #[must_use]
+    pub fn is_narrow_stripe(self) -> bool {
+        self.is_erasure_coded() && self != Self::ERASURE_CODED
+    }
+
+    /// How many parity chunks a group has.
+    #[must_use]
+    pub fn parity_count(self) -> usize {
+        match self {
+            Self::Replicate(_) => 0,
+            Self::Erasure { parity, .. } => parity.into(),
+        }
+    }
+
+    /// How many nodes may be lost, if there is a node for each member of a group.
+    #[must_use]
+    pub fn losses_tolerated(self) -> usize {
+        self.width().saturating_sub(self.data_count())
+    }
+
+    /// The warning for a scheme with one parity chunk, and `None` for any other.
+    #[must_use]
+    pub fn single_parity_warning(self) -> Option<String> {
+        let risk = "survives the loss of only 1 node: a second fault during an outage loses videos";
+        (self.parity_count() == 1).then(|| format!("{} {risk}", self.to_option()))
+    }
+
+    /// On how many nodes a full group must be durable (DUR-1), in a layout with this number of nodes.
+    #[must_use]
+    pub fn write_quorum(self, layout_nodes: usize) -> usize {
+        match self {
+            Self::Replicate(_) => self.width().min(layout_nodes) / 2 + 1,
+            Self::Erasure { .. } => self.data_count() + 1,
+        }
     }
 
     /// How many members of a group are enough to read or rebuild all.
@@ -257,6 +321,15 @@ mod tests {
             weight_milli: 1000,
             desired_state: DesiredState::In,
         }
+    }
+
+    #[test]
+    fn erasure_schemes_are_parsed_as_they_are_written() {
+        for scheme in Scheme::ERASURE_SCHEMES {
+            assert_eq!(Scheme::parse_erasure(&scheme.to_option()), Some(scheme));
+        }
+        assert_eq!(Scheme::parse_erasure("erasure"), Some(Scheme::Erasure { data: 3, parity: 2 }));
+        assert_eq!(Scheme::parse_erasure("erasure:4+2"), None);
     }
 
     #[test]

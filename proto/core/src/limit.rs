@@ -17,17 +17,19 @@ pub const SEGMENT_SECONDS: u64 = 10;
 pub const KEYFRAME_GAP_SECONDS_MAX: u64 = 30;
 /// Longest fragment inside a segment, in milliseconds.
 pub const FRAGMENT_MS_MAX: u64 = 2_000;
-/// Data chunks of one stripe.
-pub const STRIPE_DATA: usize = 3;
-/// Parity chunks of one stripe.
-pub const STRIPE_PARITY: usize = 2;
+/// Most data chunks of one stripe, in any scheme.
+pub const STRIPE_DATA_MAX: usize = 3;
+/// Most parity chunks of one stripe, in any scheme.
+pub const STRIPE_PARITY_MAX: usize = 2;
 /// Most nodes a slot lists: the width of the widest scheme.
-pub const SLOT_NODES_MAX: usize = STRIPE_DATA + STRIPE_PARITY;
+pub const SLOT_NODES_MAX: usize = STRIPE_DATA_MAX + STRIPE_PARITY_MAX;
 /// Slots of a layout, fixed at bootstrap.
 pub const SLOTS: usize = 4096;
 /// Default and largest weight of a node, in thousandths.
 pub const DEFAULT_WEIGHT_MILLI: u32 = 1_000;
 pub const WEIGHT_MILLI_MAX: u32 = 100_000;
+/// Characters of an id that tables and messages show.
+pub const SHORT_ID_CHARS: usize = 8;
 /// Shortest id prefix that is accepted from people.
 pub const ID_PREFIX_MIN: usize = 3;
 /// Longest title, in characters.

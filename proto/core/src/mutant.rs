@@ -105,6 +105,8 @@ mutants! {
         SliceNotWritten,
         /// A slice that the log has refused counts as recorded.
         RefusedSliceCounted,
+        /// A stripe's write quorum is its width less one, which is right only with two parity chunks.
+        TwoParityChunksAssumed,
     }
 
     in_engine {

@@ -5,8 +5,9 @@
 //! nothing is copied or padded, each block stays in the cache, and only the wanted members are
 //! computed.
 //!
-//! The first parity is the sum (XOR) of the data. So each data member, too, is the sum of the first
-//! parity and the others, without any multiplication.
+//! With three data members, the first parity is their sum (XOR). So each data member, too, is the
+//! sum of the first parity and the others, without any multiplication. A scheme with one parity
+//! chunk has just the first of the two.
 //!
 //! Invariants:
 //! - Members count as padded with zeros to the longest. Padding is never stored or sent.
@@ -26,7 +27,7 @@ use reed_solomon_erasure::{Field, ReedSolomon, galois_8};
 use crate::{
     group::ChunkGroup,
     hash::Hash,
-    limit::{CHUNK_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
+    limit::{CHUNK_BYTES_MAX, STRIPE_DATA_MAX, STRIPE_PARITY_MAX},
 };
 
 /// Bytes of each member that are combined at a time: so few that the processor prefetches all
@@ -53,10 +54,10 @@ pub enum StripeError {
     HashMismatch(usize),
 }
 
-/// The parity of 1 to 3 data members, as long as the longest of them. Empty for any other number.
+/// One or two parity chunks for 1 to 3 data members, as long as the longest of them. Empty for any other numbers.
 #[must_use]
-pub fn encode<B: AsRef<[u8]>>(data: &[B]) -> Vec<Vec<u8>> {
-    let mut parity = vec![Vec::new(); STRIPE_PARITY];
+pub fn encode<B: AsRef<[u8]>>(data: &[B], parity_count: usize) -> Vec<Vec<u8>> {
+    let mut parity = vec![Vec::new(); parity_count];
     match encode_into(data, &mut parity) {
         Ok(()) => parity,
         Err(_) => Vec::new(),
@@ -66,17 +67,18 @@ pub fn encode<B: AsRef<[u8]>>(data: &[B]) -> Vec<Vec<u8>> {
 /// Computes the parity of 1 to 3 data members into the caller's buffers, since allocating costs more than encoding.
 ///
 /// # Errors
-/// When there are not 1 to 3 data members.
+/// When there are not 1 to 3 data members, or not 1 or 2 buffers.
 pub fn encode_into<B: AsRef<[u8]>>(data: &[B], parity: &mut [Vec<u8>]) -> Result<(), StripeError> {
-    if parity.len() != STRIPE_PARITY {
+    if !(1..=STRIPE_PARITY_MAX).contains(&parity.len()) {
         return Err(StripeError::Malformed(WRONG_NUMBER));
     }
 
     let inputs: Vec<_> = data.iter().map(AsRef::as_ref).collect();
     let from: Vec<_> = (0..data.len()).collect();
-    let wanted: Vec<_> = (data.len()..data.len() + STRIPE_PARITY).collect();
+    let wanted: Vec<_> = (data.len()..data.len() + parity.len()).collect();
     let longest = inputs.iter().map(|input| input.len()).max().unwrap_or(0);
-    combine(&inputs, &combinations(data.len(), &from, &wanted)?, &[longest; STRIPE_PARITY], parity);
+    let lengths = vec![longest; parity.len()];
+    combine(&inputs, &combinations(data.len(), &from, &wanted)?, &lengths, parity);
     Ok(())
 }
 
@@ -111,7 +113,7 @@ pub fn rebuild_into<B: AsRef<[u8]>>(
 ) -> Result<(), StripeError> {
     let lengths: Vec<_> =
         lengths.iter().map(|length| usize::try_from(*length).unwrap_or(usize::MAX)).collect();
-    if members.len() != data + STRIPE_PARITY
+    if !(data + 1..=data + STRIPE_PARITY_MAX).contains(&members.len())
         || lengths.len() != members.len()
         || results.len() != wanted.len()
     {
@@ -227,17 +229,17 @@ fn coefficients(
     from: &[usize],
     wanted: &[usize],
 ) -> Result<Vec<Vec<u8>>, StripeError> {
-    static CODECS: [OnceLock<Option<ReedSolomon<Bytewise>>>; STRIPE_DATA] =
-        [const { OnceLock::new() }; STRIPE_DATA];
+    static CODECS: [OnceLock<Option<ReedSolomon<Bytewise>>>; STRIPE_DATA_MAX] =
+        [const { OnceLock::new() }; STRIPE_DATA_MAX];
     const NO_CODEC: StripeError = StripeError::Malformed("expected 1 to 3 data members");
     let codec = data.checked_sub(1).and_then(|at| CODECS.get(at)).ok_or(NO_CODEC)?;
     let codec = codec
-        .get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY).ok())
+        .get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY_MAX).ok())
         .as_ref()
         .ok_or(NO_CODEC)?;
 
     // With unit vectors as the given members, each rebuilt member is the list of its factors.
-    let mut members = vec![None; data + STRIPE_PARITY];
+    let mut members = vec![None; data + STRIPE_PARITY_MAX];
     for (i, at) in from.iter().enumerate() {
         let mut unit = vec![0; data];
         unit[i] = 1;
@@ -445,10 +447,10 @@ mod tests {
         #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
 
         #[test]
-        fn any_two_members_come_back(lengths in prop::collection::vec(length(), 1..=STRIPE_DATA), seed: u64) {
+        fn any_two_members_come_back(lengths in prop::collection::vec(length(), 1..=STRIPE_DATA_MAX), seed: u64) {
             let mut members: Vec<_> = (seed..).zip(&lengths).map(|(seed, length)| member(seed, *length)).collect();
             let data = members.len();
-            let parity = encode(&members);
+            let parity = encode(&members, 2);
             prop_assert!(parity.iter().all(|chunk| Some(chunk.len()) == lengths.iter().copied().max()));
             members.extend(parity);
             let lengths: Vec<_> = members.iter().map(|member| u32::try_from(member.len()).expect("short")).collect();
@@ -459,6 +461,19 @@ mod tests {
                     let rebuilt = rebuild(&left, &lengths, data, &[b, a]).expect("enough are left");
                     prop_assert!(rebuilt == [members[b].clone(), members[a].clone()], "{a} and {b} of {lengths:?}");
                 }
+            }
+        }
+
+        #[test]
+        fn one_parity_chunk_rebuilds_any_member(lengths in prop::collection::vec(length(), 1..=STRIPE_DATA_MAX), seed: u64) {
+            let mut members: Vec<_> = (seed..).zip(&lengths).map(|(seed, length)| member(seed, *length)).collect();
+            let data = members.len();
+            members.extend(encode(&members, 1));
+            let lengths: Vec<_> = members.iter().map(|member| u32::try_from(member.len()).expect("short")).collect();
+            for lost in 0..=data {
+                let mut left: Vec<_> = members.iter().map(Some).collect();
+                left[lost] = None;
+                prop_assert!(rebuild(&left, &lengths, data, &[lost]) == Ok(vec![members[lost].clone()]), "{lost} of {lengths:?}");
             }
         }
 
@@ -485,17 +500,17 @@ mod tests {
         let hex =
             |bytes: &Vec<u8>| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
         assert_eq!(
-            encode(&data).iter().map(hex).collect::<Vec<_>>(),
+            encode(&data, 2).iter().map(hex).collect::<Vec<_>>(),
             ["2f0b066f6e64", "5a4f165f5707"]
         );
-        assert_eq!(encode(&data[..1]), [b"one", b"one"], "parity of one chunk is that chunk");
+        assert_eq!(encode(&data[..1], 2), [b"one", b"one"], "parity of one chunk is that chunk");
         let summed = [([0, 1, 2], [4, 3]), ([2, 3, 4], [0, 1])]
             .map(|(from, wanted)| combinations(3, &from, &wanted));
         let is_sum = |recipes: &Result<Vec<_>, _>| {
             matches!(recipes.as_deref(), Ok([_, LinearCombination::Sum(_)]))
         };
         assert!(summed.iter().all(is_sum), "{summed:?}");
-        assert_eq!(encode::<&[u8]>(&[]), Vec::<Vec<u8>>::new());
+        assert_eq!(encode::<&[u8]>(&[], 2), Vec::<Vec<u8>>::new());
     }
 
     #[test]
@@ -518,7 +533,7 @@ mod tests {
     #[test]
     fn rebuild_rejects_hash_mismatch() {
         let mut members = vec![b"one".to_vec(), b"other".to_vec()];
-        members.extend(encode(&members));
+        members.extend(encode(&members, 2));
         let named = |bytes: &Vec<u8>| ChunkRef {
             hash: Hash::of(bytes),
             bytes: u32::try_from(bytes.len()).expect("short"),

@@ -3,10 +3,7 @@
 use std::collections::{BTreeMap, HashSet};
 
 use schemars::JsonSchema;
-use vs_core::{
-    layout::Scheme,
-    limit::{CHUNK_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
-};
+use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
 use vs_wire::v1;
 
 use crate::values::{row, share};
@@ -19,25 +16,35 @@ row! {
         scheme: Scheme,
         videos: u64,
         logical_bytes: u64,
-        physical_bytes: u64
+        physical_bytes: u64,
+        would_free_bytes: Option<i64>
     ) {
         mode: String = scheme.to_string(),
         overhead: f64 = overhead(scheme),
         chunk_bytes: u64 = stored_chunk_bytes(scheme),
-        losses_tolerated: u8 = losses_tolerated(scheme),
+        losses_tolerated: usize = scheme.losses_tolerated(),
+        nodes_needed: usize = scheme.width(),
         videos: u64 = videos,
         logical_bytes: u64 = logical_bytes,
         physical_bytes: u64 = physical_bytes,
         ratio: Option<f64> = (logical_bytes > 0).then(|| share(physical_bytes, logical_bytes)),
+        /// The disk space that would be freed if all these videos had the scheme. It is negative if they would take more.
+        would_free_bytes: Option<i64> = would_free_bytes,
     }
 }
 
 impl EfficiencyRow {
-    /// Returns a row for every scheme that these videos have, and for the two of the policy.
+    /// Returns a row for every scheme that these videos have, for three replicas, and for each erasure scheme.
     #[must_use]
     pub fn of_videos(items: &[v1::RedundancyInfo]) -> Vec<Self> {
         let row = |(scheme, usage): (Scheme, SchemeUsage)| {
-            Self::new(scheme, usage.videos, usage.logical_bytes, usage.physical_bytes)
+            Self::new(
+                scheme,
+                usage.videos,
+                usage.logical_bytes,
+                usage.physical_bytes,
+                would_free(items, scheme),
+            )
         };
         usage_by_scheme(items).into_iter().map(row).collect()
     }
@@ -51,23 +58,38 @@ struct SchemeUsage {
     physical_bytes: u64,
 }
 
+/// The scheme of a video that is not in a tier.
+fn scheme_on_nodes(info: &v1::RedundancyInfo) -> Option<Scheme> {
+    let on_nodes = info.scheme.clone().filter(|scheme| scheme.tier.is_empty());
+    vs_wire::scheme_from_wire(on_nodes).ok()
+}
+
+/// The bytes that converting all videos on the nodes to a scheme would free. `None` if the node gave no estimate for it.
+fn would_free(items: &[v1::RedundancyInfo], target: Scheme) -> Option<i64> {
+    let wire_target = Some(vs_wire::scheme_to_wire(target));
+    let mut assets = HashSet::new();
+    let mut freed_bytes = 0;
+    for info in items {
+        let would_change = scheme_on_nodes(info).is_some_and(|scheme| scheme != target);
+        if would_change && assets.insert(info.asset) {
+            let estimate = info.estimates.iter().find(|estimate| estimate.scheme == wire_target)?;
+            freed_bytes += info.physical_bytes.checked_signed_diff(estimate.physical_bytes)?;
+        }
+    }
+    Some(freed_bytes)
+}
+
 fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
-    let sort_key = |scheme: Scheme| match scheme {
-        Scheme::Replicate(n) => (0, n),
-        Scheme::Erasure { data, .. } => (1, data),
+    let sort_key = |scheme: Scheme| {
+        (Scheme::ERASURE_SCHEMES.iter().position(|known| *known == scheme), scheme.width())
     };
-    let stripe = |members: usize| u8::try_from(members).unwrap_or(u8::MAX);
-    let policy = [
-        Scheme::Replicate(3),
-        Scheme::Erasure { data: stripe(STRIPE_DATA), parity: stripe(STRIPE_PARITY) },
-    ];
+    let always_listed = [Scheme::REPLICATED].into_iter().chain(Scheme::ERASURE_SCHEMES);
     let mut by_scheme: BTreeMap<_, _> =
-        policy.map(|scheme| (sort_key(scheme), (scheme, SchemeUsage::default()))).into();
+        always_listed.map(|scheme| (sort_key(scheme), (scheme, SchemeUsage::default()))).collect();
 
     let mut assets = HashSet::new();
     for info in items {
-        let on_nodes = info.scheme.clone().filter(|scheme| scheme.tier.is_empty());
-        let Ok(scheme) = vs_wire::scheme_from_wire(on_nodes) else { continue };
+        let Some(scheme) = scheme_on_nodes(info) else { continue };
         let (_, usage) =
             by_scheme.entry(sort_key(scheme)).or_insert((scheme, SchemeUsage::default()));
         usage.videos += 1;
@@ -97,13 +119,6 @@ fn stored_chunk_bytes(scheme: Scheme) -> u64 {
     (CHUNK_BYTES_MAX as f64 * overhead(scheme)) as u64
 }
 
-fn losses_tolerated(scheme: Scheme) -> u8 {
-    match scheme {
-        Scheme::Replicate(n) => n.saturating_sub(1),
-        Scheme::Erasure { parity, .. } => parity,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use vs_wire::scheme_to_wire;
@@ -124,6 +139,28 @@ mod tests {
         let usage = SchemeUsage { videos: 3, logical_bytes: 20, physical_bytes: 40 };
         let none = SchemeUsage::default();
         let coded = Scheme::Erasure { data: 3, parity: 2 };
-        assert_eq!(measured, [(two, usage), (Scheme::Replicate(3), none), (coded, none)]);
+        assert_eq!(measured[..3], [(two, usage), (Scheme::Replicate(3), none), (coded, none)]);
+    }
+
+    #[test]
+    fn freed_space_counts_each_asset_that_would_change_once() {
+        let narrow = Scheme::Erasure { data: 2, parity: 1 };
+        let estimate = |scheme, physical_bytes| v1::SchemeEstimate {
+            scheme: Some(scheme_to_wire(scheme)),
+            physical_bytes,
+        };
+        let info = |asset, scheme, physical_bytes| v1::RedundancyInfo {
+            asset,
+            scheme: Some(scheme_to_wire(scheme)),
+            physical_bytes,
+            estimates: vec![estimate(Scheme::REPLICATED, 30), estimate(narrow, 15)],
+            ..v1::RedundancyInfo::default()
+        };
+        let items =
+            [info(1, Scheme::REPLICATED, 30), info(1, Scheme::REPLICATED, 30), info(2, narrow, 16)];
+
+        assert_eq!(would_free(&items, narrow), Some(15));
+        assert_eq!(would_free(&items, Scheme::REPLICATED), Some(-14));
+        assert_eq!(would_free(&items, Scheme::ERASURE_CODED), None);
     }
 }

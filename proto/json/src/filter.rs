@@ -11,6 +11,7 @@ use std::{
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    limit::SHORT_ID_CHARS,
     natural::NaturalKey,
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
@@ -58,8 +59,6 @@ const KEY_ALIASES: [(&str, &str); 8] = [
     ("recorded", "recorded_at"),
     ("name", "title"),
 ];
-/// How many characters of an id a table shows.
-const SHORT_ID_CHARS: usize = 8;
 
 /// Lists the names that videos can be filtered and sorted by.
 pub fn key_names() -> Vec<String> {

@@ -20,6 +20,9 @@ pub struct SettingRow {
     is_set: bool,
     about: String,
     unit: String,
+    /// In the answer to a change, the risks of the new value.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
@@ -42,6 +45,7 @@ impl SettingRow {
             name: setting.name.clone(),
             numbers,
             is_set: setting.is_set,
+            warnings: setting.warnings.clone(),
             about: setting.about.clone(),
             unit: setting.unit.clone(),
         }

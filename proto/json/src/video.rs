@@ -456,6 +456,8 @@ row! {
         asset: u64 = info.asset,
         put_requests: u64 = info.put_requests,
         get_requests: u64 = info.get_requests,
+        /// In the answer to a change, the risks of the chosen scheme.
+        warnings: Vec<String> = info.warnings.clone(),
     }
 }
 

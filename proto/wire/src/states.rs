@@ -139,10 +139,15 @@ named_states! {
         Ack = "ack",
         Apply = "apply",
         Vote = "vote",
+        Granted = "granted",
+        Stalled = "stalled",
+        Committed = "committed",
+        Fenced = "fenced",
         Kill = "kill",
         Request = "request",
         Done = "done",
         Refused = "refused",
+        Count = "count",
     }
 }
 

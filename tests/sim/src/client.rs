@@ -11,7 +11,10 @@ use vs_core::{
 use vsd_core_cluster::cluster::MetaState;
 use vsd_core_state::meta::{
     Command, TierCommand, UploadBegin,
-    table::{OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase},
+    table::{
+        OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase,
+        settings::cold_scheme_of,
+    },
 };
 
 use crate::{
@@ -363,7 +366,7 @@ impl Client {
 
 fn redundancy_of(number: u64) -> Redundancy {
     match number % 6 {
-        0 => Redundancy::Erasure,
+        0 => cold_scheme_of(number / 6 % 4).into(),
         1 => Redundancy::Replicate(1),
         2 => Redundancy::Replicate(2),
         3 => Redundancy::Replicate(3),

@@ -142,6 +142,8 @@ impl Shape {
             (SettingName::PolicyColdViews, rng.between(0, 10)),
             (SettingName::RepairConcurrency, rng.between(1, 6)),
             (SettingName::RepairRate, if rng.permille(300) { 64 * KIB } else { 64 * MIB }),
+            // The length is random, and a further draw would change the case of every seed.
+            (SettingName::RedundancyCold, u64::from(length.subsec_millis()) % 4),
         ];
 
         let is_lossy = rng.permille(400);

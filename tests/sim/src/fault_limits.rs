@@ -1,8 +1,8 @@
 //! Limits hardware faults to what the redundancy schemes tolerate, so that every loss is a bug.
 //!
 //! - A finished asset that is placed by the current epoch, with nothing misplaced or pending, keeps
-//!   exactly the members that are needed to read it (DUR-1): any 2 nodes of `replicate(3)` and
-//!   `erasure(3+2)` may fail, and any n-1 of `replicate(n)`.
+//!   exactly the members that are needed to read it (DUR-1): any m nodes of `erasure(k+m)` may
+//!   fail, and any n-1 of `replicate(n)`.
 //! - Any other live asset keeps one member more, because it is being moved or repaired.
 //! - One node of a version that is being written may fail, if its write quorum tolerates that. Its
 //!   committed parts stay readable.

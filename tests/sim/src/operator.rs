@@ -25,6 +25,7 @@ const SETTINGS: &[(SettingName, u64, u64)] = &[
     (SettingName::PolicyMinAge, 0, 120_000),
     (SettingName::TrashKeep, 5_000, 300_000),
     (SettingName::UploadLease, 2_000, 10_000),
+    (SettingName::RedundancyCold, 0, 3),
 ];
 
 const ACTIONS: [JobAction; 4] =

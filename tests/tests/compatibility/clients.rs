@@ -7,6 +7,7 @@ use vs_tests::{
     Cluster, Output, Tools,
     media::{Clip, numbered},
     program, sha256,
+    storage::Video,
 };
 
 use super::mixed_builds::programs_named_by;
@@ -123,4 +124,30 @@ fn the_clients_of_version_24_work_with_this_node() {
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn these_clients_work_with_a_node_of_version_24() {
     use_these_clients_with_node_of(&programs_named_by("VS_VERSION_24_PROGRAMS"));
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_clients_of_version_24_read_narrow_stripes_with_a_node_down() {
+    let old = programs_named_by("VS_VERSION_24_PROGRAMS");
+    let mut cluster = Cluster::start(4, &[]);
+    let videos =
+        [(1, "erasure:2+1"), (2, "erasure:2+2"), (3, "erasure:3+1")].map(|(number, scheme)| {
+            let file = numbered(Clip::Heavy, number, &cluster.work_dir());
+            Video::store(cluster.tools(0), &file, &["--redundancy", scheme])
+        });
+
+    cluster.kill(3);
+    cluster.tools(0).await_available();
+    for video in videos {
+        let copy = cluster.work_dir().join(format!("{}.mp4", video.id));
+        run_client(&old, "vsctl", &cluster, &format!("download {} {}", video.id, copy.display()))
+            .ok();
+        assert_eq!(sha256(&copy), sha256(&video.path));
+
+        let report = copy.with_extension("json");
+        let play = format!("{} --headless --no-clock --report {}", video.id, report.display());
+        run_client(&old, "vsplay", &cluster, &play).ok();
+        video.assert_played(&report);
+    }
 }

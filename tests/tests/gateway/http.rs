@@ -139,7 +139,10 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
             let corrected = node.tools().upload(&Clip::Short.path(), &[]).id;
             return Some(format!(r#"{{"source":"{corrected}"}}"#).into());
         }
-        _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,
+        // `security/aliases.rs` calls the aliases.
+        _ if ["/auth/", "/.well-known/", "/api/"].iter().any(|start| path.starts_with(start)) => {
+            return None;
+        }
         // `admin.rs` compares these with the file, on a cluster with accounts.
         _ if ["/nodes/", "/jobs/", "/accounts", "/groups", "/shares", "/redundancy/policy"]
             .iter()
@@ -677,7 +680,7 @@ fn every_route_refuses_foreign_hosts_and_origins() {
     let mut open = Vec::new();
 
     // Prometheus and load balancers reach these by any name, and they name no video.
-    let probes = ["/metrics", "/ping", "/livez", "/readyz"];
+    let probes = ["/metrics", "/actuator/prometheus", "/ping", "/livez", "/readyz"];
     for (method, path, _) in routes(&api).into_iter().filter(|(_, path, _)| !probes.contains(path))
     {
         for header in [

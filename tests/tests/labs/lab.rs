@@ -180,6 +180,58 @@ fn the_consensus_lab_shows_what_the_nodes_did() {
 }
 
 #[test]
+fn the_consensus_lab_shows_a_second_writer_that_shuts_the_first_out() {
+    let dev = Dev::start(3);
+    let output = dev.tools().vsctl(&["lab", "consensus", "-o", "jsonl"]).ok();
+    let steps = output.json_lines();
+    let of_kind = |kind: &str| Vec::from_iter(steps.iter().filter(|step| step["kind"] == kind));
+
+    let [first, second] = of_kind("granted")[..] else { panic!("expected two ballots: {output}") };
+    assert_ne!(first["node"], second["node"], "{output}");
+    assert_eq!(
+        of_kind("fenced").first().map(|step| &step["node"]),
+        Some(&first["node"]),
+        "{output}"
+    );
+    assert_eq!(
+        of_kind("committed").last().map(|step| &step["node"]),
+        Some(&second["node"]),
+        "{output}"
+    );
+    assert_eq!([of_kind("put").len(), of_kind("durable").len()], [9, 9], "{output}");
+    assert!(
+        of_kind("count")[0]["text"].as_str().is_some_and(|text| text.contains("6 messages")),
+        "{output}"
+    );
+
+    assert!(dev.tools().ls(&[]).is_empty());
+    let settings = dev.tools().vsctl(&["settings", "get", "upload.lease", "--json"]).ok().json();
+    assert_eq!(settings["is_set"], false, "{settings}");
+}
+
+#[test]
+fn the_redundancy_lab_shows_the_life_of_a_video() {
+    let dev = Dev::start(3);
+    let output = dev.tools().vsctl(&["lab", "redundancy"]).ok().to_string();
+
+    let story = [
+        "3 replicas",
+        "erasure 2+1",
+        "plays from parity",
+        "played it to the end",
+        "popular",
+        "Measured",
+    ];
+    let positions = story.map(|words| output.find(words));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{output}");
+    assert!(
+        output.contains("video, 1.5") && output.matches("video, 3.00x").count() == 2,
+        "{output}"
+    );
+    assert!(dev.tools().ls(&[]).is_empty());
+}
+
+#[test]
 fn the_smart_scheduler_beats_round_robin() {
     let dev = Dev::start(3);
     let lab = |more: &[&str]| {

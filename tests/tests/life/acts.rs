@@ -303,8 +303,14 @@ impl Owner {
     }
 
     fn change_scheme(&mut self, id: &str) {
-        let line =
-            self.choose(&["set ID erasure", "set ID erasure", "set ID replicate:3", "clear ID"]);
+        let line = self.choose(&[
+            "set ID erasure",
+            "set ID erasure:2+1 --yes",
+            "set ID erasure:2+2",
+            "set ID erasure:3+1 --yes",
+            "set ID replicate:3",
+            "clear ID",
+        ]);
         self.command(&format!("redundancy {}", line.replace("ID", id)));
     }
 

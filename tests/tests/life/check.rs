@@ -17,8 +17,10 @@ use super::{
 
 /// How `vsctl show` says that subtitles or a poster are gone.
 const TRACKS_LOST: &str = "could not be read when the video was repaired";
-/// The number of losses that both redundancy schemes promise to survive, if there are enough machines.
-const PROMISED_LOSSES: usize = 2;
+/// The number of losses that a scheme promises to survive, if there are enough machines.
+fn promised_losses(scheme: &str) -> usize {
+    if scheme.ends_with("+1)") { 1 } else { 2 }
+}
 
 pub(super) fn tracks_in(shown: &Value) -> impl Iterator<Item = &Value> {
     shown["tracks"].as_array().expect("tracks are a list").iter()
@@ -137,7 +139,9 @@ impl Owner {
     /// Stops as many machines as the videos are said to survive, and reads the videos. No alarm is
     /// raised, so that has to be at least what their schemes promise.
     pub(super) fn check_survival(&mut self) {
-        let promised = PROMISED_LOSSES.min(self.machines.nodes.len() - 1);
+        let rows = self.items("redundancy ls");
+        let promises = rows.iter().map(|row| promised_losses(text(&row["scheme"])));
+        let promised = promises.min().unwrap_or(0).min(self.machines.nodes.len() - 1);
         let stated = self.json("status")["space"]["survivable_losses"].as_u64();
         let losses = stated.map_or(promised, |stated| stated.try_into().expect("there are few"));
         assert!(losses >= promised, "the videos survive {losses} losses, and no alarm says so");

@@ -294,3 +294,29 @@ fn the_ladder_is_offered_where_it_saves_bandwidth_and_displaces_no_full_size() {
     tools.configure(&[("renditions.ladder", "off")]);
     assert_eq!([sizes(h264), sizes(hevc)], ["v0", "360p 396p"]);
 }
+
+#[test]
+fn sizes_for_slow_networks_need_no_setting_and_end_with_an_explicit_off() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let at_800_kbps = "-an -t 9 -c:v libx264 -preset ultrafast -b:v 800k -maxrate 800k -bufsize 800k -nal-hrd cbr";
+    let [watched, other] = ["854x480:r=1", "856x480:r=1"].map(|size| {
+        tools.upload(&generate(&node, &format!("{}.mkv", &size[..3]), size, at_800_kbps), &[]).id
+    });
+    let status_of = |id: &str, file: &str| {
+        http::get(node.addr(), &format!("/videos/{id}/{file}")).map(|answer| answer.status)
+    };
+    let init_of = |id: &str| {
+        let playlist =
+            http::get(node.addr(), &format!("/videos/{id}/small.m3u8")).expect("an answer").text();
+        playlist.lines().last().expect("a variant").replace("index.m3u8", "init.mp4")
+    };
+
+    assert_eq!(offered(&node, &watched, "small.m3u8"), "480p-quick 360p-quick");
+    assert_eq!(status_of(&watched, &init_of(&watched)), Some(200));
+    assert_eq!(offered(&node, &watched, "master.m3u8"), "v0");
+
+    let init = init_of(&other);
+    tools.configure(&[("renditions.ladder", "off")]);
+    assert_eq!([status_of(&other, "small.m3u8"), status_of(&other, &init)], [Some(404); 2]);
+}

@@ -48,7 +48,7 @@ fn five_nodes_with_erasure_coding_shrink_to_one() {
     must(tools, "node drain n3 --yes");
 
     poll_slowly("n2 to lead", || (vsctl(tools, "cluster transfer n2").code == 0).then_some(()));
-    vsctl(tools, "node rm n3 --yes").ok().says(&["failover requires", "depend on n2"]);
+    vsctl(tools, "node rm n3 --yes").ok().says(&["failover ends", "depend on n2"]);
     poll_slowly("one voter", || cluster.status(0).filter(|status| status["voters"] == 1));
     let members = tools.items(&["cluster", "members"]);
     assert!(
@@ -72,7 +72,7 @@ fn a_dead_node_counts_neither_as_a_replica_nor_as_a_voter() {
     cluster.kill(3);
     poll_slowly("the warnings", || {
         let planned = vsctl(tools, "node rm n3 --dry-run");
-        (planned.err.contains("a video has 2 copies") && planned.err.contains("failover requires"))
+        (planned.err.contains("a video has 2 copies") && planned.err.contains("failover ends"))
             .then_some(())
     });
     video.assert_downloads(tools, &[]);

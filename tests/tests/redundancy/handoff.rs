@@ -96,12 +96,17 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
     cluster.assert_raft_safety();
 }
 
-/// A stripe needs four of its five members. With three nodes an upload waits, names the missing
+/// A chunk needs two of its three replicas. With one storage node an upload waits, names the missing
 /// ones, and leaves nothing when it is cancelled.
 #[test]
 fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
-    let mut cluster = Cluster::start(5, &[]);
-    let ([dead, frozen], up) = split(&cluster);
+    // Two voters without chunks keep the quorum.
+    let ([dead, frozen], up) = ([1, 2], [0, 3, 4]);
+    let mut cluster = Cluster::start_with(5, &[], |at: usize, node: &mut Node| {
+        if up[1..].contains(&at) {
+            node.add_setting("node.roles=metadata");
+        }
+    });
     let tools = cluster.tools(up[0]).clone();
     tools.configure(&[("drop.delay", "1s")]);
     let missing_ids = [dead, frozen].map(|at| cluster.id(at, up[0]).expect("the node is listed"));
@@ -112,7 +117,7 @@ fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
     let file = repeated_numbered(Clip::Standard, VIDEO_BYTES, 1, &cluster.work_dir());
     let upload = || {
         let mut command = tools.command("vsctl");
-        start(command.args(["upload", "-o", "jsonl", "--redundancy", "erasure"]).arg(&file), None)
+        start(command.args(["upload", "-o", "jsonl"]).arg(&file), None)
     };
     let await_missing_nodes = || {
         poll_slowly("the session to name the missing nodes", || {
@@ -122,17 +127,17 @@ fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
                 (listed.code == 0).then(|| listed.json())?["items"].as_array()?.last()?.clone();
             let error = session["error"].as_str()?;
             let names_all = missing_ids.iter().all(|node| error.contains(&format!("{node}: ")));
-            (error.contains("need 4") && names_all)
+            (error.contains("need 2") && names_all)
                 .then(|| session["id"].as_str().map(str::to_owned))
                 .flatten()
         })
     };
     let cancelled = upload();
     let session = await_missing_nodes();
-    assert!(chunk_count(&cluster, &up) > 0, "some chunks are written");
+    assert!(chunk_count(&cluster, &up[..1]) > 0, "some chunks are written");
     tools.vsctl(&["session", "cancel", &session]).ok();
     cancelled.wait().fails(6, "VS-E0601");
-    await_chunk_count(&cluster, &up, 0);
+    await_chunk_count(&cluster, &up[..1], 0);
 
     let waiting = upload();
     let _ = await_missing_nodes();
@@ -140,7 +145,6 @@ fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
     let stored = waiting.wait().ok();
     assert_eq!(stored.json_lines()[0]["status"], "ready", "{stored}");
     let stored = Video::store(&tools, &file, &[]);
-    assert_eq!(stored.scheme(&tools), "erasure(3+2)");
     stored.assert_reads(&tools);
     cluster.assert_raft_safety();
 }

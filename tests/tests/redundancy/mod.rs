@@ -2,6 +2,7 @@
 
 mod handoff;
 mod losses;
+mod narrow_stripes;
 mod repair;
 mod schemes;
 mod storms;

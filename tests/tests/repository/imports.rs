@@ -38,6 +38,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "system",
             "poll",
             "steps",
+            "writer_stall",
             "concurrency_limit",
             "opaque_debug",
         ],

@@ -163,6 +163,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
 
     let fill = |part: &str| match part {
         "{asset}" => "900000".to_owned(),
+        "{segment}" => "00000000~v0~0~0.m4s".to_owned(),
         "{hash}" => sha256_of(b""),
         _ if part.starts_with('{') => "00000000-0000-4000-8000-000000000000".to_owned(),
         _ => part.to_owned(),

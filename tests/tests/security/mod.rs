@@ -1,6 +1,7 @@
 //! Accounts and permissions, TLS, and encryption at rest.
 
 mod access;
+mod aliases;
 mod applications;
 mod browsers;
 mod devices;

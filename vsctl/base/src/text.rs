@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
+use vs_core::limit::SHORT_ID_CHARS;
 use vs_core::unit::duration_in_words;
 use vs_wire::v1;
-
-/// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
-const SHORT_ID_CHARS: usize = 8;
 
 /// The first characters of an id, as tables and messages show it.
 pub fn short_id(id: &str) -> String {

@@ -311,8 +311,15 @@ fn video_offers(id: &str, data: &ClusterData, permissions: &Permissions) -> Vec<
 
 /// Lists the schemes that the cluster has enough nodes for, as `vsctl redundancy set` names them.
 pub(crate) fn schemes(data: &ClusterData) -> Vec<String> {
-    const NODES_NEEDED: [(&str, usize); 5] =
-        [("auto", 0), ("replicate:2", 2), ("replicate:3", 3), ("replicate:5", 5), ("erasure", 5)];
+    // Schemes with one parity chunk are left to `vsctl redundancy set`, which shows their risks first.
+    const NODES_NEEDED: [(&str, usize); 6] = [
+        ("auto", 0),
+        ("replicate:2", 2),
+        ("replicate:3", 3),
+        ("replicate:5", 5),
+        ("erasure:2+2", 4),
+        ("erasure", 5),
+    ];
 
     let nodes = data.status.nodes.iter().filter(|node| node.has_role("storage")).count();
     let on_nodes = NODES_NEEDED

@@ -222,7 +222,7 @@ impl Cluster {
         }
     }
 
-    async fn set_faults(
+    pub(crate) async fn set_faults(
         &self,
         at: usize,
         faults: v1::Faults,

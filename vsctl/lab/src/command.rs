@@ -32,6 +32,6 @@ pub async fn run(command: LabCommand, app: &App) -> anyhow::Result<Exit> {
         LabCommand::SmartVsNaive(args) => Box::pin(schedulers::run(args, app)).await,
         LabCommand::Consensus(args) => Box::pin(consensus::run(args, app)).await,
         LabCommand::Netem(_) => models::list_profiles(app),
-        LabCommand::Redundancy(args) => models::list_schemes(&args, app),
+        LabCommand::Redundancy(args) => Box::pin(models::show_redundancy(&args, app)).await,
     }
 }

@@ -27,6 +27,8 @@ mod repaired;
 pub(crate) mod report;
 pub(crate) mod schedule;
 mod schedulers;
+mod settings;
 mod site;
 pub mod upload;
 pub(crate) mod verdict;
+mod video_life;

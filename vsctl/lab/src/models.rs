@@ -1,4 +1,6 @@
-//! `vsctl lab netem` and `vsctl lab redundancy`. Neither needs a cluster.
+//! The tables of `vsctl lab netem` and `vsctl lab redundancy`, which need no cluster.
+
+use std::time::Duration;
 
 use clap::Args;
 use vs_core::{error::Exit, layout::Scheme, unit::parse_bytes};
@@ -14,6 +16,13 @@ use vsplay_core::{
     report::rounded,
 };
 
+use crate::{cluster::Cluster, video_life};
+
+const DEFAULT_LIBRARY_BYTES: u64 = 1 << 40;
+const DEFAULT_DOWNTIME_PERCENT: f64 = 1.0;
+/// How long `vsctl lab redundancy` looks for a cluster.
+const FIND_TIMEOUT: Duration = Duration::from_secs(5);
+
 const NETEM_AFTER_HELP: &str = "\
 Examples:
   vsctl lab netem
@@ -26,6 +35,9 @@ Examples:
   vsctl lab redundancy
   vsctl lab redundancy --size 4TB --downtime 5
 
+On a cluster of `vsd dev --nodes 3` or more, it shows the life of a test video.
+Without one, or with --size, --downtime or -o, it prints a table of schemes.
+
 REPAIR is the number of bytes read to rebuild one byte. UNREADABLE is the share
 of time that a chunk is unavailable, assuming that nodes fail independently.";
 
@@ -34,16 +46,16 @@ of time that a chunk is unavailable, assuming that nodes fail independently.";
 #[command(after_help = NETEM_AFTER_HELP)]
 pub struct NetemArgs {}
 
-/// Compare the cost and fault tolerance of each scheme
+/// Show a video being erasure-coded, or compare the schemes
 #[derive(Args, Debug)]
 #[command(after_help = REDUNDANCY_AFTER_HELP)]
 pub struct RedundancyArgs {
-    /// Size of the library
-    #[arg(long, value_name = "SIZE", default_value = "1TiB", value_parser = parse_bytes)]
-    size: u64,
-    /// Share of time that each node is down
-    #[arg(long, value_name = "PERCENT", default_value = "1", value_parser = percent)]
-    downtime: f64,
+    /// Size of the library [default: 1TiB]
+    #[arg(long, value_name = "SIZE", value_parser = parse_bytes)]
+    size: Option<u64>,
+    /// Share of time that each node is down [default: 1]
+    #[arg(long, value_name = "PERCENT", value_parser = percent)]
+    downtime: Option<f64>,
 }
 
 fn percent(text: &str) -> Result<f64, &'static str> {
@@ -82,12 +94,12 @@ row! {
     struct SchemeRow(scheme: Scheme, args: &RedundancyArgs) {
         scheme: String = scheme.to_string(),
         nodes: usize = scheme.width(),
-        survives: usize = scheme.width() - scheme.data_count(),
+        survives: usize = scheme.losses_tolerated(),
         overhead: f64 = rounded(scheme.width() as f64 / scheme.data_count() as f64),
         physical_bytes: u64 =
-            args.size.saturating_mul(scheme.width() as u64) / scheme.data_count() as u64,
+            args.size.unwrap_or(DEFAULT_LIBRARY_BYTES).saturating_mul(scheme.width() as u64) / scheme.data_count() as u64,
         repair_reads: usize = if scheme.width() > 1 { scheme.data_count() } else { 0 },
-        unreadable: f64 = unreadable(scheme, args.downtime / 100.0),
+        unreadable: f64 = unreadable(scheme, args.downtime.unwrap_or(DEFAULT_DOWNTIME_PERCENT) / 100.0),
     }
 }
 
@@ -130,7 +142,24 @@ pub(crate) fn list_profiles(app: &App) -> anyhow::Result<Exit> {
 }
 
 /// Runs `vsctl lab redundancy`.
-pub(crate) fn list_schemes(args: &RedundancyArgs, app: &App) -> anyhow::Result<Exit> {
+pub(crate) async fn show_redundancy(args: &RedundancyArgs, app: &App) -> anyhow::Result<Exit> {
+    // Programs and questions about a library of one's own get the table, and kill no node.
+    if args.size.is_some() || args.downtime.is_some() || !app.style.is_plain() {
+        return list_schemes(args, app);
+    }
+
+    match tokio::time::timeout(FIND_TIMEOUT, Cluster::find(app, false)).await {
+        Ok(Ok(cluster)) if cluster.check_size().is_ok() => {
+            video_life::run(&cluster, app).await.map(|()| Exit::Ok)
+        }
+        _ => {
+            app.ui.message("to watch a video being erasure-coded, first start a cluster with `vsd dev --nodes 3`");
+            list_schemes(args, app)
+        }
+    }
+}
+
+fn list_schemes(args: &RedundancyArgs, app: &App) -> anyhow::Result<Exit> {
     let schemes =
         [Scheme::Replicate(1), Scheme::Replicate(2), Scheme::REPLICATED, Scheme::ERASURE_CODED];
     output::list(&app.style, &SCHEMES, &schemes.map(|scheme| SchemeRow::new(scheme, args)), None)

@@ -8,7 +8,7 @@ use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
     limit::PAGE_ITEMS_MAX,
-    text::sanitize,
+    text::{counted, sanitize},
     unit::human_bytes,
 };
 use vs_json::{efficiency::EfficiencyRow, video::RedundancyRow};
@@ -24,11 +24,14 @@ use super::names::confirm_unless_all_found;
 use crate::{
     completion,
     tables::{
-        redundancy::{EFFICIENCIES, REDUNDANCIES},
+        redundancy::{EFFICIENCIES, REDUNDANCIES, SCHEME_CHOICES},
         scheme::with_replicas,
         tier::requests,
     },
 };
+
+/// The setting for the scheme of cold videos.
+pub(crate) const COLD_SETTING: &str = "redundancy.cold";
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -41,7 +44,10 @@ Examples:
 const SET_AFTER_HELP: &str = "\
 Examples:
   vsctl redundancy set 8f3c2a1e 77aa01bc erasure
-  vsctl redundancy set @last replicate:5 --dry-run
+  vsctl redundancy set @last erasure:2+1 --dry-run
+
+`erasure` means erasure:3+2, which needs 5 nodes. erasure:2+2 and erasure:3+1
+need 4, and erasure:2+1 needs 3. The second number is how many may be lost.
 
 The cluster rewrites the videos in the background: `vsctl job ls`. A scheme that
 needs more nodes than the cluster has is deferred until they are added.";
@@ -60,8 +66,9 @@ Examples:
   vsctl redundancy efficiency
   vsctl redundancy efficiency -o json
 
-MEASURED also counts init segments, parity of short stripes and missing
-replicas.";
+LOSSES is how many nodes may be lost. MEASURED also counts init segments, parity
+of short stripes and missing replicas. WOULD FREE is the space that you gain if
+all videos get that scheme.";
 
 /// Show and set how videos are replicated or erasure-coded
 #[derive(Debug, Subcommand)]
@@ -97,7 +104,7 @@ pub(crate) struct SetArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "VIDEO", required = true, add = ArgValueCompleter::new(completion::videos))]
     pub(crate) videos: Vec<String>,
-    /// auto, replicate:N, erasure or tier:NAME
+    /// auto, replicate:N, erasure, erasure:K+M or tier:NAME
     #[arg(value_name = "SCHEME", required = true)]
     scheme: Redundancy,
 }
@@ -186,6 +193,10 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
 async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result<Exit> {
     REDUNDANCIES.check(&app.style)?;
     confirm_unless_all_found(videos, app).await?;
+    if matches!(scheme, Redundancy::Erasure(_)) {
+        review_erasure(videos, &scheme, app).await?;
+    }
+
     for_each_video(videos, app, true, async |video| {
         let request = v1::SetRedundancyRequest {
             video,
@@ -220,6 +231,57 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
         Ok(info)
     })
     .await
+}
+
+/// Shows what each scheme would do for these videos, and asks once if the chosen one has risks.
+async fn review_erasure(videos: &[String], scheme: &Redundancy, app: &App) -> Result<(), Failure> {
+    let mut planned = Vec::new();
+    for typed in videos {
+        // A video that cannot be changed is reported when its turn comes.
+        let Ok(video) = app.resolve_video(typed).await else { continue };
+        let request =
+            v1::SetRedundancyRequest { video, redundancy: scheme.to_string(), dry_run: true };
+        planned.extend(app.query(request, rpc!(meta.set_redundancy)).await);
+    }
+
+    let Some(first) = planned.first() else { return Ok(()) };
+    review_scheme(&planned, &first.warnings, app).await
+}
+
+/// Shows what each scheme would do for the videos that are cold now, and asks if the new value of `redundancy.cold` has risks.
+pub(crate) async fn review_cold_scheme(value: u64, app: &App) -> Result<(), Failure> {
+    let dry_run =
+        v1::SetSettingRequest { name: COLD_SETTING.to_owned(), value: Some(value), dry_run: true };
+    let planned = app.query(dry_run, rpc!(admin.set_setting)).await?;
+
+    let (mut cold, _) = fetch_redundancy(usize::MAX, String::new(), app).await?;
+    cold.retain(|info| info.is_cold);
+    app.ui.message(&format!(
+        "this applies to {} now; new and popular videos keep their replicas",
+        counted(cold.len(), "cold video")
+    ));
+    review_scheme(&cold, &planned.warnings, app).await
+}
+
+/// Compares the schemes in a dry run, and before the question that `warnings` call for.
+async fn review_scheme(
+    videos: &[v1::RedundancyInfo],
+    warnings: &[String],
+    app: &App,
+) -> Result<(), Failure> {
+    let has_estimates = videos.iter().all(|info| !info.estimates.is_empty());
+    if has_estimates && app.style.is_plain() && (app.dry_run || !warnings.is_empty()) {
+        let table = output::table(&app.style, &SCHEME_CHOICES, &EfficiencyRow::of_videos(videos));
+        app.ui.message(table.trim_end());
+    }
+    for warning in warnings {
+        app.ui.message(&format!("! {}", sanitize(warning)));
+    }
+
+    if warnings.is_empty() || app.dry_run {
+        return Ok(());
+    }
+    app.ui.confirm("use a scheme with one parity chunk?").await
 }
 
 /// `Big Buck Bunny (8f3c2a1e): erasure, replicate(3) becomes erasure(3+2)`.

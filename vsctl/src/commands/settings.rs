@@ -14,6 +14,7 @@ use vsctl_base::{
 };
 use vsctl_terminal::{app::App, output};
 
+use super::redundancy::{COLD_SETTING, review_cold_scheme};
 use super::tier::policy;
 use crate::{
     completion,
@@ -99,6 +100,9 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         SettingsCommand::Get(GetArgs { name }) => find(&name, app).await?,
         SettingsCommand::Set(SetArgs { name, value }) => {
             let number = parse_value(&value, &find(&name, app).await?)?;
+            if name == COLD_SETTING {
+                review_cold_scheme(number, app).await?;
+            }
             let effect = policy::effect_of(&name, number, app).await?;
             let setting = set_setting(name, Some(number), app).await?;
             if let Some(effect) = effect {

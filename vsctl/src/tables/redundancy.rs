@@ -1,6 +1,7 @@
 //! The redundancy of videos, and what each scheme costs.
 
 use serde_json::Value;
+use vs_core::text::counted;
 use vs_json::{efficiency::EfficiencyRow, video::RedundancyRow};
 use vsctl_terminal::output::{
     human::{self, text},
@@ -50,14 +51,44 @@ pub(crate) static EFFICIENCIES: Schema = Schema {
     columns: &[
         Column::text("mode", "MODE"),
         Column::custom("overhead", "OVERHEAD", |scheme, _| times(scheme, "overhead")).right(),
-        Column::bytes("chunk_bytes", "PER 2 MiB CHUNK").minor(),
+        Column::bytes("chunk_bytes", "PER 2 MiB CHUNK").wide(),
+        Column::number("nodes_needed", "NODES"),
         Column::number("losses_tolerated", "LOSSES"),
         Column::number("videos", "VIDEOS"),
-        Column::bytes("logical_bytes", "SIZE"),
+        Column::bytes("logical_bytes", "SIZE").minor(),
         Column::bytes("physical_bytes", "STORED"),
-        Column::custom("ratio", "MEASURED", |scheme, _| times(scheme, "ratio")).right(),
+        Column::custom("ratio", "MEASURED", |scheme, _| times(scheme, "ratio")).right().minor(),
+        Column::custom("would_free_bytes", "WOULD FREE", show_freed).right(),
     ],
 };
+
+/// The schemes that an owner can choose from, for the plan of a change.
+pub(crate) static SCHEME_CHOICES: Schema = Schema {
+    id: "mode",
+    keys: keys::<EfficiencyRow>,
+    columns: &[
+        Column::text("mode", "SCHEME"),
+        Column::custom("overhead", "OVERHEAD", |scheme, _| times(scheme, "overhead")).right(),
+        Column::number("nodes_needed", "NODES"),
+        Column::custom("losses_tolerated", "SURVIVES", show_losses),
+        Column::custom("would_free_bytes", "WOULD FREE", show_freed).right(),
+    ],
+};
+
+fn show_losses(scheme: &Value, _: &Style) -> String {
+    counted(scheme["losses_tolerated"].as_u64().unwrap_or(0), "lost node")
+}
+
+/// `1.2 GiB`, or `-1.2 GiB` for a scheme that needs more space.
+fn show_freed(scheme: &Value, style: &Style) -> String {
+    match scheme["would_free_bytes"].as_i64() {
+        None | Some(0) => human::NOTHING.to_owned(),
+        Some(bytes) => {
+            let sign = if bytes < 0 { "-" } else { "" };
+            format!("{sign}{}", human::bytes(style, bytes.unsigned_abs()))
+        }
+    }
+}
 
 /// `1.67x`.
 fn times(row: &Value, key: &str) -> String {
@@ -97,7 +128,7 @@ mod tests {
         let pending = v1::RedundancyInfo { pending: Some(scheme_to_wire(ERASURE)), ..kept.clone() };
         let rows = [kept, deferred, pending].map(|info| RedundancyRow::new(&info));
         let keys = "id title scheme wanted pending chosen why note views age_ms logical_bytes \
-                    physical_bytes wanted_bytes stand_ins owed asset put_requests get_requests";
+                    physical_bytes wanted_bytes stand_ins owed asset put_requests get_requests warnings";
         assert_keys(&REDUNDANCIES, &rows[0], keys);
         let expected = "\
 ID        TITLE           SCHEME        TARGET                        SIZE   STORED  WHY
@@ -116,16 +147,16 @@ ID        TITLE           SCHEME        TARGET                        SIZE   STO
     #[test]
     fn efficiency_shows_calculated_and_measured_cost() {
         let rows = [
-            EfficiencyRow::new(Scheme::Replicate(3), 2, 100 << 20, 300 << 20),
-            EfficiencyRow::new(ERASURE, 0, 0, 0),
+            EfficiencyRow::new(Scheme::Replicate(3), 2, 100 << 20, 300 << 20, Some(0)),
+            EfficiencyRow::new(ERASURE, 0, 0, 0, Some(130 << 20)),
         ];
-        let keys =
-            "mode overhead chunk_bytes losses_tolerated videos logical_bytes physical_bytes ratio";
+        let keys = "mode overhead chunk_bytes losses_tolerated nodes_needed videos logical_bytes physical_bytes \
+                    ratio would_free_bytes";
         assert_keys(&EFFICIENCIES, &rows[0], keys);
         let expected = "\
-MODE          OVERHEAD  PER 2 MiB CHUNK  LOSSES  VIDEOS       SIZE     STORED  MEASURED
-replicate(3)     3.00x          6.0 MiB       2       2  100.0 MiB  300.0 MiB     3.00x
-erasure(3+2)     1.67x          3.3 MiB       2       0        0 B        0 B         –
+MODE          OVERHEAD  NODES  LOSSES  VIDEOS       SIZE     STORED  MEASURED  WOULD FREE
+replicate(3)     3.00x      3       2       2  100.0 MiB  300.0 MiB     3.00x           –
+erasure(3+2)     1.67x      5       2       0        0 B        0 B         –   130.0 MiB
 ";
         assert_eq!(rendered(&test_style(OutputFormat::Table), &EFFICIENCIES, &rows), expected);
     }

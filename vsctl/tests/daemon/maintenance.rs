@@ -161,7 +161,10 @@ async fn redundancy_recommend_shows_savings() {
     let costs = fake.run(&["redundancy", "efficiency", "--json"]).await.json();
     let modes: Vec<_> =
         costs["items"].as_array().unwrap().iter().map(|item| item["mode"].clone()).collect();
-    assert_eq!(modes, ["replicate(3)", "erasure(3+2)"]);
+    assert_eq!(
+        modes,
+        ["replicate(3)", "erasure(3+2)", "erasure(2+1)", "erasure(2+2)", "erasure(3+1)"]
+    );
     assert_eq!(
         (&costs["items"][0]["ratio"], &costs["items"][1]["ratio"]),
         (&json!(3.0), &Value::Null)

@@ -7,9 +7,10 @@ use vsd_core_state::{
     access::routes::Need,
     meta::{
         Command, SettingValue,
-        table::{Scope, SettingName, SettingUnit},
+        table::{Scope, SettingName, SettingUnit, settings::cold_scheme_of},
     },
 };
+use vsd_library::videos::redundancy::scheme_warnings;
 
 use crate::service::AdminService;
 
@@ -52,7 +53,12 @@ impl AdminService {
 
         let default = self.meta.local().view().default_of(name)?;
         let value = request.value.unwrap_or(default);
-        Ok(to_wire(SettingValue { name, value, default, is_set: request.value.is_some() }))
+        let mut setting =
+            to_wire(SettingValue { name, value, default, is_set: request.value.is_some() });
+        if name == SettingName::RedundancyCold {
+            setting.warnings = scheme_warnings(&self.meta.local().view(), cold_scheme_of(value))?;
+        }
+        Ok(setting)
     }
 
     /// The settings by which a video with the redundancy `auto` gets its scheme.
@@ -105,6 +111,7 @@ fn to_wire(setting: SettingValue) -> v1::Setting {
         unit: unit_name(setting.name.unit()),
         is_set: setting.is_set,
         about: setting.name.description().to_owned(),
+        warnings: Vec::new(),
     }
 }
 

@@ -16,6 +16,7 @@ pub mod rpc;
 pub mod steps;
 pub mod system;
 pub mod web_address;
+pub mod writer_stall;
 
 /// `#[boxed]` is for an `async fn` that other crates await.
 ///

@@ -12,17 +12,17 @@ use vs_json::{
     efficiency::EfficiencyRow,
     video::RedundancyRow,
 };
-use vs_wire::v1::{self, Consistency};
+use vs_wire::v1::{self, Consistency, VideoStatus};
 use vsd_admin::status::{problems::Severity, report::Survey};
 use vsd_base::{
     call::Call,
     http::{problem::Reply, request::Params, response::json},
 };
-use vsd_core_state::access::visibility::Visibility;
+use vsd_core_state::access::{caller::Caller, visibility::Visibility};
 
 use crate::{
     guard::API_VERSION,
-    json::{Health, HealthStatus, Page, Totals},
+    json::{Health, HealthStatus, Page, Stats, Totals},
     state::{Gateway, Shared},
 };
 
@@ -120,6 +120,24 @@ pub(crate) async fn health(State(gateway): Shared, call: Call) -> Reply {
         totals,
     };
     Ok((code, json(&body)).into_response())
+}
+
+pub(crate) async fn stats(State(gateway): Shared) -> Reply {
+    // The scope `metrics` allows the totals of all videos, as at `/metrics`.
+    let Survey { mut status, .. } = gateway.node.admin.survey(&Caller::AuthDisabled).await?;
+    status.videos_by_status.remove(VideoStatus::Trashed.name());
+    status.nodes.retain(|node| !node.is_removed());
+
+    let checked = gateway.repair().await.filter(|repair| repair.last_pass_at_ms.is_some());
+    Ok(json(&Stats {
+        videos: status.videos_by_status.values().sum(),
+        chunks: checked
+            .map(|repair| repair.chunks_healthy + repair.chunks_degraded + repair.chunks_missing),
+        nodes: status.nodes.len(),
+        nodes_up: status.nodes.iter().filter(|node| node.status().is_up()).count(),
+        logical_bytes: status.logical_bytes,
+        physical_bytes: status.physical_bytes,
+    }))
 }
 
 impl Gateway {

@@ -131,6 +131,19 @@ pub(crate) struct ManifestTrack {
     pub(crate) playlist_url: Option<String>,
 }
 
+/// Counts of the whole library.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct Stats {
+    /// Without those in the trash.
+    pub(crate) videos: u64,
+    /// Data chunks on the nodes, without replicas and parity, as of the leader's last check. Null if that is unknown.
+    pub(crate) chunks: Option<u64>,
+    pub(crate) nodes: usize,
+    pub(crate) nodes_up: usize,
+    pub(crate) logical_bytes: u64,
+    pub(crate) physical_bytes: u64,
+}
+
 /// Whether the library works.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct Health {

@@ -14,6 +14,7 @@
 
 mod admin;
 mod albums;
+pub mod aliases;
 mod auth;
 mod caching;
 mod clips;
@@ -29,8 +30,10 @@ mod json;
 mod lists;
 mod live;
 mod marks;
+mod nearest_route;
 mod oembed;
 pub mod original;
+mod pieces;
 mod playlists;
 pub mod routes;
 mod search;

@@ -13,7 +13,7 @@ use std::sync::{Arc, LazyLock};
 use axum::{
     Extension, Router,
     handler::Handler,
-    http::StatusCode,
+    http::{Method, StatusCode, Uri},
     middleware::{from_fn, from_fn_with_state, map_request},
     routing::any,
 };
@@ -37,10 +37,11 @@ use vsd_base::http::{
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use crate::{
-    admin, albums, auth, clips, cluster, dates, dav, event_stream, events, folders, form,
+    admin, albums, aliases, auth, clips, cluster, dates, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
-    json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, live, marks, oembed, original, playlists, search, sharing, sidecars,
+    json::{Health, Manifest, Page, Stats, Video, VideoDetail, Views},
+    lists, live, marks, nearest_route, oembed, original, pieces, playlists, search, sharing,
+    sidecars,
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, upload_plan, uploads, videos, watching,
@@ -57,8 +58,14 @@ const OPERATE: Need = Need::Scope(Scope::Operate);
 const ANY_TYPE: &str = "*/*";
 const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", "application/octet-stream"];
 
+/// All routes, followed by their aliases.
+static DESCRIBED: LazyLock<Vec<RouteSpec>> = LazyLock::new(|| {
+    let mut specs = all_specs();
+    specs.extend(aliases::specs(&specs));
+    specs
+});
 static OPENAPI: LazyLock<String> =
-    LazyLock::new(|| format!("{:#}\n", openapi::describe(&all_specs(), API_VERSION)));
+    LazyLock::new(|| format!("{:#}\n", openapi::describe(&DESCRIBED, API_VERSION)));
 
 type Routes = Vec<Route<Arc<Gateway>>>;
 
@@ -75,7 +82,7 @@ fn video_routes() -> Routes {
             .may_be_stale()
             .gives_json::<search::Matches>(),
         Route::new("GET /videos/{id}", READ, videos::get)
-            .summary("Get a video")
+            .summary("Get a video; a browser that asks for HTML gets its watch page")
             .may_be_stale()
             .gives_json::<VideoDetail>(),
         Route::new("PATCH /videos/{id}", UPLOAD, videos::edit)
@@ -295,6 +302,12 @@ fn playback_routes() -> Routes {
                 "HLS playlist of renditions plus HEVC and AC-3, for players that choose by codec",
             )
             .gives(HLS),
+        Route::new("GET /videos/{id}/small.m3u8", Need::Play, streams::hls_for_slow_networks)
+            .summary("HLS playlist of sizes below every other track, which are encoded on request")
+            .gives(HLS),
+        Route::new("GET /videos/{id}/pieces", Need::Play, pieces::list)
+            .summary("List the init segments and pieces of the stored audio and video tracks")
+            .gives_json::<Page<pieces::Piece>>(),
         Route::new("GET /videos/{id}/manifest.mpd", Need::Play, streams::dash_for_browsers)
             .summary("DASH manifest for browsers, with all renditions")
             .gives(DASH),
@@ -331,8 +344,11 @@ fn upload_routes() -> Routes {
             .takes::<dates::DateChange>(JSON)
             .gives_json::<Page<ChangedDateRow>>(),
         Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
-            .summary("Get the status of an upload")
+            .summary("Get the status of an upload, by its id or that of its video")
             .gives_json::<SessionRow>(),
+        Route::new("POST /api/segments", Need::Nothing, aliases::refuse_lone_segment)
+            .summary("Always refused: upload a whole video instead")
+            .answers(StatusCode::METHOD_NOT_ALLOWED, "A chunk belongs to a video"),
         Route::new("OPTIONS /uploads", UPLOAD, tus::describe.layer(check_tus()))
             .summary("tus: version and extensions")
             .answers(StatusCode::NO_CONTENT, "Returned in the headers"),
@@ -368,6 +384,9 @@ fn cluster_routes() -> Routes {
         Route::new("GET /cluster/status", READ, cluster::consensus)
             .summary("Get the Raft leader and members")
             .gives_json::<ClusterRow>(),
+        Route::new("GET /cluster/stats", Need::Scope(Scope::Metrics), cluster::stats)
+            .summary("Count the videos, chunks, nodes and bytes of the whole library")
+            .gives_json::<Stats>(),
         Route::new("GET /redundancy", READ, cluster::redundancy)
             .summary("List each video's redundancy scheme")
             .query::<cluster::Paging>()
@@ -422,10 +441,22 @@ pub fn all_specs() -> Vec<RouteSpec> {
     of_gateway.chain(probes::routes().into_iter().map(|route| route.spec)).collect()
 }
 
+/// The hint for a request that has no route, which names the nearest one.
+pub fn hint_for_unknown_route(method: &str, path: &str) -> String {
+    let listing = "/openapi.json lists the routes";
+    match nearest_route::among(&DESCRIBED, method, path) {
+        Some(route) => format!("the nearest route is {} {}; {listing}", route.method, route.path),
+        None => listing.to_owned(),
+    }
+}
+
 /// The router for requests that the gate has admitted.
 pub fn router(gateway: Arc<Gateway>) -> Router {
-    let no_page =
-        async || Problem::from(not_found("such page").hint("/openapi.json lists the routes"));
+    let no_page = async |method: Method, uri: Uri| {
+        Problem::from(
+            not_found("such page").hint(hint_for_unknown_route(method.as_str(), uri.path())),
+        )
+    };
 
     let router = dav::PATHS
         .into_iter()
@@ -468,6 +499,20 @@ mod tests {
 
         let kept = fs::read_to_string(path).expect("the file can be read");
         assert!(kept == *OPENAPI, "proto/openapi.json is stale: run `make fix`");
+    }
+
+    #[test]
+    fn an_unknown_route_gets_the_nearest_as_its_hint() {
+        for (method, path, nearest) in [
+            ("GET", "/api/videos", "GET /videos;"),
+            ("GET", "/api/v1/videos/8f3c2a1e", "GET /videos/{id};"),
+            ("GET", "/videos/8f3c2a1e/master.m3u", "GET /videos/{id}/master.m3u8;"),
+            ("POST", "/api/auth/signin", "POST /api/auth/login;"),
+            ("GET", "/actuator/helth", "GET /actuator/health;"),
+        ] {
+            let hint = hint_for_unknown_route(method, path);
+            assert!(hint.contains(nearest), "{path}: {hint}");
+        }
     }
 
     /// The gate takes `HEAD` for `GET`, so another need would not be checked.

@@ -94,6 +94,16 @@ async fn master_playlist(
     Ok(typed(HLS, hls::master_playlist(&gateway.library().offered(&media)?, audience)))
 }
 
+/// `small.m3u8`: sizes below every track of `all.m3u8`, which the page turns to on a slow network.
+pub(crate) async fn hls_for_slow_networks(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(HLS, hls::renditions_playlist(&gateway.library().offered_to_slow_networks(&media)?)))
+}
+
 /// `manifest.mpd`.
 pub(crate) async fn dash_for_browsers(
     State(gateway): Shared,

@@ -30,7 +30,7 @@ use vsd_base::{
     metrics::Metrics,
 };
 use vsd_core_state::access::limits::address_group;
-use vsd_gateway::{dav, tus};
+use vsd_gateway::{aliases, dav, tus};
 use vsd_jellyfin::{routes, server::JellyfinServer};
 use vsd_meta::Meta;
 use vsd_store::storage::http::CACHE_FOR_EVER;
@@ -40,7 +40,7 @@ use super::{
     identify::{Connection, Port},
     linger::lingering,
     metered::metered,
-    pass::{Pass, Rules},
+    pass::{Pass, Rules, with_path},
     permissions::DAV,
     service_levels::{Kind, Outcome, ServiceLevels},
     traced,
@@ -125,6 +125,16 @@ impl Gate {
         tus::normalize(&mut request);
         let is_grpc = is_grpc(connection, &request);
 
+        // An alias becomes our own route before any check, so that all checks apply to it.
+        let has_aliases = !is_grpc && connection.port != Port::Apps;
+        let varies_by_accept = has_aliases && aliases::varies_by_accept(&request);
+        if has_aliases
+            && let Some(uri) =
+                aliases::resolve(&request).and_then(|path| with_path(request.uri(), &path))
+        {
+            *request.uri_mut() = uri;
+        }
+
         let (from, uses_tls) = connection.origin(request.headers(), &self.proxies);
         let mut call = Call::arriving(from, uses_tls);
         call.is_on_web_port = connection.port == Port::Web;
@@ -152,6 +162,9 @@ impl Gate {
         let mut response = span.clone().around(routed).await;
         if DAV.contains(&pass.route) {
             dav::ask_for_password(&mut response);
+        }
+        if varies_by_accept {
+            response.headers_mut().insert(header::VARY, HeaderValue::from_static("Accept, Origin"));
         }
 
         // A CORS preflight has no token, so it is never admitted. The gateway answers it all the

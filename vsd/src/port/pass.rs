@@ -7,7 +7,10 @@ use std::{
     time::Duration,
 };
 
-use axum::{extract::Request, http::Uri};
+use axum::{
+    extract::Request,
+    http::{Method, Uri},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -26,6 +29,7 @@ use vsd_core_state::{
     },
     meta::table::Grant,
 };
+use vsd_gateway::routes::hint_for_unknown_route;
 use vsd_jellyfin::admission::Claim;
 use vsd_library::videos::find::may_read_asset;
 use vsd_meta::{Meta, service::memo::Memo, tls::node::Transport};
@@ -237,12 +241,13 @@ impl Pass {
             self.credential = basic_logins.credential(meta, call, request.headers()).await?;
         }
         self.find_caller(call).await?;
-        self.authorize(&call.caller, &path).await?;
+        self.authorize(&call.caller, request.method(), &path).await?;
 
         let grant = call.caller.holder().map(|holder| &holder.token.grant);
         if let Some(link) = link {
             let path = link.resolve(grant);
-            *request.uri_mut() = with_path(&uri, &path).ok_or_else(no_route)?;
+            *request.uri_mut() =
+                with_path(&uri, &path).ok_or_else(|| no_route(request.method(), &path))?;
         }
         Ok(())
     }
@@ -305,10 +310,15 @@ impl Pass {
         }
     }
 
-    async fn authorize(&mut self, caller: &Caller, path: &str) -> Result<(), Failure> {
+    async fn authorize(
+        &mut self,
+        caller: &Caller,
+        method: &Method,
+        path: &str,
+    ) -> Result<(), Failure> {
         caller.require(self.need)?;
         if self.route == NO_ROUTE {
-            return Err(no_route());
+            return Err(no_route(method, path));
         }
 
         // The store that serves chunks knows nothing of videos, so their viewers are checked here.
@@ -327,7 +337,7 @@ impl Pass {
     /// Checks that the caller may read a chunk, which is named as `ASSET/HASH`.
     async fn check_may_read_chunk(&self, caller: &Caller, chunk: &str) -> Result<(), Failure> {
         let asset = chunk.split('/').next().and_then(|asset| asset.parse().ok());
-        let asset = asset.ok_or_else(no_route)?;
+        let asset = asset.ok_or_else(|| Failure::new(ErrorCode::NotFound, "no such route"))?;
 
         let meta = &self.rules.meta;
         if may_read_asset(&meta.local().view(), caller, asset)? {
@@ -367,11 +377,12 @@ fn needs_tls() -> Failure {
         .hint(format!("{LOGIN_HINT}; or use a context that is logged in: `--context NAME`"))
 }
 
-fn no_route() -> Failure {
-    Failure::new(ErrorCode::NotFound, "no such route").hint("/openapi.json lists the routes")
+fn no_route(method: &Method, path: &str) -> Failure {
+    Failure::new(ErrorCode::NotFound, "no such route")
+        .hint(hint_for_unknown_route(method.as_str(), path))
 }
 
-fn with_path(uri: &Uri, path: &str) -> Option<Uri> {
+pub(super) fn with_path(uri: &Uri, path: &str) -> Option<Uri> {
     let mut parts = uri.clone().into_parts();
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     parts.path_and_query = Some(format!("{path}{query}").parse().ok()?);

@@ -4,7 +4,6 @@ use vs_core::{
     group::ChunkGroup,
     id::{AssetId, NodeId, Version},
     layout::{Layout, Scheme},
-    limit::STRIPE_DATA,
     manifest::{ChunkRef, Part},
     read::{GroupRead, ReadContext, ReadPlan},
 };
@@ -38,12 +37,15 @@ impl Placement {
     /// the part.
     #[must_use]
     pub fn group(&self, part: &Part, nth: usize, chunk: &ChunkRef) -> (ChunkGroup, usize) {
-        match self.scheme {
+        let data_count = self.scheme.data_count();
+        match part.scheme_within(self.scheme) {
             Scheme::Replicate(copies) => (ChunkGroup::replicated(*chunk, copies), 0),
-            Scheme::Erasure { .. } => match part.stripe_at(self.asset, nth / STRIPE_DATA) {
-                Some(group) => (group, nth % STRIPE_DATA),
-                None => (ChunkGroup::replicated(*chunk, 1), 0),
-            },
+            Scheme::Erasure { .. } => {
+                match part.stripe_at(self.asset, self.scheme, nth / data_count) {
+                    Some(group) => (group, nth % data_count),
+                    None => (ChunkGroup::replicated(*chunk, 1), 0),
+                }
+            }
         }
     }
 

@@ -11,7 +11,7 @@ use vs_core::{
     backoff::Backoff,
     group::ChunkGroup,
     id::NodeId,
-    limit::{CHUNK_BYTES_MAX, STRIPE_DATA},
+    limit::CHUNK_BYTES_MAX,
     manifest::ChunkRef,
     read::{MemberRequest, ReadPlan},
 };
@@ -322,7 +322,11 @@ impl Player {
         let (chunk, part) = timeline.chunk(at.cursor())?;
         let nth = timeline.chunk_index_in_part(at.cursor())?;
         let (group, member) = self.placement.group(part, nth, chunk);
-        let stripe = StripeIndex { track: at.track, part: part.index, stripe: nth / STRIPE_DATA };
+        let stripe = StripeIndex {
+            track: at.track,
+            part: part.index,
+            stripe: nth / self.placement.scheme.data_count(),
+        };
         Some(GroupMember { stripe: group.is_stripe().then_some(stripe), group, member })
     }
 }

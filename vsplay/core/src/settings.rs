@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use vs_core::limit::{CHUNK_BYTES_MAX, STRIPE_DATA};
+use vs_core::limit::{CHUNK_BYTES_MAX, STRIPE_DATA_MAX};
 
 use crate::picker::Scheduler;
 
@@ -77,7 +77,7 @@ impl Default for PlayerSettings {
 /// Smallest memory limit: a few chunks of every track must fit.
 pub const MEMORY_BYTES_MIN: u64 = 32 << 20;
 /// Most bytes fetched to rebuild chunks of one stripe.
-pub const STRIPE_BYTES_MAX: u64 = (STRIPE_DATA * CHUNK_BYTES_MAX) as u64;
+pub const STRIPE_BYTES_MAX: u64 = (STRIPE_DATA_MAX * CHUNK_BYTES_MAX) as u64;
 /// The playback speeds that are allowed.
 pub const SPEEDS: std::ops::RangeInclusive<f64> = 0.125..=4.0;
 /// Highest `concurrency`.

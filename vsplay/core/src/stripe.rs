@@ -20,7 +20,6 @@ use std::{
 use vs_core::{
     group::ChunkGroup,
     id::NodeId,
-    limit::STRIPE_DATA,
     read::{MemberRequest, MemberResponse, ReadStep},
 };
 
@@ -75,7 +74,7 @@ impl Player {
     pub(crate) fn stripe_cursors(&self, at: StripeIndex, group: &ChunkGroup) -> Vec<Cursor> {
         self.tracks[at.track].timeline.cursors_in_part(
             at.part,
-            at.stripe * STRIPE_DATA,
+            at.stripe * self.placement.scheme.data_count(),
             group.data_count,
         )
     }

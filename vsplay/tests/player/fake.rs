@@ -249,7 +249,7 @@ fn parity(
             chunks.insert(chunk.hash.to_string(), bytes);
             chunk
         };
-        StripeParity { stripe, chunks: stripe::encode(&data).into_iter().map(named).collect() }
+        StripeParity { stripe, chunks: stripe::encode(&data, 2).into_iter().map(named).collect() }
     };
     (first..).zip(data.chunks(3)).map(of).collect()
 }
@@ -381,6 +381,7 @@ fn manifest(
         asset: ASSET,
         version: 1,
         scheme: Some(vs_wire::scheme_to_wire(scheme)),
+        narrow_stripe: None,
         since: 1,
         tracks: tracks.iter().map(|(track, _)| v1::ManifestTrack::from(track)).collect(),
         layouts: vec![v1::Layout::from(layout)],

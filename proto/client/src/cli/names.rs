@@ -8,6 +8,7 @@ use std::io::{self, IsTerminal, Read};
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
+    limit::SHORT_ID_CHARS,
     natural::NaturalKey,
     text::{counted, fold, sanitize},
 };
@@ -22,7 +23,6 @@ pub const SCANNED_VIDEOS_MAX: usize = 10_000;
 const STDIN_BYTES_MAX: u64 = 16 << 20;
 /// How many matches an error names.
 const CANDIDATES_MAX: usize = 5;
-const SHORT_ID_CHARS: usize = 8;
 
 /// The videos that a name matches.
 #[derive(Clone, Debug)]

@@ -55,6 +55,9 @@ pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
 pub const CRC_HEADER: &str = "vs-crc32c";
 /// In a GET: the sender asks again if the disk is spinning up. In a refusal: it is.
 pub const SPIN_UP_HEADER: &str = "vs-spin-up";
+/// In a GET: the sender knows every erasure scheme, so a node that does not have the chunk says so. For any other
+/// sender, the node reads or rebuilds the members of narrow stripes.
+pub const ALL_STRIPES_HEADER: &str = "vs-all-stripes";
 /// For how long a reader asks again, and its pause before each time.
 const SPIN_UP_TIMEOUT: Duration = Duration::from_secs(25);
 const SPIN_UP_PAUSE: Duration = Duration::from_millis(250);
@@ -352,7 +355,7 @@ impl ChunkClient {
             request = request.header(hyper::header::AUTHORIZATION, token);
         }
         if let ExtraHeaders::Get = headers {
-            request = request.header(SPIN_UP_HEADER, 1);
+            request = request.header(SPIN_UP_HEADER, 1).header(ALL_STRIPES_HEADER, 1);
         }
         if let ExtraHeaders::Put(PutHeaders { node, index, frees_space, crc }) = headers {
             request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);

@@ -80,7 +80,7 @@ impl Cluster {
             .iter()
             .map(|bytes| vec![u8::try_from(bytes % 251).expect("small"); *bytes])
             .collect();
-        members.extend(stripe::encode(&members));
+        members.extend(stripe::encode(&members, 2));
         let named = |bytes: &Vec<u8>| ChunkRef {
             hash: Hash::of(bytes),
             bytes: u32::try_from(bytes.len()).expect("short"),

@@ -1565,7 +1565,7 @@ pub struct ListRedundancyResponse {
     #[prost(uint64, optional, tag = "3")]
     pub age_ms: ::core::option::Option<u64>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RedundancyInfo {
     #[prost(string, tag = "1")]
     pub video: ::prost::alloc::string::String,
@@ -1620,6 +1620,23 @@ pub struct RedundancyInfo {
     pub put_requests: u64,
     #[prost(uint64, tag = "20")]
     pub get_requests: u64,
+    /// What the video would take with three replicas, and with each erasure scheme.
+    #[prost(message, repeated, tag = "21")]
+    pub estimates: ::prost::alloc::vec::Vec<SchemeEstimate>,
+    /// Whether the policy wants the scheme of `redundancy.cold` for it.
+    #[prost(bool, tag = "22")]
+    pub is_cold: bool,
+    /// Only in answers to changes: the risks of the chosen scheme, which a person should confirm.
+    #[prost(string, repeated, tag = "23")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SchemeEstimate {
+    #[prost(message, optional, tag = "1")]
+    pub scheme: ::core::option::Option<Scheme>,
+    /// Estimated disk space, if there is a node for each replica or member of a stripe.
+    #[prost(uint64, tag = "2")]
+    pub physical_bytes: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OpenClientRequest {
@@ -2169,6 +2186,7 @@ pub struct Manifest {
     pub asset: u64,
     #[prost(uint64, tag = "3")]
     pub version: u64,
+    /// Replicas if `narrow_stripe` is set.
     #[prost(message, optional, tag = "4")]
     pub scheme: ::core::option::Option<Scheme>,
     #[prost(uint64, tag = "5")]
@@ -2207,6 +2225,10 @@ pub struct Manifest {
     /// The caller's.
     #[prost(message, optional, tag = "18")]
     pub skips: ::core::option::Option<Skips>,
+    /// The scheme, if it is an erasure scheme other than 3+2. Earlier clients would take it for 3+2. They ask for
+    /// replicas instead, and any node reads or rebuilds those for them.
+    #[prost(message, optional, tag = "19")]
+    pub narrow_stripe: ::core::option::Option<Scheme>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -8215,6 +8237,9 @@ pub struct Setting {
     /// Unit of all four numbers: ms, count, bytes_per_s, switch, or words such as `a|b|c`, which stand for 0, 1 and 2.
     #[prost(string, tag = "8")]
     pub unit: ::prost::alloc::string::String,
+    /// Only in answers to changes: the risks of the new value, which a person should confirm.
+    #[prost(string, repeated, tag = "9")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetSettingRequest {
@@ -17604,6 +17629,9 @@ pub struct Faults {
     /// Amount of memory to occupy.
     #[prost(uint64, tag = "3")]
     pub memory_bytes: u64,
+    /// The node's uploads stall before their last commit and stop renewing their leases, until the fault ends.
+    #[prost(bool, tag = "4")]
+    pub stalls_writers: bool,
 }
 /// Faults on an outgoing connection. They apply in both directions.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -17691,7 +17719,7 @@ pub struct Step {
     /// Wall clock, in microseconds since 1970.
     #[prost(uint64, tag = "1")]
     pub at_us: u64,
-    /// put, durable, failed, append, send, ack, apply or vote.
+    /// put, durable, failed, append, send, ack, apply, vote, granted, stalled, committed or fenced.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     /// The other node, if any.
@@ -17704,6 +17732,9 @@ pub struct Step {
     pub entries: ::prost::alloc::vec::Vec<u64>,
     #[prost(string, tag = "6")]
     pub detail: ::prost::alloc::string::String,
+    /// For the steps of an upload's writer.
+    #[prost(uint64, tag = "7")]
+    pub ballot: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListProcessesRequest {}

@@ -7,7 +7,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
-    limit::{DEFAULT_WEIGHT_MILLI, STRIPE_DATA, STRIPE_PARITY},
+    limit::{DEFAULT_WEIGHT_MILLI, STRIPE_DATA_MAX, STRIPE_PARITY_MAX},
     manifest::ChunkRef,
     placement,
 };
@@ -86,20 +86,20 @@ pub(crate) fn groups(round: u64, scheme: Scheme) -> Vec<ChunkGroup> {
         ChunkRef { hash, bytes: u32::try_from(bytes).unwrap_or(u32::MAX) }
     };
     let stripe = |stripe: u64| {
-        let data = STRIPE_DATA as u64;
+        let data = STRIPE_DATA_MAX as u64;
         let first = stripe * data;
-        let parity = (0..STRIPE_PARITY as u64).map(|nth| ChunkRef {
+        let parity = (0..STRIPE_PARITY_MAX as u64).map(|nth| ChunkRef {
             bytes: u32::try_from(CHUNK_BYTES).unwrap_or(u32::MAX),
-            ..chunk(CHUNKS + stripe * STRIPE_PARITY as u64 + nth)
+            ..chunk(CHUNKS + stripe * STRIPE_PARITY_MAX as u64 + nth)
         });
         let members = (first..first + data).map(chunk).chain(parity).collect();
-        ChunkGroup::stripe(AssetId(round), "v0", stripe, members, STRIPE_DATA)
+        ChunkGroup::stripe(AssetId(round), "v0", stripe, members, STRIPE_DATA_MAX)
     };
     match scheme {
         Scheme::Replicate(copies) => {
             (0..CHUNKS).map(|nth| ChunkGroup::replicated(chunk(nth), copies)).collect()
         }
-        Scheme::Erasure { .. } => (0..CHUNKS / STRIPE_DATA as u64).map(stripe).collect(),
+        Scheme::Erasure { .. } => (0..CHUNKS / STRIPE_DATA_MAX as u64).map(stripe).collect(),
     }
 }
 

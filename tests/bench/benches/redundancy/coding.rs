@@ -11,7 +11,7 @@ use nix::sys::{
     time::TimeValLike,
 };
 use vs_core::{
-    limit::{STRIPE_DATA, STRIPE_PARITY},
+    limit::{STRIPE_DATA_MAX, STRIPE_PARITY_MAX},
     stripe,
 };
 
@@ -29,10 +29,10 @@ use crate::{
 const PLACES: [(usize, &str); 2] = [(1, "in cache"), (12, "in memory")];
 const TARGET: Target = Target::AtLeast(1.0);
 /// The lost members. Data costs more to rebuild than parity.
-const LOST: [usize; STRIPE_PARITY] = [0, 1];
+const LOST: [usize; STRIPE_PARITY_MAX] = [0, 1];
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let isal = match Isal::open(STRIPE_DATA, STRIPE_PARITY) {
+    let isal = match Isal::open(STRIPE_DATA_MAX, STRIPE_PARITY_MAX) {
         Ok(isal) => Some(isal),
         Err(why) => {
             print_line(&format!("ISA-L is not available for comparison: {why}"));
@@ -59,12 +59,13 @@ struct Stripe {
 
 impl Stripe {
     fn new(nth: u64, isal: Option<&Isal>) -> BenchResult<Self> {
-        let seed = nth * STRIPE_DATA as u64;
-        let data: Vec<_> =
-            (seed..seed + STRIPE_DATA as u64).map(|seed| random_bytes(seed, CHUNK_BYTES)).collect();
-        let mut peer_parity = vec![vec![0; CHUNK_BYTES]; STRIPE_PARITY];
+        let seed = nth * STRIPE_DATA_MAX as u64;
+        let data: Vec<_> = (seed..seed + STRIPE_DATA_MAX as u64)
+            .map(|seed| random_bytes(seed, CHUNK_BYTES))
+            .collect();
+        let mut peer_parity = vec![vec![0; CHUNK_BYTES]; STRIPE_PARITY_MAX];
         isal.map_or(Ok(()), |isal| isal.encode(&data, &mut peer_parity))?;
-        Ok(Self { parity: stripe::encode(&data), peer_parity, data })
+        Ok(Self { parity: stripe::encode(&data, STRIPE_PARITY_MAX), peer_parity, data })
     }
 
     /// The surviving members.
@@ -109,14 +110,14 @@ fn rebuild(
     isal: Option<&Isal>,
     place: &str,
 ) -> BenchResult<()> {
-    let lengths = [u32::try_from(CHUNK_BYTES)?; STRIPE_DATA + STRIPE_PARITY];
+    let lengths = [u32::try_from(CHUNK_BYTES)?; STRIPE_DATA_MAX + STRIPE_PARITY_MAX];
     let mut results = vec![vec![vec![0; CHUNK_BYTES]; LOST.len()]; stripes.len()];
     let mut peer_results = results.clone();
 
     let ours = |nth: usize| {
         let at = nth % stripes.len();
         let left = stripes[at].left(&stripes[at].parity);
-        Ok(stripe::rebuild_into(&left, &lengths, STRIPE_DATA, &LOST, &mut results[at])?)
+        Ok(stripe::rebuild_into(&left, &lengths, STRIPE_DATA_MAX, &LOST, &mut results[at])?)
     };
     let peer = isal.map(|isal| {
         |nth: usize| {
@@ -169,7 +170,7 @@ fn rate(seconds: f64, code: &mut impl FnMut(usize) -> BenchResult<()>) -> BenchR
         code(stripes)?;
         stripes += 1;
     }
-    Ok(mb_per_s(stripes * STRIPE_DATA * CHUNK_BYTES, spent()? - began))
+    Ok(mb_per_s(stripes * STRIPE_DATA_MAX * CHUNK_BYTES, spent()? - began))
 }
 
 /// CPU time of this thread.

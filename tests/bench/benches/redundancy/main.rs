@@ -14,6 +14,7 @@ mod isal;
 mod media;
 mod moves;
 mod nodes;
+mod outage;
 mod players;
 mod reader;
 mod reclaimed;
@@ -89,10 +90,11 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 10] = [
+const PARTS: [(&str, Part); 11] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
+    ("outage", outage::measure),
     ("upload", upload::measure),
     ("players", players::measure),
     ("media", media::measure),

@@ -24,14 +24,29 @@ struct Sample {
 const SINGLE: Option<Target> = Some(Target::OursAtMost(1.02));
 const COPIES: Option<Target> = Some(Target::OursAtMost(3.05));
 const CODED: Option<Target> = Some(Target::OursAtMost(1.72));
+const HALF_MORE: Option<Target> = Some(Target::OursAtMost(1.55));
 /// The last two are too short or too low in bitrate to code well: a stripe is padded to its longest
 /// chunk.
-const SAMPLES: [Sample; 7] = [
+const SAMPLES: [Sample; 11] = [
     Sample { mbit_s: 3, seconds: 100, redundancy: "replicate:1", target: SINGLE },
     Sample { mbit_s: 3, seconds: 100, redundancy: "replicate:3", target: COPIES },
     Sample { mbit_s: 3, seconds: 100, redundancy: "erasure", target: CODED },
     Sample { mbit_s: 6, seconds: 60, redundancy: "erasure", target: CODED },
     Sample { mbit_s: 12, seconds: 40, redundancy: "erasure", target: CODED },
+    Sample { mbit_s: 3, seconds: 100, redundancy: "erasure:2+1", target: HALF_MORE },
+    Sample { mbit_s: 12, seconds: 40, redundancy: "erasure:2+1", target: HALF_MORE },
+    Sample {
+        mbit_s: 3,
+        seconds: 100,
+        redundancy: "erasure:2+2",
+        target: Some(Target::OursAtMost(2.1)),
+    },
+    Sample {
+        mbit_s: 3,
+        seconds: 100,
+        redundancy: "erasure:3+1",
+        target: Some(Target::OursAtMost(1.38)),
+    },
     Sample { mbit_s: 1, seconds: 180, redundancy: "erasure", target: None },
     Sample { mbit_s: 3, seconds: 9, redundancy: "erasure", target: None },
 ];
@@ -69,7 +84,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     print_line(&format!("  superblock overhead: {around:.2} %"));
 
     let spread = Samples::from_iter([deviation_percent(&nodes.chunk_bytes()?)]);
-    let what = format!("{chunks} real chunks on {NODES} nodes, both schemes");
+    let what = format!("{chunks} real chunks on {NODES} nodes, all schemes");
     lab.table.row(&Row {
         what: &what,
         unit: "% deviation of mean",

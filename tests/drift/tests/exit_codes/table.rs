@@ -29,6 +29,7 @@ pub(super) const FUNCTIONS: &str = r#"
 new_video() { { cat videos/A.mp4; printf '\0\0\0\050free%32s' "$1"; } >"$1"; touch -d 2020-01-01 "$1"; }
 # Whether the video with this title has the bytes of this file.
 has() { vsctl download "$1" - | cmp - "$2"; }
+has_anywhere() { for id in $(vsctl ls -q); do has "$id" "$1" && return; done; false; }
 has_all() { has A videos/A.mp4 && has B videos/B.mp4 && has C videos/C.mp4; }
 # Whether the files of all three videos are somewhere in this folder.
 holds_all() {
@@ -64,7 +65,7 @@ pub(super) const WORK: &[Work] = &[
         reset: r#"new_video rest$N.mp4
             curl -fsSi -X POST -H 'Tus-Resumable: 1.0.0' -H "Upload-Length: $(stat -c %s rest$N.mp4)" \
               "http://$VSCTL_ENDPOINT/uploads" | grep -oP '/uploads/\K[-0-9a-f]+' >session"#,
-        ..work(&["session resume"], "$(cat session) rest$N.mp4", "has @last rest$N.mp4")
+        ..work(&["session resume"], "$(cat session) rest$N.mp4", "has_anywhere rest$N.mp4")
     },
     Work {
         reset: "new_video new$N.mp4; vsctl upload -q new$N.mp4 >id; new_video fixed$N.mp4",

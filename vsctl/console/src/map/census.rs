@@ -209,6 +209,16 @@ fn ignore_leftovers(holders: &mut [Holder], chunks: &VideoChunks) {
 }
 
 impl ChunkMap {
+    /// The bytes of data and parity that the nodes have confirmed.
+    #[must_use]
+    pub fn stored_bytes(&self) -> u64 {
+        let extents = self.rows.iter().flat_map(|row| &row.extents);
+        extents
+            .filter(|extent| matches!(extent.mark, Mark::Data | Mark::Parity))
+            .map(|extent| extent.bytes)
+            .sum()
+    }
+
     /// `answers` has one entry for each storage node.
     #[must_use]
     pub fn new(video: &v1::Video, chunks: &VideoChunks, answers: &[NodeAnswer]) -> Self {

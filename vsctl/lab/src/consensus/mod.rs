@@ -1,7 +1,9 @@
-//! `vsctl lab consensus`: one chunk's write and one Raft round, from the steps that the nodes have
-//! recorded.
+//! `vsctl lab consensus`: ChunkPaxos and rounds of Raft, from the steps that the nodes have recorded.
 
+mod chunkpaxos;
+mod recorder;
 mod steps;
+mod takeover;
 mod timeline;
 
 use std::time::{Duration, UNIX_EPOCH};
@@ -25,6 +27,7 @@ use crate::{
     site::{Page, Site},
     upload::{purge_test_video, upload_ready_video},
 };
+use recorder::{LAB_MS_MAX, recorded_steps};
 use steps::{STEPS, StepRow, Steps, rows};
 
 const AFTER_HELP: &str = "\
@@ -33,19 +36,17 @@ Examples:
   vsctl lab consensus --scenario node-failure -o json
   vsctl lab consensus --serve
 
-It uploads a test video, edits it and purges it. Times count from the first
-step of each part.";
-/// The longest that a leader stays dead and that nodes record, if the lab does not end both.
-const LAB_MS_MAX: u32 = 60_000;
+It uploads a test video, and purges it at the end. The scenario chunkpaxos
+changes upload.lease and originals.derive while it runs.";
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 /// Followers learn of a commit with the next heartbeat.
 const SETTLE_TIME: Duration = Duration::from_millis(500);
 
-/// Show a chunk's quorum write and a Raft round, step by step
+/// Show ChunkPaxos or a round of Raft, step by step
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub struct ConsensusArgs {
-    /// Scenario to run [default: normal, or with --serve each in turn]
+    /// Scenario to run [default: chunkpaxos, or with --serve each in turn]
     #[arg(long, value_name = "NAME", value_enum)]
     scenario: Option<Scenario>,
     /// Show the steps in a browser [default: on a free port]
@@ -55,6 +56,8 @@ pub struct ConsensusArgs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Scenario {
+    /// An upload whose first writer stalls, and is replaced by a second
+    Chunkpaxos,
     /// One edit
     Normal,
     /// Three edits at once, through different nodes
@@ -75,12 +78,12 @@ pub(crate) async fn run(
     cluster.check_size()?;
     let scenarios = match (scenario, serve) {
         (None, Some(_)) => Scenario::value_variants().to_vec(),
-        _ => vec![scenario.unwrap_or(Scenario::Normal)],
+        _ => vec![scenario.unwrap_or(Scenario::Chunkpaxos)],
     };
 
     if app.dry_run {
         app.ui.plan(&format!(
-            "plan: {}upload, edit and purge a test video",
+            "plan: {}upload and purge a test video",
             if scenarios.contains(&Scenario::NodeFailure) { "kill the leader; " } else { "" }
         ));
         return Ok(Exit::Ok);
@@ -111,10 +114,24 @@ pub(crate) async fn run(
 }
 
 async fn record(scenario: Scenario, cluster: &Cluster, app: &App) -> anyhow::Result<Vec<StepRow>> {
-    let kills = scenario == Scenario::NodeFailure;
     let _lock = cluster.lock()?;
-    let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
     cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
+    match scenario {
+        Scenario::Chunkpaxos => {
+            Ok(chunkpaxos::rows(Box::pin(takeover::record(cluster, app)).await?))
+        }
+        _ => Box::pin(record_edits(scenario, cluster, app)).await,
+    }
+}
+
+/// Plays a scenario of Raft: an upload, and then edits of its video.
+async fn record_edits(
+    scenario: Scenario,
+    cluster: &Cluster,
+    app: &App,
+) -> anyhow::Result<Vec<StepRow>> {
+    let kills = scenario == Scenario::NodeFailure;
+    let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
     let leader = cluster
         .leader()
         .await
@@ -167,25 +184,6 @@ async fn record(scenario: Scenario, cluster: &Cluster, app: &App) -> anyhow::Res
     Ok(rows(played?))
 }
 
-/// Fetches the steps that the nodes have recorded, and tells them to record for `for_ms`.
-async fn recorded_steps(
-    nodes: &[(NodeId, Client)],
-    for_ms: u32,
-    app: &App,
-) -> Result<Steps, Failure> {
-    let mut steps = Steps::new();
-    for (id, client) in nodes {
-        let answer = app
-            .call_node(
-                "RecordSteps",
-                client.fault().record_steps(v1::RecordStepsRequest { for_ms }),
-            )
-            .await?;
-        steps.extend(answer.items.into_iter().map(|step| (id.to_string(), step)));
-    }
-    Ok(steps)
-}
-
 /// A step of this client, taken now. Its time is comparable, because the nodes of `vsd dev` have
 /// the clock of this machine.
 fn own_step(kind: StepKind, peer: NodeId, detail: &str) -> (String, Step) {
@@ -210,7 +208,7 @@ async fn edit(
     let (edits, if_revision) = match scenario {
         Scenario::Concurrent => (3, 0),
         Scenario::Conflict => (2, app.load_manifest(video).await?.video.revision),
-        Scenario::Normal | Scenario::NodeFailure => (1, 0),
+        Scenario::Chunkpaxos | Scenario::Normal | Scenario::NodeFailure => (1, 0),
     };
 
     let one = async |(id, client): &(NodeId, Client)| {

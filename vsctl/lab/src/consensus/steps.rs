@@ -19,7 +19,7 @@ pub(crate) struct StepRow {
     pub node: String,
     pub(crate) kind: String,
     pub(crate) peer: Option<String>,
-    entries: Vec<u64>,
+    pub(crate) entries: Vec<u64>,
     pub text: String,
 }
 

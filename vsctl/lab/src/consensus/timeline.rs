@@ -41,13 +41,18 @@ pub(crate) fn draw(about: &str, steps: &[StepRow]) -> Markup {
 fn heading(part: &str) -> &'static str {
     match part {
         "election" => "A new leader needs the votes of a majority",
+        "ballot" => "A writer takes one ballot for the whole upload",
+        "chunks" => "Chunks reach their quorums in parallel, without the log",
+        "takeover" => "A higher ballot shuts the first writer out",
         "chunk" => "A chunk goes straight to the disks, and counts once a quorum has synced it",
         _ => "An edit goes through the leader's log, and counts once a majority has synced it",
     }
 }
 
 fn row(step: &StepRow, lanes: &Lanes<'_>) -> Markup {
-    use StepKind::{Ack, Apply, Done, Durable, Failed, Kill, Refused, Vote};
+    use StepKind::{
+        Ack, Apply, Committed, Done, Durable, Failed, Fenced, Granted, Kill, Refused, Stalled, Vote,
+    };
 
     // A node records an answer when it arrives, so that arrow points to the node.
     let kind = Step { kind: step.kind.clone(), ..Step::default() }.kind();
@@ -56,8 +61,8 @@ fn row(step: &StepRow, lanes: &Lanes<'_>) -> Markup {
     let (from, to) = if is_answer { (peer, &step.node) } else { (&step.node, peer) };
 
     let colour = match kind {
-        Failed | Kill | Refused => "bad",
-        Ack | Apply | Done | Durable => "good",
+        Failed | Fenced | Kill | Refused | Stalled => "bad",
+        Ack | Apply | Committed | Done | Durable | Granted => "good",
         _ => "sent",
     };
     let tip = if from < to { "M-1 0l-9-4v8z" } else { "M1 0l9-4v8z" };

@@ -25,6 +25,7 @@ use super::{
     find::{NodeArgs, NodeConnection},
     join_line::vsd_command,
 };
+use crate::commands::config_file::ConfigFile;
 use crate::{
     commands::{
         job::{exit_code, move_stats, wait_for_job},
@@ -260,11 +261,27 @@ async fn switch_to_other_nodes(leaving: NodeId, nodes: &[v1::NodeInfo], app: &Ap
 
     // A context keeps its token only while one of its addresses stays.
     endpoints.extend_from_slice(&app.connection.endpoints.value);
-    let context = shell_quote(app.connection.context_name().unwrap_or("home"));
+    let context = app.connection.cluster_name().map_or_else(unused_context_name, str::to_owned);
+    let context = shell_quote(&context);
     let switch = format!("vsctl context add {context} {} --use", shell_quote(&endpoints.join(",")));
     output::warn(&sanitize(&format!(
         "! vsctl connects only to {leaving}; to use the other nodes, run: {switch}"
     )));
+}
+
+/// A name for a new context, so that adding it replaces no context of another cluster.
+fn unused_context_name() -> String {
+    let config = ConfigFile::open().and_then(|file| file.config());
+    let is_used =
+        |name: &str| config.as_ref().is_ok_and(|config| config.contexts().contains_key(name));
+
+    let mut name = "home".to_owned();
+    let mut number = 1;
+    while is_used(&name) {
+        number += 1;
+        name = format!("home-{number}");
+    }
+    name
 }
 
 /// Whether this user reaches the cluster only through this node. False if that is not known.

@@ -21,9 +21,10 @@ use vsctl_console::{
     cluster::data::{Answer, Probe, Update},
     console::Subscriptions,
 };
+use vsctl_terminal::chunk_map::source::MapSource;
 
 use super::connection::{CALL_TIMEOUT, Connection};
-use crate::commands::{chunk_map::source::MapSource, logs::insert_incidents};
+use crate::commands::logs::insert_incidents;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 const VIDEOS_INTERVAL: Duration = Duration::from_secs(2);

@@ -11,7 +11,6 @@ use serde::Deserialize;
 use tokio::{process::Command, time::timeout};
 use vs_client::rpc;
 use vs_core::{
-    limit::{STRIPE_DATA, STRIPE_PARITY},
     media::rendition::{LADDER, Rendition},
     text::counted,
     unit::human_bytes,
@@ -192,13 +191,14 @@ impl Target {
 
     /// What so many bytes take on the disks of all nodes, and why.
     fn on_disks(&self, bytes: u64, redundancy: &Redundancy) -> (u64, String) {
-        let stripe = (STRIPE_DATA + STRIPE_PARITY) as u64;
         let copies = match redundancy {
-            Redundancy::Erasure if self.nodes >= stripe => {
-                return (bytes.saturating_mul(stripe) / STRIPE_DATA as u64, "parity".to_owned());
+            Redundancy::Erasure(scheme) if self.nodes >= scheme.width() as u64 => {
+                let coded =
+                    bytes.saturating_mul(scheme.width() as u64) / scheme.data_count() as u64;
+                return (coded, "parity".to_owned());
             }
             Redundancy::Replicate(copies) => u64::from(*copies),
-            Redundancy::Auto | Redundancy::Erasure | Redundancy::Tier(_) => self.copies,
+            Redundancy::Auto | Redundancy::Erasure(_) | Redundancy::Tier(_) => self.copies,
         };
         let copies = copies.min(self.nodes);
         (bytes.saturating_mul(copies), counted(copies, "replica"))

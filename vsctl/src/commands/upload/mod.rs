@@ -84,7 +84,7 @@ pub(crate) struct UploadArgs {
     /// Also store files that cannot be played
     #[arg(long)]
     keep_unplayable: bool,
-    /// auto, replicate[:N] or erasure
+    /// auto, replicate[:N] or erasure[:K+M]
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
     redundancy: Redundancy,
     /// Hide it from other accounts
@@ -164,6 +164,12 @@ pub(crate) async fn run(mut args: UploadArgs, app: &App) -> anyhow::Result<Exit>
         )
         .hint("omit `--title`, and change titles later: `vsctl video edit ID --title TITLE`")
         .into());
+    }
+
+    if let Redundancy::Erasure(scheme) = options.redundancy
+        && let Some(warning) = scheme.single_parity_warning()
+    {
+        app.ui.message(&format!("! {warning}"));
     }
 
     if app.dry_run {

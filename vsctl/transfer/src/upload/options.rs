@@ -4,9 +4,8 @@ use std::{fmt, str::FromStr};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    limit::{
-        DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX,
-    },
+    layout::Scheme,
+    limit::{DESCRIPTION_CHARS_MAX, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
 };
 use vs_library::{folder::FolderPath, naming::VideoFacts};
 use vs_wire::v1;
@@ -57,7 +56,7 @@ pub enum WaitUntil {
 pub enum Redundancy {
     Auto,
     Replicate(u8),
-    Erasure,
+    Erasure(Scheme),
     Tier(String),
 }
 
@@ -71,7 +70,6 @@ impl FromStr for Redundancy {
     fn from_str(text: &str) -> Result<Self, String> {
         let (name, number) =
             text.split_once(':').map_or((text, None), |(name, number)| (name, Some(number)));
-        let erasure = format!("{STRIPE_DATA}+{STRIPE_PARITY}");
         match (name, number) {
             ("auto", None) => Ok(Self::Auto),
             ("replicate", None) => Ok(Self::Replicate(REPLICAS)),
@@ -79,13 +77,11 @@ impl FromStr for Redundancy {
                 Ok(n @ 1..=REPLICAS_MAX) => Ok(Self::Replicate(n)),
                 _ => Err(format!("the number of replicas must be from 1 to {REPLICAS_MAX}")),
             },
-            ("erasure", None) => Ok(Self::Erasure),
-            ("erasure", Some(members)) if members == erasure => Ok(Self::Erasure),
-            ("erasure", Some(_)) => Err(format!("only erasure:{erasure} is supported")),
+            ("erasure", _) => Scheme::parse_erasure(text).map(Self::Erasure).ok_or_else(|| {
+                format!("the erasure schemes are {}", Scheme::ERASURE_OPTIONS.join(", "))
+            }),
             ("tier", Some(name)) if !name.is_empty() => Ok(Self::Tier(name.to_owned())),
-            _ => {
-                Err(format!("expected auto, replicate:{REPLICAS}, erasure:{erasure} or tier:NAME"))
-            }
+            _ => Err(format!("expected auto, replicate:{REPLICAS}, erasure:3+2 or tier:NAME")),
         }
     }
 }
@@ -96,7 +92,7 @@ impl fmt::Display for Redundancy {
             Self::Auto => f.write_str("auto"),
             Self::Replicate(n) => write!(f, "replicate:{n}"),
             Self::Tier(name) => write!(f, "tier:{name}"),
-            Self::Erasure => write!(f, "erasure:{STRIPE_DATA}+{STRIPE_PARITY}"),
+            Self::Erasure(scheme) => f.write_str(&scheme.to_option()),
         }
     }
 }
@@ -227,6 +223,7 @@ pub(super) mod tests {
             ("replicate:1", "replicate:1"),
             ("erasure", "erasure:3+2"),
             ("erasure:3+2", "erasure:3+2"),
+            ("erasure:2+1", "erasure:2+1"),
         ] {
             assert_eq!(text.parse::<Redundancy>().unwrap().to_string(), normal);
         }

@@ -28,8 +28,8 @@ const EXAMPLES_MAX: usize = 5;
 #[derive(Debug, Default)]
 pub(super) struct MoveForecast {
     pub(super) diff: LayoutDiff,
-    /// How many assets change from erasure coding to replicas.
-    pub(super) converted: u64,
+    /// How many assets lose their erasure scheme, by that scheme's width.
+    pub(super) converted: BTreeMap<usize, u64>,
     /// How many assets get fewer replicas than somebody has chosen for them.
     pub(super) reduced: u64,
     pub(super) unplaceable: BTreeMap<Obstacle, Unplaceable>,
@@ -54,6 +54,8 @@ pub(super) enum Obstacle {
 #[derive(Debug, Default)]
 pub(super) struct Unplaceable {
     assets: u64,
+    /// The most nodes that one of their schemes needs.
+    width: usize,
     /// A video for each of the first assets.
     examples: Vec<VideoId>,
 }
@@ -116,12 +118,13 @@ impl MoveForecast {
         since: &Layout,
         target: &Layout,
     ) -> Result<(), TableError> {
+        // The asset may get a narrower stripe instead. Replicas are the most that it can need.
         let replicas = match asset.redundancy {
             Redundancy::Replicate(copies) => Scheme::Replicate(copies),
             _ => view.default_replicas()?,
         };
 
-        self.converted += 1;
+        *self.converted.entry(asset.scheme.width()).or_default() += 1;
         for part in view.parts_of(asset) {
             let part = part?;
             let stripes: Vec<_> = part.groups(asset.id, asset.scheme).collect();
@@ -139,6 +142,7 @@ impl MoveForecast {
     ) -> Result<(), TableError> {
         let unplaceable = self.unplaceable.entry(obstacle).or_default();
         unplaceable.assets += 1;
+        unplaceable.width = unplaceable.width.max(asset.scheme.width());
         if unplaceable.examples.len() < EXAMPLES_MAX {
             unplaceable.examples.extend(view.videos_of(asset.id, 1)?.first().map(|video| video.id));
         }
@@ -183,7 +187,7 @@ impl Obstacle {
     /// Says which videos cannot move to a layout of so many nodes, and why.
     pub(super) fn describe(self, unplaceable: &Unplaceable, nodes: usize) -> String {
         let videos = counted(unplaceable.assets, "video");
-        let needed = Scheme::ERASURE_CODED.width();
+        let needed = unplaceable.width;
         match self {
             Self::ErasureChosen => {
                 format!(

@@ -1,16 +1,13 @@
 //! Shows layouts, and plans changes: what would move if some nodes were changed, counted over every
 //! chunk.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeSet, sync::Arc};
 
 use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{Epoch, NodeId},
-    layout::{DesiredState, Layout, LayoutNode, Scheme},
+    layout::{DesiredState, Layout, LayoutNode},
     limit::{DEFAULT_WEIGHT_MILLI, WEIGHT_MILLI_MAX},
     state::NodeState,
     text::counted,
@@ -18,14 +15,14 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_base::boxed;
-use vsd_core_cluster::layout::moves::{LayoutDiff, NodeTransfer, SpaceCheck};
+use vsd_core_cluster::layout::moves::{NodeTransfer, SpaceCheck};
 use vsd_core_state::meta::{
     View,
     table::{NodeRecord, Role, SettingName},
 };
 use vsd_meta::service::{StateRead, cluster_view::disk_usage};
 
-use super::forecast::{MoveForecast, Obstacle, Unplaceable};
+use super::forecast::MoveForecast;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -69,12 +66,7 @@ pub(crate) struct LayoutPlan {
     pub(crate) layout: Arc<Layout>,
     changed: bool,
     newcomers: Vec<NodeId>,
-    diff: LayoutDiff,
-    /// How many assets change from erasure coding to replicas.
-    converted: u64,
-    /// How many assets get fewer replicas than somebody has chosen for them.
-    reduced: u64,
-    unplaceable: BTreeMap<Obstacle, Unplaceable>,
+    forecast: MoveForecast,
 }
 
 impl AdminService {
@@ -90,7 +82,7 @@ impl AdminService {
         let plan = self.compute_plan(state, &request.changes).await?;
 
         let why = plan.problems(&nodes);
-        let total = plan.diff.total();
+        let total = plan.forecast.diff.total();
         Ok(v1::PlanLayoutResponse {
             epoch: plan.layout.epoch.0,
             changed: plan.changed,
@@ -124,7 +116,7 @@ impl AdminService {
                 .collect());
         }
 
-        let hint = match plan.unplaceable.first_key_value() {
+        let hint = match plan.forecast.unplaceable.first_key_value() {
             Some((obstacle, unplaceable)) => obstacle.remedy(unplaceable),
             None => "free some space, or add a node first: `vsctl node add`".to_owned(),
         };
@@ -167,8 +159,7 @@ impl AdminService {
         let walked = tokio::task::spawn_blocking(walk).await;
         let walked =
             walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
-        let MoveForecast { diff, converted, reduced, unplaceable } = walked?;
-        Ok(LayoutPlan { layout, changed, newcomers, diff, converted, reduced, unplaceable })
+        Ok(LayoutPlan { layout, changed, newcomers, forecast: walked? })
     }
 
     /// The nodes of the changed layout, and which of them have not joined yet.
@@ -275,10 +266,11 @@ fn check(change: &v1::NodeChange) -> Result<(), Failure> {
 impl LayoutPlan {
     /// Why the layout cannot be used.
     fn problems(&self, nodes: &[v1::NodeInfo]) -> Vec<String> {
-        let forecast = self.diff.forecast(&disk_usage(nodes));
+        let forecast = self.forecast.diff.forecast(&disk_usage(nodes));
         let too_full =
             forecast.iter().filter(|forecast| forecast.check_space() == SpaceCheck::TooFull);
         let obstacles = self
+            .forecast
             .unplaceable
             .iter()
             .map(|(obstacle, unplaceable)| obstacle.describe(unplaceable, self.layout.width()));
@@ -288,7 +280,7 @@ impl LayoutPlan {
     /// Returns a warning for each node that is to receive data, and is down.
     fn down_warnings(&self, nodes: &[v1::NodeInfo]) -> impl Iterator<Item = String> {
         let receives = |node: &NodeId| {
-            self.diff.nodes.get(node).is_some_and(|transfer| transfer.incoming.chunks > 0)
+            self.forecast.diff.nodes.get(node).is_some_and(|transfer| transfer.incoming.chunks > 0)
         };
         let down = nodes
             .iter()
@@ -300,10 +292,10 @@ impl LayoutPlan {
     }
 
     fn reduction_warning(&self) -> Option<String> {
-        if self.reduced == 0 {
+        if self.forecast.reduced == 0 {
             return None;
         }
-        let videos = counted(self.reduced, "video");
+        let videos = counted(self.forecast.reduced, "video");
         Some(format!(
             "{videos} will have only {}, fewer than requested",
             counted(self.layout.width(), "replica")
@@ -311,29 +303,27 @@ impl LayoutPlan {
     }
 
     fn conversion_warning(&self) -> Option<String> {
-        if self.converted == 0 {
-            return None;
-        }
+        let MoveForecast { converted, diff, .. } = &self.forecast;
+        let (widest, _) = converted.last_key_value()?;
+        let videos = counted(converted.values().sum::<u64>(), "video");
 
-        let freed_bytes: u64 = self.diff.nodes.values().map(|node| node.outgoing.bytes).sum();
-        let growth = human_bytes(self.diff.total().bytes.saturating_sub(freed_bytes));
+        let freed_bytes: u64 = diff.nodes.values().map(|node| node.outgoing.bytes).sum();
+        let growth = human_bytes(diff.total().bytes.saturating_sub(freed_bytes));
         Some(format!(
-            "erasure coding needs {} nodes, so {} will be converted to replicas first, using {growth} more disk space",
-            Scheme::ERASURE_CODED.width(),
-            counted(self.converted, "video")
+            "erasure coding needs {widest} nodes, so {videos} will be converted to replicas first, using {growth} more disk space"
         ))
     }
 
     /// Each node of the plan, with what it would receive and give away.
     fn nodes(&self, infos: &[v1::NodeInfo]) -> Vec<v1::PlannedNode> {
         let listed = self.layout.nodes.iter().map(|node| node.id);
-        let ids: BTreeSet<_> = listed.chain(self.diff.nodes.keys().copied()).collect();
+        let ids: BTreeSet<_> = listed.chain(self.forecast.diff.nodes.keys().copied()).collect();
         let planned = |id: NodeId| {
             let listed = self.layout.nodes.iter().find(|node| node.id == id);
             // A newcomer has no report yet.
             let info = infos.iter().find(|info| info.id == id.0).cloned().unwrap_or_default();
             let NodeTransfer { incoming, outgoing } =
-                self.diff.nodes.get(&id).copied().unwrap_or_default();
+                self.forecast.diff.nodes.get(&id).copied().unwrap_or_default();
             let takes = listed.filter(|node| node.desired_state == DesiredState::In);
             let wish = match listed.map_or(DesiredState::Out, |node| node.desired_state) {
                 DesiredState::In => v1::NodeWish::In,

@@ -117,7 +117,10 @@ fn lost_failover(eligible: &[NodeId], leaving: NodeId) -> Option<String> {
         return None;
     }
     Some(if after == 1 {
-        format!("failover requires 3 nodes, so the library will depend on {} alone", remaining[0])
+        format!(
+            "failover ends, since it needs 3 nodes: the library will depend on {} alone",
+            remaining[0]
+        )
     } else {
         format!(
             "the cluster will tolerate {} instead of {}",

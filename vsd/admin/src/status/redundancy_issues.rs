@@ -1,7 +1,10 @@
 //! The videos whose redundancy needs attention, as problems of the cluster.
 
+use std::collections::BTreeMap;
+
 use vs_core::text::counted;
-use vsd_library::videos::redundancy::{DAMAGE_ADVICE, LONE_DAMAGE_ADVICE, PolicyContext};
+use vsd_core_cluster::repair::scheme_policy::ErasureDeferral;
+use vsd_library::videos::redundancy::{DAMAGE_ADVICE, LONE_DAMAGE_ADVICE};
 
 use super::problems::{Problem, Subject};
 
@@ -13,8 +16,8 @@ pub(crate) const DAMAGED_TITLES_MAX: usize = 5;
 pub(crate) struct RedundancyIssues {
     /// Whether the library has never had a second node.
     pub(crate) is_lone_node: bool,
-    /// Waiting for more nodes.
-    pub(crate) deferred: u64,
+    /// How many wait for more nodes, by the number that they need.
+    pub(crate) deferred: BTreeMap<ErasureDeferral, u64>,
     /// With misplaced or missing replicas.
     pub(crate) misplaced: u64,
     pub(crate) damaged: usize,
@@ -26,7 +29,7 @@ pub(crate) struct RedundancyIssues {
 
 impl RedundancyIssues {
     /// A problem for each reason.
-    pub(crate) fn problems(&self, context: &PolicyContext) -> Vec<Problem> {
+    pub(crate) fn problems(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
         if self.damaged > 0 {
             let mut titles: Vec<_> = self
@@ -62,13 +65,13 @@ impl RedundancyIssues {
             problems.push(Problem::warning(Subject::Redundancy, what, "see `vsctl repair status`"));
         }
 
-        if self.deferred > 0 {
-            let what = format!("{}: {}", counted(self.deferred, "video"), context.too_few_nodes());
-            problems.push(Problem::warning(
-                Subject::Copies,
-                what,
-                "they stay replicated until then",
-            ));
+        for (deferral, videos) in &self.deferred {
+            let what = format!("{}: {deferral}", counted(*videos, "video"));
+            let mut remedy = "they stay replicated until then".to_owned();
+            if deferral.has_narrower_scheme() {
+                remedy += "; `vsctl redundancy efficiency` lists schemes for fewer nodes";
+            }
+            problems.push(Problem::warning(Subject::Copies, what, remedy));
         }
         problems
     }

@@ -238,7 +238,9 @@ impl AdminService {
                 issues.damaged += usage.listed as usize;
             } else if is_ready {
                 let desired = policy.desired_of_summary(view, id, asset.facts, usage.views)?;
-                issues.deferred += u64::from(policy.defers(&desired, asset.facts.scheme));
+                if let Some(deferral) = policy.deferral(&desired, asset.facts.scheme) {
+                    *issues.deferred.entry(deferral).or_default() += 1;
+                }
             }
         }
 
@@ -250,7 +252,7 @@ impl AdminService {
             space.trash_until_ms =
                 to_wall_ms(view, at.plus_ms(view.setting(SettingName::TrashKeep)?))?;
         }
-        Ok(issues.problems(&policy))
+        Ok(issues.problems())
     }
 }
 

@@ -10,7 +10,7 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 12] = [
+const PATH_VARIABLES: [(&str, &str); 13] = [
     ("action", "What to do with the job."),
     ("name", "The name of the resource."),
     ("list", "The name of a list."),
@@ -22,6 +22,7 @@ const PATH_VARIABLES: [(&str, &str); 12] = [
     ("file", "The name of the file."),
     ("key", "The key of a stream."),
     ("quality", "`source` or `low`."),
+    ("segment", "The `id` of a segment, from the list of its video."),
     ("number", "The number of a message."),
 ];
 
@@ -80,6 +81,11 @@ fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
         "summary": route.summary,
         "x-permission": route.need.to_string(),
     });
+
+    if let Some(path) = route.alias_of {
+        operation["x-alias-of"] = path.into();
+        operation["description"] = format!("An alias of `{} {path}`.", route.method).into();
+    }
 
     let parameters = parameters(route, &mut schemas.of_requests);
     if !parameters.is_empty() {

@@ -45,6 +45,8 @@ pub struct RouteSpec {
     /// With its variable parts in braces.
     pub path: &'static str,
     pub summary: &'static str,
+    /// The path of the route that this one is another name for.
+    pub alias_of: Option<&'static str>,
     /// A variable of the path that takes only some values. All others take any text.
     pub(super) typed_variable: Option<(&'static str, Values)>,
     /// The struct that the query string is read into.
@@ -120,6 +122,12 @@ impl Header {
 }
 
 impl RouteSpec {
+    /// Describes another path for this route.
+    #[must_use]
+    pub fn aliased_as(&self, path: &'static str) -> Self {
+        Self { path, alias_of: Some(self.path), ..self.clone() }
+    }
+
     /// Returns the route's name for the gate and the audit log, such as `GET /videos/*`.
     pub fn name(&self) -> String {
         let parts = self.path.split('/').map(|part| if part.starts_with('{') { "*" } else { part });
@@ -143,6 +151,7 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
             method,
             path,
             summary: "",
+            alias_of: None,
             typed_variable: None,
             query: None,
             may_be_stale: false,

@@ -39,6 +39,7 @@ use vsd_core_state::{
 use vsd_meta::{Meta, raft::rollback::Witness, service::StateRead};
 use vsd_store::storage::store::ChunkStore;
 
+use super::writer_steps::WriterCommand;
 use super::{
     buckets::Buckets,
     chunks::{ChunkQueryClient, ChunkSender},
@@ -226,7 +227,16 @@ impl NodeHost for DaemonHost {
     }
 
     async fn propose(&self, command: Command) -> Result<Response, Unavailable> {
-        Ok(self.meta.propose(command).await?)
+        let writer_command = WriterCommand::of(&command);
+        if let Some(command) = writer_command {
+            command.wait_while_stalled().await;
+        }
+
+        let response = self.meta.propose(command).await?;
+        if let Some(command) = writer_command {
+            command.record_response(&response);
+        }
+        Ok(response)
     }
 
     async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {

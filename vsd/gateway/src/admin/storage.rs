@@ -20,7 +20,7 @@ use crate::{json::Page, state::Shared};
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewRedundancy {
-    /// `auto`, `replicate:N`, `erasure` or `tier:NAME`.
+    /// `auto`, `replicate:N`, `erasure`, `erasure:K+M` or `tier:NAME`.
     redundancy: String,
 }
 

@@ -30,7 +30,7 @@ use vsd_core_state::{
 };
 
 use super::service::{ClipSource, Clipper};
-use crate::videos::{describe::viewer_names, service::Library};
+use crate::videos::{describe::viewer_names, redundancy::format_redundancy, service::Library};
 
 /// All of the upload of a clip but its bytes.
 #[derive(Debug)]
@@ -162,11 +162,10 @@ pub(super) fn sizes_of(asset: &AssetRecord) -> String {
 fn redundancy_of(view: &View<'_>, asset: &AssetRecord) -> Result<String, Failure> {
     Ok(match asset.redundancy {
         Redundancy::Auto => String::new(),
-        Redundancy::Replicate(copies) => format!("replicate:{copies}"),
-        Redundancy::Erasure => "erasure".to_owned(),
         Redundancy::Tier(id) => {
             view.tier_name(Some(id))?.map(|name| format!("tier:{name}")).unwrap_or_default()
         }
+        chosen => format_redundancy(chosen),
     })
 }
 

@@ -4,6 +4,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     feature::Feature,
     id::{UploadId, VideoId},
+    layout::Scheme,
     limit::{PAGE_ITEMS_MAX, TITLE_CHARS_MAX},
     media::rendition::Rendition,
 };
@@ -360,9 +361,13 @@ fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
             .parse()
             .map(Redundancy::Replicate)
             .map_err(|_| invalid(format!("invalid replica count `{n}`"))),
-        ("erasure", "" | "3+2") => Ok(Redundancy::Erasure),
-        _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`"))
-            .hint("auto, replicate:N, erasure:3+2 or tier:NAME")),
+        ("erasure", "") => Ok(Redundancy::Erasure),
+        _ => Scheme::parse_erasure(text).map(Redundancy::from).ok_or_else(|| {
+            Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`")).hint(format!(
+                "auto, replicate:N, {} or tier:NAME",
+                Scheme::ERASURE_OPTIONS.join(", ")
+            ))
+        }),
     }
 }
 

@@ -15,6 +15,7 @@ use vs_core::{
     feature::Feature,
     id::{UploadId, VideoId},
     limit::APPEND_BYTES_MAX,
+    limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::{failure_from_status, v1};
 use vsd_base::{boxed, call::Call, opaque_debug};
@@ -96,6 +97,46 @@ impl Uploader {
             }
             handle => Ok(handle?.session),
         }
+    }
+
+    /// Describes the upload with this id, or else the caller's latest upload of the video with this id.
+    #[boxed]
+    pub async fn describe_upload_or_its_video(
+        &self,
+        call: &Call,
+        id: &str,
+    ) -> Result<v1::Session, Failure> {
+        match self.describe_upload(call, id).await {
+            Err(failure) if failure.code == ErrorCode::NotFound => {
+                match self.latest_upload_of(&call.caller, id).await? {
+                    Some(upload) => self.describe_upload(call, &upload.to_string()).await,
+                    None => Err(failure.hint("an upload is forgotten after upload.remember; GET /videos/ID has the status of a video")),
+                }
+            }
+            described => described,
+        }
+    }
+
+    async fn latest_upload_of(
+        &self,
+        caller: &Caller,
+        video: &str,
+    ) -> Result<Option<UploadId>, Failure> {
+        let Ok(video) = video.parse::<VideoId>() else { return Ok(None) };
+        let state = self.meta().read().await?;
+
+        let mut found = Vec::new();
+        let mut after = None;
+        loop {
+            let page = state.view().uploads(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+            found.extend(
+                page.into_iter()
+                    .filter(|upload| upload.video == video && caller.controls(&upload.access)),
+            );
+        }
+        Ok(found.iter().max_by_key(|upload| upload.begun_ms).map(|upload| upload.id))
     }
 
     async fn own_upload(&self, caller: &Caller, id: &str) -> Result<UploadId, Failure> {

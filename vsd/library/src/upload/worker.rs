@@ -7,7 +7,7 @@ use std::{
 
 use vs_client::span::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
-use vsd_base::boxed;
+use vsd_base::{boxed, writer_stall};
 use vsd_core_cluster::cluster::NodeHost;
 use vsd_core_media::upload::{
     lease,
@@ -45,6 +45,7 @@ impl Uploader {
             loop {
                 tokio::select! {
                     () = tokio::time::sleep(scanner.inner.meta.timing().spool_scan) => {}
+                    () = writer_stall::scan_due() => {}
                     () = scanner.cancelled() => return,
                 }
                 if let Err(failure) = scanner.scan_spool().await {

@@ -8,6 +8,7 @@ use vs_client::read::video::ManifestSource;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Ballot, Version},
+    layout::Scheme,
     manifest::{POSTER_TRACK, TrackKind},
     media::index::PAGE_SEGMENTS,
 };
@@ -81,10 +82,17 @@ impl Library {
             )?);
         }
 
+        let (scheme, narrow_stripe) = if asset.scheme.is_narrow_stripe() {
+            (Scheme::REPLICATED, Some(asset.scheme))
+        } else {
+            (asset.scheme, None)
+        };
+
         Ok(v1::Manifest {
             asset: asset.id.0,
             version: asset.version.0,
-            scheme: Some(scheme_to_wire(asset.scheme)),
+            scheme: Some(scheme_to_wire(scheme)),
+            narrow_stripe: narrow_stripe.map(scheme_to_wire),
             since: asset.placement_epoch.0,
             tracks: tracks.into_iter().map(Into::into).collect(),
             growing: growing.into_iter().map(Into::into).collect(),

@@ -4,7 +4,7 @@ use vs_core::{
     error::Failure,
     id::{AssetId, TierId, VideoId},
     layout::Scheme,
-    limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
+    limit::{PAGE_ITEMS_MAX, SLOT_NODES_MAX},
     state::NodeState,
     tier::estimated_objects,
 };
@@ -15,7 +15,7 @@ use vsd_base::{
     rpc::{check_limit, page_start, previous_response},
 };
 use vsd_core_cluster::repair::scheme_policy::{
-    self, DesiredScheme, RedundancyPolicy, SchemeFacts, SchemeReason,
+    self, DesiredScheme, ErasureDeferral, RedundancyPolicy, SchemeFacts, SchemeReason, Temperature,
 };
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
@@ -46,13 +46,40 @@ fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {
         return asset.replicated_bytes(scheme, room);
     }
 
-    let data = STRIPE_DATA as u64;
-    let parity = STRIPE_PARITY as u64;
+    let data = scheme.data_count() as u64;
+    let parity = scheme.parity_count() as u64;
     let parity_of = |track: &vs_core::manifest::Track| {
         let chunk = track.bytes.checked_div(track.chunks).unwrap_or(0);
         track.chunks.div_ceil(data).saturating_mul(parity).saturating_mul(chunk)
     };
     asset.track_bytes() + asset.stored_tracks().map(parity_of).sum::<u64>()
+}
+
+/// What an asset would take with three replicas, and with each erasure scheme.
+fn estimates(asset: &AssetRecord) -> Vec<v1::SchemeEstimate> {
+    let schemes = [Scheme::REPLICATED].into_iter().chain(Scheme::ERASURE_SCHEMES);
+    let estimate = |scheme: Scheme| v1::SchemeEstimate {
+        scheme: Some(scheme_to_wire(scheme)),
+        physical_bytes: estimated_bytes(asset, scheme, scheme.width()),
+    };
+    schemes.map(estimate).collect()
+}
+
+/// The risks that an owner accepts by choosing a scheme. Only schemes with one parity chunk have any.
+pub fn scheme_warnings(view: &View<'_>, scheme: Scheme) -> Result<Vec<String>, Failure> {
+    let Some(warning) = scheme.single_parity_warning() else { return Ok(Vec::new()) };
+
+    let mut warnings = vec![warning];
+    if RedundancyPolicy::from_settings(*view)?.storage_nodes <= scheme.width() {
+        warnings.push(format!(
+            "with only {} nodes, the parity of a failed node cannot be rebuilt until it is back or replaced",
+            scheme.width()
+        ));
+    }
+    if view.notes()?.backup_ms.is_none() {
+        warnings.push("there is no backup; make one first: `vsctl backup create DIR`".to_owned());
+    }
+    Ok(warnings)
 }
 
 pub(super) fn describe_scheme(
@@ -74,12 +101,13 @@ fn requests_for_move(asset: &AssetRecord, to: Option<TierId>) -> (u64, u64) {
     (written, written + asset.object_count())
 }
 
-fn format_redundancy(redundancy: Redundancy) -> String {
+pub(crate) fn format_redundancy(redundancy: Redundancy) -> String {
     match redundancy {
         // Earlier clients copy this text into backups, so a tier has a field of its own.
         Redundancy::Auto | Redundancy::Tier(_) => "auto".to_owned(),
         Redundancy::Replicate(copies) => format!("replicate:{copies}"),
         Redundancy::Erasure => "erasure".to_owned(),
+        Redundancy::NarrowErasure { data, parity } => Scheme::Erasure { data, parity }.to_option(),
     }
 }
 
@@ -133,15 +161,24 @@ impl PolicyContext {
         })
     }
 
-    /// What is said of an asset that waits for more nodes.
-    pub fn too_few_nodes(&self) -> String {
-        format!("erasure coding needs {} nodes ({} up)", Scheme::ERASURE_CODED.width(), self.up)
+    /// Says how many nodes an asset with this scheme waits for, if it is to be erasure-coded and cannot be yet.
+    pub fn deferral(&self, desired: &DesiredScheme, scheme: Scheme) -> Option<ErasureDeferral> {
+        if let Some(deferred) = desired.deferred {
+            return Some(ErasureDeferral { nodes: self.up, ..deferred });
+        }
+
+        let needed = desired.scheme.width();
+        let becomes_coded = desired.scheme.is_erasure_coded() && desired.scheme != scheme;
+        (becomes_coded && self.up < needed).then_some(ErasureDeferral { needed, nodes: self.up })
     }
 
-    /// Whether an asset waits for more nodes to be erasure-coded.
-    pub fn defers(&self, desired: &DesiredScheme, scheme: Scheme) -> bool {
-        let becomes_coded = desired.scheme.is_erasure_coded() && !scheme.is_erasure_coded();
-        desired.deferred.is_some() || (becomes_coded && self.up < desired.scheme.width())
+    /// Whether the policy wants to erasure-code an asset with this many views.
+    fn is_cold(&self, asset: &AssetRecord, views: u64) -> bool {
+        let facts = SchemeFacts::from(asset);
+        let (temperature, _) = scheme_policy::temperature(facts, views, self.now, &self.policy);
+        facts.redundancy == Redundancy::Auto
+            && facts.wanted_tier().is_none()
+            && temperature == Temperature::Cold
     }
 }
 
@@ -176,7 +213,7 @@ impl Library {
         asset: &AssetRecord,
         context: &PolicyContext,
     ) -> Result<String, Failure> {
-        if context.up >= Scheme::ERASURE_CODED.width() {
+        if context.up >= SLOT_NODES_MAX {
             return Ok(String::new());
         }
         let desired = context.desired_in(view, asset)?;
@@ -257,6 +294,9 @@ impl Library {
             chosen_tier: view.tier_name(chosen_tier)?.unwrap_or_default(),
             put_requests,
             get_requests,
+            estimates: estimates(asset),
+            is_cold: context.is_cold(asset, views),
+            warnings: Vec::new(),
         })
     }
 
@@ -320,6 +360,11 @@ impl Library {
             .map(|other| other.naming().title)
             .collect();
 
+        let warnings = match redundancy.scheme() {
+            Some(scheme) => scheme_warnings(&state.view(), scheme)?,
+            None => Vec::new(),
+        };
+
         let set = Command::RedundancySet { video: video.id, redundancy };
         match before {
             Some(response) => drop(response.into_result()?),
@@ -331,6 +376,7 @@ impl Library {
                 let asset = asset_of(&view, &video)?.with_redundancy(redundancy, is_policy_on);
                 return Ok(v1::RedundancyInfo {
                     shared_with,
+                    warnings,
                     ..self.redundancy_of(&view, &video, &asset, &context)?
                 });
             }
@@ -342,6 +388,7 @@ impl Library {
         let context = self.policy_context(&view)?;
         Ok(v1::RedundancyInfo {
             shared_with,
+            warnings,
             ..self.redundancy_of(&view, &video, &asset_of(&view, &video)?, &context)?
         })
     }
@@ -349,5 +396,12 @@ impl Library {
 
 /// Why an asset is not erasure-coded yet, if it should be.
 fn deferral_text(desired: &DesiredScheme, asset: &AssetRecord, context: &PolicyContext) -> String {
-    if context.defers(desired, asset.scheme) { context.too_few_nodes() } else { String::new() }
+    let needed = asset.scheme.width();
+    match context.deferral(desired, asset.scheme) {
+        Some(deferral) => deferral.to_string(),
+        None if asset.has_uncoded_tracks() && context.up < needed => {
+            format!("new tracks stay replicated until {needed} nodes are up")
+        }
+        None => String::new(),
+    }
 }

@@ -6,7 +6,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::NodeId,
-    limit::STRIPE_DATA,
+    layout::Scheme,
     manifest::{ChunkRef, Part},
 };
 use vsd_base::boxed;
@@ -80,7 +80,12 @@ impl Library {
         let part = part.ok_or_else(|| missing("a part of the manifest"))?;
         let places = self.places_of(&view, &asset, &part)?;
         Ok(SegmentPage {
-            items: placed_segments(&part, &places, view.tier_name(track.tier())?.as_deref()),
+            items: placed_segments(
+                &part,
+                asset.scheme,
+                &places,
+                view.tier_name(track.tier())?.as_deref(),
+            ),
             next_page_token: pages
                 .next()
                 .map(|(track, no)| token_of(&track.name, no))
@@ -117,7 +122,12 @@ impl Library {
 
 type Places = HashMap<ChunkHash, BTreeSet<NodeId>>;
 
-fn placed_segments(part: &Part, places: &Places, tier: Option<&str>) -> Vec<PlacedSegment> {
+fn placed_segments(
+    part: &Part,
+    scheme: Scheme,
+    places: &Places,
+    tier: Option<&str>,
+) -> Vec<PlacedSegment> {
     let placed = |chunk: &ChunkRef| PlacedChunk {
         chunk: *chunk,
         nodes: places.get(&chunk.hash).cloned().unwrap_or_default(),
@@ -127,7 +137,8 @@ fn placed_segments(part: &Part, places: &Places, tier: Option<&str>) -> Vec<Plac
     let mut chunks_before = 0usize;
     for (number, segment) in (part.first_segment..).zip(&part.segments) {
         let chunks_after = chunks_before + segment.chunks.len();
-        let begun_here = chunks_before.div_ceil(STRIPE_DATA)..chunks_after.div_ceil(STRIPE_DATA);
+        let begun_here =
+            chunks_before.div_ceil(scheme.data_count())..chunks_after.div_ceil(scheme.data_count());
         let stripes = part.parity.get(begun_here).unwrap_or_default();
         chunks_before = chunks_after;
 

@@ -58,11 +58,22 @@ impl Library {
         self.with_offer(media, |offer, workers| offer.presentation_for_apps(workers))
     }
 
-    fn with_offer(
+    /// The sizes for a network that is too slow for all of [`Self::offered`].
+    pub fn offered_to_slow_networks(&self, media: &Media) -> Result<Presentation, Failure> {
+        let smaller =
+            self.with_offer(media, |offer, workers| offer.presentation_for_slow_networks(workers))?;
+        smaller.ok_or_else(|| {
+            Failure::new(ErrorCode::NotFound, "this video has no smaller size").because(
+                "it is small already, no worker can encode it, or renditions.ladder is set to off",
+            )
+        })
+    }
+
+    fn with_offer<T>(
         &self,
         media: &Media,
-        present: fn(Offer<'_>, &[NodeId]) -> Result<Presentation, TableError>,
-    ) -> Result<Presentation, Failure> {
+        present: fn(Offer<'_>, &[NodeId]) -> Result<T, TableError>,
+    ) -> Result<T, Failure> {
         let state = self.meta.local();
         let view = state.view();
         let asset = require_asset(&view, media.manifest().asset)?;

@@ -32,7 +32,7 @@ use vs_wire::{
         fault_server::{Fault, FaultServer},
     },
 };
-use vsd_base::{config::Config, steps, system::as_millis};
+use vsd_base::{config::Config, steps, system::as_millis, writer_stall};
 use vsd_core_engine::storage::ChunkKey;
 
 use super::faulty_disk::{DiskFault, DiskFaults};
@@ -106,6 +106,7 @@ impl FaultInjector {
             is_unreadable: disk.unreadable,
         };
         let ballast = ballast(faults.memory_bytes);
+        writer_stall::set(if faults.stalls_writers { duration } else { Duration::ZERO });
         let until = Instant::now() + duration;
         *self.active() = ActiveFaults { faults, until: Some(until), links, disk, ballast };
 
@@ -390,6 +391,7 @@ mod tests {
         let node = injector();
         let peer = ([127, 0, 0, 1], 7401).into();
         let faults = v1::Faults {
+            stalls_writers: false,
             lines: vec![v1::BadLine {
                 addr: "127.0.0.1:7401".to_owned(),
                 cut_in: true,

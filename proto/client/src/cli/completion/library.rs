@@ -6,6 +6,7 @@ use clap_complete::CompletionCandidate;
 use vs_core::{
     id::VideoId,
     limit::PAGE_ITEMS_MAX,
+    limit::SHORT_ID_CHARS,
     text::{fold, sanitize},
 };
 use vs_wire::v1::{self, VideoStatus};
@@ -21,7 +22,6 @@ use crate::{
 
 /// Where more videos match, the newest are offered.
 const VIDEOS_MAX: u32 = 100;
-const SHORT_ID_CHARS: usize = 8;
 
 /// Completes the videos outside the trash.
 #[must_use]

@@ -21,7 +21,7 @@ use vs_core::{
     hash::{Hash, Hasher, hash_each},
     id::{AssetId, Ballot},
     layout::Scheme,
-    limit::{PART_CHUNKS_MAX, STRIPE_DATA},
+    limit::PART_CHUNKS_MAX,
     manifest::{
         ChunkRef, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track, chunk_lengths,
     },
@@ -68,7 +68,9 @@ impl GroupData {
     fn members(&self, scheme: Scheme) -> Vec<Bytes> {
         let mut members = self.data.clone();
         if scheme.is_erasure_coded() {
-            members.extend(stripe::encode(&self.data).into_iter().map(Bytes::from));
+            members.extend(
+                stripe::encode(&self.data, scheme.parity_count()).into_iter().map(Bytes::from),
+            );
         }
         members
     }
@@ -179,12 +181,11 @@ impl TrackBuilder {
             tiered: None,
             ..track
         };
-        let group_size = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
 
         Self {
             track: Track { bytes, ballot, ..counts },
             hasher,
-            group_size,
+            group_size: scheme.data_count(),
             open_group: Vec::new(),
             part_chunks: 0,
             part_no: 0,
@@ -351,7 +352,7 @@ mod tests {
     use proptest::{collection::vec, prelude::*};
     use vs_core::{
         id::NodeId,
-        limit::{PART_BYTES_MAX, SLOT_NODES_MAX, STRIPE_PARITY},
+        limit::{PART_BYTES_MAX, SLOT_NODES_MAX, STRIPE_PARITY_MAX},
         manifest::TrackKind,
     };
 
@@ -366,7 +367,7 @@ mod tests {
     }
 
     fn parity_of(group: &GroupData) -> Vec<ChunkRef> {
-        (0..STRIPE_PARITY)
+        (0..STRIPE_PARITY_MAX)
             .map(|nth| named(format!("parity {nth} of {}", group.no).as_bytes()))
             .collect()
     }

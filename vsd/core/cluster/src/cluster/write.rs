@@ -14,7 +14,7 @@
 #[cfg(test)]
 mod tests;
 
-use std::{cmp::Reverse, pin::pin, time::Duration};
+use std::{cmp::Reverse, collections::BTreeSet, pin::pin, time::Duration};
 
 use bytes::Bytes;
 use futures::{
@@ -26,14 +26,15 @@ use vs_core::{
     backoff::Backoff,
     crc::Crc,
     error::{ErrorCode, Failure},
+    feature::Feature,
     group::ChunkGroup,
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
-    layout::{DesiredState, Layout},
+    layout::{DesiredState, Layout, Scheme},
     manifest::MisplacedReplica,
     state::NodeState,
 };
-use vsd_core_state::meta::{TableError, global_log_index};
+use vsd_core_state::meta::{TableError, View, global_log_index};
 
 use super::io::{MetaState, NodeHost, PutError, PutOptions, RepairEvent};
 
@@ -52,13 +53,38 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     host: &impl NodeHost,
     step: impl Fn() -> F,
 ) -> Result<T, Failure> {
+    retry_while(host, || true, step).await
+}
+
+/// Like [`with_retries`] for the write of a group, but gives up as soon as its scheme is no longer
+/// [writable](writable_scheme). The caller can then start again with replicas.
+///
+/// # Errors
+/// When the error is permanent, the retry budget is spent, or the scheme cannot be written.
+pub async fn with_retries_while_writable<T, F: Future<Output = Result<T, Failure>>>(
+    host: &impl NodeHost,
+    scheme: Scheme,
+    layout: &Layout,
+    step: impl Fn() -> F,
+) -> Result<T, Failure> {
+    let is_writable =
+        || writable_scheme(host, &host.local_state().view(), scheme, layout) == Ok(scheme);
+    retry_while(host, is_writable, step).await
+}
+
+async fn retry_while<T, F: Future<Output = Result<T, Failure>>>(
+    host: &impl NodeHost,
+    may_succeed: impl Fn() -> bool,
+    step: impl Fn() -> F,
+) -> Result<T, Failure> {
     let started = host.now();
     let mut wait = BACKOFF.first;
     loop {
         match step().await {
             Err(failure)
                 if failure.code.is_retryable()
-                    && host.now().saturating_sub(started) < RETRY_BUDGET =>
+                    && host.now().saturating_sub(started) < RETRY_BUDGET
+                    && may_succeed() =>
             {
                 host.on_event(RepairEvent::UploadStepRetried(&failure));
                 host.sleep(wait).await;
@@ -67,6 +93,42 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
             ended => return ended,
         }
     }
+}
+
+/// The scheme by which a new track of an asset is written now. That is the asset's `scheme`, or
+/// replicas while too few nodes can take chunks for the write quorum of a stripe, which never drops (DUR-1).
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn writable_scheme(
+    host: &impl NodeHost,
+    view: &View<'_>,
+    scheme: Scheme,
+    layout: &Layout,
+) -> Result<Scheme, TableError> {
+    if !scheme.is_erasure_coded() || !view.upgrade()?.supports(Feature::NarrowStripes) {
+        return Ok(scheme);
+    }
+
+    // Nodes of the current layout can take handoffs.
+    let current = host.layouts().current(view)?;
+    let newer_nodes = current.iter().flat_map(|current| &current.nodes);
+    let cluster = host.cluster_view();
+    let writable: BTreeSet<_> = layout
+        .nodes
+        .iter()
+        .chain(newer_nodes)
+        .filter(|node| node.desired_state == DesiredState::In)
+        .map(|node| node.id)
+        .filter(|node| cluster.target_state(*node) == NodeState::Up)
+        .collect();
+
+    let has_quorum = |scheme: Scheme| writable.len() >= scheme.write_quorum(layout.width());
+    Ok(if !has_quorum(scheme) && has_quorum(Scheme::REPLICATED) {
+        Scheme::REPLICATED
+    } else {
+        scheme
+    })
 }
 
 /// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members

@@ -10,10 +10,7 @@ use vs_core::{
     layout::Scheme,
     limit::PAGE_ITEMS_MAX,
 };
-use vsd_core_state::meta::{
-    TableError, View,
-    table::{AssetRecord, Redundancy},
-};
+use vsd_core_state::meta::{TableError, View, table::AssetRecord};
 
 /// The maximum number of assets that a hint names.
 const NAMED_MAX: usize = 20;
@@ -83,7 +80,7 @@ impl Margin {
         }
         self.at_risk += u64::from(is_at_risk);
 
-        let is_chosen = asset.redundancy == Redundancy::Erasure;
+        let is_chosen = asset.has_chosen_stripes();
         let cannot_recover =
             spare_members(asset.scheme, width.current) < width.promised_losses(asset.scheme);
         if is_at_risk && is_chosen && cannot_recover && self.short_of_nodes.len() < NAMED_MAX {

@@ -144,10 +144,12 @@ impl MigrationInputs<'_> {
 
     /// A move to a tier writes nothing to the nodes, and is the way out for those that are full.
     fn may_start(&self, asset: &AssetRecord, desired: &DesiredScheme) -> bool {
+        let has_room =
+            !desired.scheme.is_erasure_coded() || self.layout_width() >= desired.scheme.width();
         let record = |id| self.tiers.iter().find(|tier| tier.id == id);
         let has_target = match desired.tier {
             Some(target) => record(target).is_some_and(TierRecord::is_writable),
-            None => !self.is_blocked && !asset.has_misplaced_replicas(),
+            None => !self.is_blocked && !asset.has_misplaced_replicas() && has_room,
         };
         has_target && asset.tier().and_then(record).is_none_or(TierRecord::is_readable)
     }

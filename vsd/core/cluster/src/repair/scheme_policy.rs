@@ -8,19 +8,21 @@
 //!   does not make every video cold.
 //! - An asset becomes erasure coded only when there is a node for each member of a stripe. When
 //!   nodes leave, it gets replicas again, unless somebody has chosen erasure coding for it: replicas
-//!   need twice the space.
+//!   need up to twice the space.
+//! - While an outage leaves fewer than three nodes, stripes stay as they are. Replicas could fill the
+//!   remaining disks, and then there would be no room to convert them back.
 
 use std::fmt;
 
 use vs_core::{
     id::{AssetId, TierId},
-    layout::Scheme,
+    layout::{DesiredState, Scheme},
     limit::PAGE_ITEMS_MAX,
     text::counted,
 };
 use vsd_core_state::meta::{
     TableError, View,
-    table::{AssetRecord, ClusterTime, Redundancy, SettingName, daily_views::Day},
+    table::{AssetRecord, ClusterTime, Redundancy, Role, SettingName, daily_views::Day},
 };
 
 /// The settings that decide between replicas and erasure coding.
@@ -34,6 +36,10 @@ pub struct RedundancyPolicy {
     pub min_age_ms: u64,
     /// The scheme of a hot asset.
     pub replicas: Scheme,
+    /// The scheme of a cold asset.
+    pub erasure: Scheme,
+    /// The storage nodes that the operator has not drained or removed, whether they are up or not.
+    pub storage_nodes: usize,
     /// The period in which views count. With `None`, all views count.
     pub window: Option<ViewWindow>,
 }
@@ -52,7 +58,13 @@ impl RedundancyPolicy {
     /// When the tables cannot be read.
     pub fn from_settings(view: View<'_>) -> Result<Self, TableError> {
         let days = u32::try_from(view.setting(SettingName::PolicyViewDays)?).unwrap_or(u32::MAX);
+        let mut storage_nodes = view.all_nodes()?;
+        storage_nodes
+            .retain(|node| node.has_role(Role::Storage) && node.desired_state == DesiredState::In);
+
         Ok(Self {
+            erasure: view.cold_scheme()?,
+            storage_nodes: storage_nodes.len(),
             window: view.counted_window(days)?.map(|first| ViewWindow { first, days }),
             hot_views: view.setting(SettingName::PolicyHotViews)?,
             cold_views: view.setting(SettingName::PolicyColdViews)?,
@@ -106,19 +118,23 @@ impl fmt::Display for SchemeReason {
 }
 
 /// The layout has too few nodes for erasure coding.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ErasureDeferral {
+    pub needed: usize,
     pub nodes: usize,
+}
+
+impl ErasureDeferral {
+    /// Whether there are enough nodes for another erasure scheme.
+    #[must_use]
+    pub fn has_narrower_scheme(self) -> bool {
+        Scheme::ERASURE_SCHEMES.iter().any(|scheme| scheme.width() <= self.nodes)
+    }
 }
 
 impl fmt::Display for ErasureDeferral {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "erasure coding needs {} nodes ({} up)",
-            Scheme::ERASURE_CODED.width(),
-            self.nodes
-        )
+        write!(f, "erasure coding needs {} nodes ({} up)", self.needed, self.nodes)
     }
 }
 
@@ -142,7 +158,8 @@ impl DesiredScheme {
     #[must_use]
     pub fn is_met_by(&self, asset: &AssetRecord) -> bool {
         let is_in_place = asset.tierable_tracks().all(|track| track.tier() == self.tier);
-        self.reason == SchemeReason::Cancelled || (self.scheme == asset.scheme && is_in_place)
+        let has_scheme = self.scheme == asset.scheme && !asset.has_uncoded_tracks();
+        self.reason == SchemeReason::Cancelled || (has_scheme && is_in_place)
     }
 }
 
@@ -243,7 +260,12 @@ pub fn temperature(
 /// damaged asset cannot be read.
 #[must_use]
 pub fn converts_on_shrink(asset: &AssetRecord) -> bool {
-    asset.scheme.is_erasure_coded() && asset.redundancy != Redundancy::Erasure && !asset.damaged
+    asset.scheme.is_erasure_coded() && !asset.has_chosen_stripes() && !asset.damaged
+}
+
+/// Whether a layout is too small even for replicas, but only because nodes are down.
+fn waits_out_outage(scheme: Scheme, policy: &RedundancyPolicy, layout_nodes: usize) -> bool {
+    layout_nodes < Scheme::REPLICATED.width() && policy.storage_nodes >= scheme.width()
 }
 
 /// The scheme of an asset with so many views, on a layout of so many nodes.
@@ -269,29 +291,31 @@ pub fn desired_scheme(
         return DesiredScheme::in_tier(tier, SchemeReason::Assigned);
     }
 
-    let (scheme, why) = match asset.redundancy {
-        Redundancy::Replicate(copies) => (Scheme::Replicate(copies), SchemeReason::Requested),
-        Redundancy::Tier(tier) => return DesiredScheme::in_tier(tier, SchemeReason::Requested),
-        Redundancy::Erasure => (Scheme::ERASURE_CODED, SchemeReason::Requested),
-        Redundancy::Auto => match temperature(asset, views, now, policy) {
+    if let Redundancy::Tier(tier) = asset.redundancy {
+        return DesiredScheme::in_tier(tier, SchemeReason::Requested);
+    }
+
+    let (scheme, why) = match asset.redundancy.scheme() {
+        Some(chosen) => (chosen, SchemeReason::Requested),
+        None => match temperature(asset, views, now, policy) {
             (Temperature::Hot, why) => (policy.replicas, why),
-            (Temperature::Cold, why) => (Scheme::ERASURE_CODED, why),
+            (Temperature::Cold, why) => (policy.erasure, why),
         },
     };
     if !scheme.is_erasure_coded() || layout_nodes >= scheme.width() {
         return DesiredScheme { scheme, tier: None, reason: why, deferred: None };
     }
 
-    // The layout is too small for a stripe. Stripes that were asked for stay, and all others are
-    // deferred.
-    if asset.scheme.is_erasure_coded() && asset.redundancy == Redundancy::Erasure {
+    // The layout is too small for a stripe. Only some stripes stay, and all others are deferred.
+    let is_requested = why == SchemeReason::Requested;
+    if asset.scheme == scheme && (is_requested || waits_out_outage(scheme, policy, layout_nodes)) {
         return DesiredScheme { scheme: asset.scheme, tier: None, reason: why, deferred: None };
     }
     DesiredScheme {
         scheme: policy.replicas,
         tier: None,
         reason: why,
-        deferred: Some(ErasureDeferral { nodes: layout_nodes }),
+        deferred: Some(ErasureDeferral { needed: scheme.width(), nodes: layout_nodes }),
     }
 }
 
@@ -312,7 +336,10 @@ mod tests {
         cold_views: 800,
         min_age_ms: 24 * 3_600_000,
         replicas: Scheme::REPLICATED,
+        erasure: Scheme::ERASURE_CODED,
+        storage_nodes: 1,
     };
+    const NARROW: Scheme = Scheme::Erasure { data: 2, parity: 1 };
     const OLD: ClusterTime = ClusterTime(POLICY.min_age_ms);
     const YOUNG: ClusterTime = ClusterTime(POLICY.min_age_ms - 1);
 
@@ -408,6 +435,32 @@ mod tests {
             [3, 4, 5].map(on),
             [Scheme::REPLICATED, Scheme::REPLICATED, Scheme::ERASURE_CODED]
         );
+    }
+
+    #[test]
+    fn only_cold_assets_get_the_scheme_of_the_setting() {
+        let policy = RedundancyPolicy { erasure: NARROW, storage_nodes: 3, ..POLICY };
+        let replicated = asset(Scheme::REPLICATED, Redundancy::Auto);
+        let desired = |views, now| desired_scheme(&replicated, views, now, &policy, 3).scheme;
+        assert_eq!(desired(0, OLD), NARROW);
+        assert_eq!([desired(0, YOUNG), desired(801, OLD)], [Scheme::REPLICATED; 2]);
+    }
+
+    #[test]
+    fn stripes_on_three_nodes_outlast_an_outage_but_not_a_removal() {
+        let cold = asset(NARROW, Redundancy::Auto);
+        let on_two_nodes = |storage_nodes| {
+            let policy = RedundancyPolicy { erasure: NARROW, storage_nodes, ..POLICY };
+            desired_scheme(&cold, 0, OLD, &policy, 2).scheme
+        };
+        assert_eq!([3, 2].map(on_two_nodes), [NARROW, Scheme::REPLICATED]);
+    }
+
+    #[test]
+    fn narrow_stripes_become_replicas_while_a_chosen_wider_scheme_is_deferred() {
+        let desired = desired_scheme(&asset(NARROW, Redundancy::Erasure), 0, OLD, &POLICY, 3);
+        assert_eq!(desired.scheme, Scheme::REPLICATED);
+        assert_eq!(desired.deferred, Some(ErasureDeferral { needed: 5, nodes: 3 }));
     }
 
     #[test]

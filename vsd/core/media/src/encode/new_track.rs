@@ -15,7 +15,10 @@ use vs_core::{
     id::{AssetId, JobId},
     manifest::Track,
 };
-use vsd_core_cluster::cluster::{MetaState, NodeHost, Unavailable, write::with_retries};
+use vsd_core_cluster::cluster::{
+    MetaState, NodeHost, Unavailable,
+    write::{with_retries, writable_scheme},
+};
 use vsd_core_state::meta::{
     Command,
     table::{AssetRecord, Response},
@@ -81,6 +84,7 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let asset = state.view().asset(id).map_err(Unavailable::from)?.ok_or_else(gone)?;
         let layout = state.view().layout(epoch).map_err(Unavailable::from)?.ok_or_else(gone)?;
 
+        let scheme = writable_scheme(node, &state.view(), scheme, &layout)?;
         let target = WriteTarget { asset: id, version, ballot, scheme, layout };
         let writer = TrackWriter::new(host, target, ReplicaCheck::Sha256);
         Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into() })

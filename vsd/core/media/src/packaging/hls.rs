@@ -55,6 +55,13 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
     playlist_of(presentation, audience, &variants, &audio)
 }
 
+/// `small.m3u8`: like `all.m3u8`, for a presentation whose only video tracks are renditions.
+#[must_use]
+pub fn renditions_playlist(presentation: &Presentation) -> String {
+    let audio = presentation.audio(Audience::All);
+    playlist_of(presentation, Audience::All, &presentation.video_renditions(), &audio)
+}
+
 /// A master playlist with only these streams, for a player that leaves the choice to the server.
 #[must_use]
 pub fn chosen_playlist(

@@ -12,7 +12,7 @@ use vs_core::{
     id::UploadId,
 };
 use vsd_core_cluster::{
-    cluster::{MetaState, NodeHost},
+    cluster::{MetaState, NodeHost, write::writable_scheme},
     derive::policy::is_deriving_on,
     repair::{DiskReport, disk_reports_in},
 };
@@ -84,7 +84,7 @@ pub async fn make_head_start<W: MediaHost>(
 ) -> Result<HeadStart, Failure> {
     let state = host.node().linearizable_state().await?;
     let record = state.view().upload(upload)?.ok_or_else(|| given_up("the upload has ended"))?;
-    let target = target_of(&state.view(), &record)?;
+    let target = target_of(host.node(), &state.view(), &record)?;
     let upgrade = state.view().upgrade()?;
     let derives = record.options.keep_original && is_deriving_on(&state.view())?;
     drop(state);
@@ -120,7 +120,11 @@ pub async fn make_head_start<W: MediaHost>(
     Ok(HeadStart { target, disks, probed, plan, conversion, parts, recipes })
 }
 
-fn target_of(view: &View<'_>, record: &UploadRecord) -> Result<WriteTarget, Failure> {
+fn target_of(
+    node: &impl NodeHost,
+    view: &View<'_>,
+    record: &UploadRecord,
+) -> Result<WriteTarget, Failure> {
     let asset = view.asset(record.asset)?.filter(|_| !record.is_over());
     let (asset, layout) =
         asset.zip(view.layout(record.since)?).ok_or_else(|| given_up("the upload has ended"))?;
@@ -129,7 +133,7 @@ fn target_of(view: &View<'_>, record: &UploadRecord) -> Result<WriteTarget, Fail
         asset: asset.id,
         version: record.version,
         ballot: record.ballot,
-        scheme: asset.scheme,
+        scheme: writable_scheme(node, view, asset.scheme, &layout)?,
         layout,
     })
 }

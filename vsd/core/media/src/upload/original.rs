@@ -206,7 +206,10 @@ impl<W: MediaHost> OriginalFile<'_, W> {
         let node = self.writer.host.node();
         let WriteTarget { asset, scheme, layout, .. } = &self.writer.target;
         let state = node.linearizable_state().await?;
-        Ok(ChunkReader::new(node, &state.view(), *asset, *scheme, layout.epoch)?)
+
+        // An earlier attempt may have written stripes, even if this one writes replicas.
+        let scheme = state.view().asset(*asset)?.map_or(*scheme, |record| record.scheme);
+        Ok(ChunkReader::new(node, &state.view(), *asset, scheme, layout.epoch)?)
     }
 
     /// Makes the recipes, stores them and rebuilds the file from them, each behind the one before.

@@ -26,7 +26,7 @@ use vs_core::{
     media::details::TrackDetails,
 };
 use vsd_core_cluster::{
-    cluster::{MetaState, NodeHost, Unavailable},
+    cluster::{MetaState, NodeHost, Unavailable, write::writable_scheme},
     derive::{
         error::NotDerived,
         policy::{expected_saving, is_deriving_on, sources_among},
@@ -299,6 +299,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let layout = view
             .layout(since)?
             .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
+        let scheme = writable_scheme(host.node(), &view, scheme, &layout)?;
         let target = WriteTarget { asset, version, ballot, scheme, layout };
         let writer = TrackWriter::new(host, target, ReplicaCheck::Crc);
         let upgrade = view.upgrade()?;

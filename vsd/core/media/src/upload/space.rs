@@ -56,11 +56,8 @@ pub fn check_capacity(
 /// The disk space of an original whose groups all have only their [write
 /// quorum](vs_core::group::ChunkGroup::write_quorum).
 fn quorum_bytes(bytes: u64, scheme: Scheme, layout_nodes: usize) -> u128 {
-    let (members, of) = match scheme {
-        Scheme::Replicate(copies) => (usize::from(copies).min(layout_nodes) / 2 + 1, 1),
-        Scheme::Erasure { data, .. } => (usize::from(data) + 1, data.max(1)),
-    };
-    u128::from(bytes) * members as u128 / u128::from(of)
+    u128::from(bytes) * scheme.write_quorum(layout_nodes) as u128
+        / scheme.data_count().max(1) as u128
 }
 
 impl From<InsufficientSpace> for Failure {

@@ -20,7 +20,7 @@ use vs_core::{
     error::Failure,
     id::{AssetId, Ballot, Version},
     layout::{Layout, Scheme},
-    limit::STRIPE_DATA,
+    limit::STRIPE_DATA_MAX,
     manifest::{MisplacedReplica, Part, Segment, StripeParity, Track},
     sync::lock,
 };
@@ -28,7 +28,7 @@ use vsd_core_cluster::{
     cluster::{
         NodeHost,
         track_builder::{EncodedGroup, EncodedPart, StoredGroup, TrackBuilder, split_into_chunks},
-        write::{store_group, with_retries},
+        write::{store_group, with_retries, with_retries_while_writable},
     },
     derive::growing_list::GrowingList,
 };
@@ -42,7 +42,7 @@ use super::{
 
 /// Chunks of one track in flight, without parity. Two stripes, so that one is encoded while the
 /// other is written.
-const IN_FLIGHT_MAX: usize = 2 * STRIPE_DATA;
+const IN_FLIGHT_MAX: usize = 2 * STRIPE_DATA_MAX;
 
 /// A converted segment.
 #[derive(Debug)]
@@ -75,6 +75,7 @@ pub(crate) struct WriteTarget {
     pub(crate) asset: AssetId,
     pub(crate) version: Version,
     pub(crate) ballot: Ballot,
+    /// The asset's scheme, or [replicas](vsd_core_cluster::cluster::write::writable_scheme) during an outage.
     pub(crate) scheme: Scheme,
     /// The asset's placement epoch.
     pub(crate) layout: Layout,
@@ -145,7 +146,7 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
     pub(crate) fn report_stage(&self, stage: ProcessingStage) {
         let WriteTarget { scheme, layout, .. } = &self.target;
         let copies = scheme.width().min(layout.width());
-        let quorum = if scheme.is_erasure_coded() { STRIPE_DATA + 1 } else { copies / 2 + 1 };
+        let quorum = scheme.write_quorum(layout.width());
         self.host.on_event(UploadEvent::StageStarted { stage, copies, quorum });
     }
 
@@ -281,11 +282,11 @@ impl<'a, W: TrackHost> TrackWriter<'a, W> {
 
     async fn store(&self, encoded: &EncodedGroup) -> Result<Vec<MisplacedReplica>, Failure> {
         let EncodedGroup { group, members, crcs, .. } = encoded;
-        let WriteTarget { asset, layout, .. } = &self.target;
+        let WriteTarget { asset, scheme, layout, .. } = &self.target;
         let crcs = (self.check == ReplicaCheck::Crc).then_some(crcs.as_slice());
 
         let node = self.host.node();
-        with_retries(node, || async {
+        with_retries_while_writable(node, *scheme, layout, || async {
             let ended = store_group(node, *asset, group, members, crcs, layout).await;
             self.host.on_event(UploadEvent::GroupAttempted(ended.as_ref().err()));
             ended

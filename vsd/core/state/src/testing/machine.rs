@@ -8,7 +8,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
-    limit::{SLOT_NODES_MAX, SLOTS, STRIPE_DATA},
+    limit::{SLOT_NODES_MAX, SLOTS},
     manifest::{
         ChunkRef, MisplacedReplica, ORIGINAL_TRACK, Part, PartRef, Segment, StripeParity, Track,
         TrackKind,
@@ -251,9 +251,10 @@ pub fn coded(mut part: Part, scheme: Scheme, first_stripe: u64) -> Part {
             hash: Hash::of(format!("{} {stripe} {no}", part.track).as_bytes()),
             bytes,
         };
-        StripeParity { stripe, chunks: vec![chunk(0), chunk(1)] }
+        StripeParity { stripe, chunks: (0..).map(chunk).take(scheme.parity_count()).collect() }
     };
-    let parity: Vec<_> = (first_stripe..).zip(chunks.chunks(STRIPE_DATA)).map(parity).collect();
+    let parity: Vec<_> =
+        (first_stripe..).zip(chunks.chunks(scheme.data_count())).map(parity).collect();
     part.parity = if scheme.is_erasure_coded() { parity } else { vec![] };
     part
 }

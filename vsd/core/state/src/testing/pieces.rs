@@ -78,7 +78,8 @@ pub fn chunk_of(piece: u32) -> ChunkRef {
 }
 
 fn stored_piece(view: View<'_>, asset: &AssetRecord, name: &str, piece: u32) -> Box<StoredPiece> {
-    let DraftEnd { mut hash, place, .. } = DraftEnd::of(&view, asset, name).expect("readable");
+    let DraftEnd { mut hash, place, .. } =
+        DraftEnd::of(&view, asset, name, asset.scheme).expect("readable");
     let hash_before = hash.hash();
     hash.update(&piece.to_be_bytes());
 

@@ -11,6 +11,8 @@ const INSTANT_PERCENT = 400;
 const RISE_S = 16;
 const STAY_S = 7;
 const PIECE_S = 5;
+/** The share of a slow network that a smaller size may take. */
+const NETWORK_SHARE = 0.7;
 
 /** @param {Level} level Such as `v0` or `720p`. */
 export const trackOf = (level) => level.uri.split('/').at(-3);
@@ -26,6 +28,18 @@ export const isUnfinished = (level) => 'X-MADE-UNTIL' in level.attrs;
 
 /** @param {Level[]} levels The position of the best stored one, or -1. */
 export const bestStoredAt = (levels) => levels.findLastIndex((level) => !isUnfinished(level));
+
+/** @param {Level} level In bit/s, with its audio. */
+export const meanBitrateOf = (level) => level.averageBitrate || level.bitrate;
+
+/**
+ * The levels that a network of this speed carries with room to spare, or else the smallest.
+ *
+ * @param {Level[]} levels The smallest is first.
+ * @param {number} bitsPerS
+ */
+export const levelsWithin = (levels, bitsPerS) =>
+  levels.filter((level, at) => at === 0 || meanBitrateOf(level) <= bitsPerS * NETWORK_SHARE);
 
 /** @param {Level} level How fast the workers make it. */
 const speedOf = (level) => Number(level.attrs['X-SPEED-PERCENT'] ?? FAST_ENOUGH_PERCENT);

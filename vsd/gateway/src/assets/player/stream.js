@@ -3,6 +3,7 @@
 import { need, RETRY_MS } from '../dom.js';
 import { Gaps } from './gaps.js';
 import { Gateways } from './gateways.js';
+import { NetworkMeter, SAMPLE_MS } from './network.js';
 import {
   bestStoredAt,
   bufferedUntil,
@@ -11,6 +12,8 @@ import {
   isUnfinished,
   levelInTime,
   levelsToPlay,
+  levelsWithin,
+  meanBitrateOf,
   trackOf,
   updateProgress,
 } from './qualities.js';
@@ -52,6 +55,21 @@ const CHANGE_MS_MIN = 10_000;
 const PROGRESS_POLL_MS = 20_000;
 /** A video that stalls with less than this left to load has been loaded to its end. */
 const LAST_MOMENT_S = 0.25;
+/** With less than this in the buffer, a network that is slower than the video is a problem. */
+const LOW_BUFFER_S = 10;
+/** A smaller size is played for at least this long. The time doubles with each change to it. */
+const SMALL_MS_MIN = 30_000;
+/** The network has recovered once it is this many times as fast as the video needs. */
+const RECOVERY_FACTOR = 1.5;
+
+/**
+ * Why a smaller size is played.
+ *
+ * @typedef {object} SlowNetwork
+ * @property {number} bitsPerS What the network has delivered.
+ * @property {number} neededBitsPerS What the lowest of the usual qualities needs.
+ * @property {number} untilMs The earliest time to return to those.
+ */
 
 /** @param {string} text An empty one hides the message. */
 export function showTrouble(text) {
@@ -108,6 +126,12 @@ export class Stream {
   /** HEVC or AC-3 has failed here, or is too much for the network. */
   #avoidsSource = false;
   #hasStalled = false;
+  #meter = new NetworkMeter();
+  /** @type {SlowNetwork | undefined} It is set while `small.m3u8` is played. */
+  #slowNetwork;
+  #smallMsMin = SMALL_MS_MIN;
+  /** When the library may be asked for smaller sizes again. */
+  #nextAskMs = 0;
   #gaps = new Gaps();
   #changedAtMs = -Infinity;
   /** @type {XMLHttpRequest | undefined} */
@@ -137,6 +161,8 @@ export class Stream {
 
     const poll = setInterval(() => this.#askForProgress(), PROGRESS_POLL_MS);
     signal.addEventListener('abort', () => clearInterval(poll));
+    const sampling = setInterval(() => this.#followNetwork(), SAMPLE_MS);
+    signal.addEventListener('abort', () => clearInterval(sampling));
   }
 
   /** @param {Level | undefined} quality */
@@ -145,7 +171,8 @@ export class Stream {
     if (quality && isHevc(quality)) this.#avoidsSource = false;
 
     const fitting = levelsToPlay(this.#usable(this.qualities), this.#quality);
-    if (!fitting.every((level) => this.hls.levels.includes(level))) {
+    if (this.#slowNetwork || !fitting.every((level) => this.hls.levels.includes(level))) {
+      this.#slowNetwork = undefined;
       this.#reload();
       return;
     }
@@ -207,12 +234,12 @@ export class Stream {
       queueMicrotask(() => hls === this.hls && this.#meetError(hls, error));
     });
 
-    const src = `${this.info.base}/all.m3u8`;
     this.video.replaceChildren();
-    hls.loadSource(src);
+    hls.loadSource(this.#playlistUrl());
     hls.attachMedia(this.video);
 
     // A receiver of AirPlay cannot read the buffer of hls.js, and takes this second source.
+    const src = `${this.info.base}/all.m3u8`;
     const type = 'application/vnd.apple.mpegurl';
     this.video.append(Object.assign(document.createElement('source'), { src, type }));
     this.video.disableRemotePlayback = false;
@@ -243,7 +270,9 @@ export class Stream {
     this.qualities = hls.levels.filter(
       (level) => !this.audio || level.hasAudioGroup(this.audio.groupId),
     );
-    const played = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    const played = this.#slowNetwork
+      ? levelsWithin(this.#usable(this.qualities), this.#slowNetwork.bitsPerS)
+      : levelsToPlay(this.#usable(this.qualities), this.#quality);
     for (const level of hls.levels.filter((level) => !played.includes(level))) {
       hls.removeLevel(hls.levels.indexOf(level));
     }
@@ -315,11 +344,58 @@ export class Stream {
     if (this.video.paused || !levels.some(isUnfinished)) return;
 
     try {
-      const answer = await this.gateways.fetch(`${this.info.base}/all.m3u8`);
+      const answer = await this.gateways.fetch(this.#playlistUrl());
       updateProgress(levels, await answer.text());
     } catch {
       // The player goes on by the old figures, and reports a library that does not answer.
     }
+  }
+
+  #playlistUrl() {
+    return `${this.info.base}/${this.#slowNetwork ? 'small' : 'all'}.m3u8`;
+  }
+
+  /**
+   * Turns to a smaller size while the network cannot carry the lowest quality, and back when it can.
+   * Both take a new player, since a browser keeps the rotation that it has started with.
+   */
+  #followNetwork() {
+    const { buffered, currentTime, playbackRate } = this.video;
+    const bufferedS = bufferedUntil(buffered, currentTime) - currentTime;
+    const bitsPerS = this.#meter.sample(bufferedS < LOW_BUFFER_S);
+
+    if (this.#slowNetwork) {
+      const { neededBitsPerS, untilMs } = this.#slowNetwork;
+      const hasRecovered = this.hls.bandwidthEstimate > neededBitsPerS * RECOVERY_FACTOR;
+      if (!hasRecovered || performance.now() < untilMs || this.video.paused) return;
+      this.#slowNetwork = undefined;
+      this.#reload();
+    } else if (bitsPerS !== undefined && !this.#quality && this.hls.levels.length > 0) {
+      // A size that the workers are too slow for is not among the levels, and is no help.
+      const stored = this.qualities.filter((level) => !isUnfinished(level));
+      const bitrates = [...this.hls.levels, ...stored].map(meanBitrateOf);
+      const neededBitsPerS = Math.min(...bitrates) * playbackRate;
+      if (bitsPerS < neededBitsPerS) this.#turnToSmallerSize(bitsPerS, neededBitsPerS);
+    }
+  }
+
+  /**
+   * @param {number} bitsPerS
+   * @param {number} neededBitsPerS
+   */
+  async #turnToSmallerSize(bitsPerS, neededBitsPerS) {
+    if (performance.now() < this.#nextAskMs) return;
+    this.#nextAskMs = performance.now() + PROGRESS_POLL_MS;
+
+    // Without a smaller size or an answer, the player goes on as it is.
+    const { hls } = this;
+    const answer = await this.gateways.fetch(`${this.info.base}/small.m3u8`).catch(() => {});
+    const isSamePlayer = hls === this.hls && Boolean(hls.url);
+    if (!answer || !isSamePlayer || this.#quality) return;
+
+    this.#slowNetwork = { bitsPerS, neededBitsPerS, untilMs: performance.now() + this.#smallMsMin };
+    this.#smallMsMin *= 2;
+    this.#reload();
   }
 
   /** Turns from HEVC and AC-3 to the renditions. Returns whether that has changed anything. */
@@ -354,6 +430,7 @@ export class Stream {
     request.addEventListener('error', () => {
       if (this.video.readyState < this.video.HAVE_FUTURE_DATA) showTrouble(NO_ANSWER);
     });
+    this.#meter.watch(request);
     this.gateways.open(request, url);
   }
 
@@ -383,6 +460,15 @@ export class Stream {
       error.details === BUFFER_ADD_CODEC_ERROR ||
       (error.fatal && error.type !== Hls.ErrorTypes.NETWORK_ERROR);
     if ((isTooLarge || isRefused) && this.#giveUpSource()) return;
+
+    // If the smaller size cannot be made, the stored track still plays, though with pauses.
+    const cannotBeMade = [404, 422, 503].includes(error.response?.code ?? 0);
+    if (this.#slowNetwork && cannotBeMade) {
+      this.#slowNetwork = undefined;
+      this.#nextAskMs = performance.now() + this.#smallMsMin;
+      this.#reload();
+      return;
+    }
 
     // A rendition gets other URLs when it begins again with another encoder.
     if (error.response?.code === 404 && performance.now() > this.#changedAtMs + CHANGE_MS_MIN) {

@@ -50,6 +50,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "player/stream.js",
     "player/gaps.js",
     "player/gateways.js",
+    "player/network.js",
     "streams/channel.js",
     "streams/chat.js",
     "streams/hls.js",

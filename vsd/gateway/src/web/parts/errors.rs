@@ -9,6 +9,7 @@ use axum::{
 use maud::{Markup, html};
 use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
+use vs_core::limit::SHORT_ID_CHARS;
 use vsd_base::{
     call::Call,
     http::{problem::Problem, request::wants_page},
@@ -19,7 +20,6 @@ use crate::dav::is_dav_path;
 
 /// The signs of a sentence that is meant for a terminal or a program.
 const TECHNICAL: [&str; 6] = ["vsctl", "vsd ", "`--", "openapi", "VS-E", "the role "];
-const SHORT_ID_CHARS: usize = 8;
 
 /// The middleware that shows a browser a page instead of the JSON of a [`Problem`].
 pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) -> Response {

@@ -4,7 +4,7 @@ use proptest::{collection::vec, prelude::*};
 use vs_core::{
     id::{AssetId, Epoch},
     layout::LayoutNode,
-    limit::STRIPE_PARITY,
+    limit::STRIPE_PARITY_MAX,
     manifest::ChunkRef,
     placement,
 };
@@ -28,7 +28,13 @@ fn chunk(n: usize) -> ChunkRef {
 }
 
 fn stripe(data: usize) -> ChunkGroup {
-    ChunkGroup::stripe(AssetId(1), "v0", 4, (0..data + STRIPE_PARITY).map(chunk).collect(), data)
+    ChunkGroup::stripe(
+        AssetId(1),
+        "v0",
+        4,
+        (0..data + STRIPE_PARITY_MAX).map(chunk).collect(),
+        data,
+    )
 }
 
 /// What a node does with a PUT, and when.

@@ -5,15 +5,15 @@ use std::time::Duration;
 use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
-    layout::Layout,
-    limit::{CHUNK_BYTES_MAX, STRIPE_DATA},
+    layout::{Layout, Scheme},
+    limit::CHUNK_BYTES_MAX,
     manifest::{Part, Segment, StripeParity},
 };
 use vsd_core_cluster::cluster::{
     MetaState, NodeHost,
     read::{ChunkReader, require_part},
     track_builder::{GroupData, split_into_chunks},
-    write::{store_group, with_retries},
+    write::{store_group, with_retries, with_retries_while_writable, writable_scheme},
 };
 use vsd_core_state::meta::{
     Command, DraftPlace, PieceChunks, PieceCommand, StoredPiece, View,
@@ -54,7 +54,18 @@ impl<N: NodeHost> DraftWriter<'_, N> {
                 Some((bytes, chunks)) if bytes == piece.bytes && chunks.place == end.place => {
                     chunks
                 }
-                _ => self.write_chunks(&piece, end.place, &layout).await?,
+                _ => {
+                    let scheme = end.place.scheme;
+                    match self.write_chunks(&piece, end.place, &layout).await {
+                        Ok(chunks) => chunks,
+                        // A node has failed meanwhile, so the next attempt writes replicas.
+                        Err(_) if !self.is_writable(scheme, &layout)? => {
+                            written = None;
+                            continue;
+                        }
+                        Err(failure) => return Err(failure),
+                    }
+                }
             };
             let mut hash = end.hash.clone();
             hash.update(&piece.bytes);
@@ -79,6 +90,10 @@ impl<N: NodeHost> DraftWriter<'_, N> {
         Err(Rejection::from(Reason::DraftChanged).into())
     }
 
+    fn is_writable(&self, scheme: Scheme, layout: &Layout) -> Result<bool, Failure> {
+        Ok(writable_scheme(self.node, &self.node.local_state().view(), scheme, layout)? == scheme)
+    }
+
     /// The end of the draft, the layout that places it, and its init segment.
     async fn find_end(&self) -> Result<(DraftEnd, Layout, Bytes), Failure> {
         let gone = || Rejection::from(Reason::LeaseEnded);
@@ -87,8 +102,9 @@ impl<N: NodeHost> DraftWriter<'_, N> {
 
         let asset = view.asset(self.key.asset)?.ok_or_else(gone)?;
         let layout = view.layout(asset.placement_epoch)?.ok_or_else(gone)?;
+        let writable = writable_scheme(self.node, &view, asset.scheme, &layout)?;
         Ok((
-            DraftEnd::of(&view, &asset, &self.key.name)?,
+            DraftEnd::of(&view, &asset, &self.key.name, writable)?,
             layout,
             asset.rendition(&self.key.name).init,
         ))
@@ -110,7 +126,7 @@ impl<N: NodeHost> DraftWriter<'_, N> {
         let DraftPlace { scheme, first_stripe, ref track, .. } = written.place;
 
         // A piece fills its own stripes, since nobody knows which one comes next.
-        let group_size = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
+        let group_size = scheme.data_count();
         let count = piece.bytes.len().div_ceil(CHUNK_BYTES_MAX).next_multiple_of(group_size);
         let chunks = split_into_chunks(piece.bytes.clone(), piece.bytes.len().div_ceil(count));
 
@@ -123,7 +139,9 @@ impl<N: NodeHost> DraftWriter<'_, N> {
                 coded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the node is shutting down"))?;
 
             let store = || store_group(self.node, asset, &group, &members, None, layout);
-            written.misplaced.extend(with_retries(self.node, store).await?);
+            written
+                .misplaced
+                .extend(with_retries_while_writable(self.node, scheme, layout, store).await?);
 
             let (data, parity) = group.members.split_at(group.data_count);
             written.segment.chunks.extend_from_slice(data);

@@ -7,7 +7,7 @@ use vs_core::{
     feature::Feature,
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
-    manifest::Track,
+    manifest::{Track, TrackKind},
     media::rendition::{LADDER, Rendition},
 };
 use vsd_core_state::meta::{
@@ -71,6 +71,54 @@ impl Offer<'_> {
         Ok(all)
     }
 
+    /// The audio and subtitles of [`Self::presentation`], with only the sizes for a network that
+    /// cannot carry any stored video track. `None` if there are no such sizes.
+    ///
+    /// They are quick renditions, which never become tracks and are deleted once nobody watches. So
+    /// a slow network changes neither what is stored nor what other players are offered.
+    pub fn presentation_for_slow_networks(
+        &self,
+        workers: &[NodeId],
+    ) -> Result<Option<Presentation>, TableError> {
+        let mut smaller = Vec::new();
+        for plan in self.for_slow_networks()? {
+            let can_be_made =
+                !workers.is_empty() && self.asset.rendition(&plan.track.name).failure.is_none();
+            if can_be_made {
+                smaller.push(self.stream(&plan, workers)?);
+            }
+        }
+        if smaller.is_empty() {
+            return Ok(None);
+        }
+
+        let mut all = self.presentation(workers)?;
+        all.streams.retain(|stream| stream.track.kind != TrackKind::Video);
+        all.streams.extend(smaller);
+        Ok(Some(all))
+    }
+
+    /// The sizes below every stored track. The page may ask for them, unless `renditions.ladder` is set to off.
+    fn for_slow_networks(&self) -> Result<Vec<Plan>, TableError> {
+        let is_forbidden = self.view.explicit_setting(SettingName::RenditionsLadder)? == Some(0);
+        if is_forbidden
+            || !self.view.upgrade()?.supports(Feature::Pieces)
+            || !self.asset.is_finished()
+        {
+            return Ok(Vec::new());
+        }
+
+        let lowest_bps = self
+            .stored
+            .video(Audience::Browsers)
+            .into_iter()
+            .map(Stream::mean_bps)
+            .min()
+            .unwrap_or(0);
+        let plans = quick_names(u32::MAX).filter_map(|name| Plan::of(self.stored, &name));
+        Ok(plans.filter(|plan| plan.kbps * 1_000 < lowest_bps).collect())
+    }
+
     /// The names of the renditions that are made if an app asks for them.
     pub fn for_apps(&self) -> Result<Vec<String>, TableError> {
         let has_pieces = self.view.upgrade()?.supports(Feature::Pieces) && self.asset.is_finished();
@@ -90,7 +138,8 @@ impl Offer<'_> {
 
         Ok(is_quick_step
             || unfinished.iter().any(|offered| offered == name)
-            || self.asset.rendition(name).has_draft())
+            || self.asset.rendition(name).has_draft()
+            || self.for_slow_networks()?.iter().any(|plan| plan.track.name == name))
     }
 
     /// The rendition as a playlist lists it. The sizes of its pieces are those that it aims at.

@@ -2,10 +2,11 @@
 
 use vs_core::{
     codec,
+    feature::Feature,
     hash::{Hash, Hasher},
     id::{AssetId, Ballot, Version},
     layout::Scheme,
-    limit::{CAPTION_CHARS_MAX, INIT_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
+    limit::{CAPTION_CHARS_MAX, INIT_BYTES_MAX},
     manifest::{ChunkRef, Part, PartRecipes, PartRef, StripeParity, Track},
     media::{details::TrackDetails, index::IndexPage},
 };
@@ -149,6 +150,10 @@ impl ApplyContext<'_, '_> {
         scheme: Scheme,
         track: &Track,
     ) -> Result<TrackTotals, ApplyError> {
+        // A track is coded or replicated as a whole. Only a draft grows over time, and so may be both.
+        let may_be_replicated = (track.parity_bytes == 0 || track.is_draft())
+            && self.view().upgrade()?.supports(Feature::NarrowStripes);
+
         let mut sum = TrackTotals { bytes: count(track.init.len()), ..TrackTotals::default() };
         for (no, named) in (0..).zip(&track.parts) {
             let bytes = self.view().part(asset, version, track.ballot, &track.name, no)?;
@@ -165,6 +170,7 @@ impl ApplyContext<'_, '_> {
             if part.tiered.as_ref().map(|tiered| tiered.tier) != track.tier() {
                 return reject(Reason::TrackTier { track: track.name.clone() });
             }
+            let scheme = if may_be_replicated { part.scheme_within(scheme) } else { scheme };
             if !has_its_parity(&part, scheme, sum.stripes) {
                 return reject(Reason::PartParity { track: track.name.clone(), part: no });
             }
@@ -199,21 +205,20 @@ pub(super) fn has_its_parity(part: &Part, scheme: Scheme, first_stripe: u64) -> 
     }
 
     let chunks: Vec<_> = part.chunks().collect();
-    let stripes = chunks.chunks(STRIPE_DATA);
+    let stripes = chunks.chunks(scheme.data_count());
     if part.parity.len() != stripes.len() {
         return false;
     }
-    stripes
-        .zip(&part.parity)
-        .zip(first_stripe..)
-        .all(|((data, parity), stripe)| is_parity_of(parity, data, stripe))
+    stripes.zip(&part.parity).zip(first_stripe..).all(|((data, parity), stripe)| {
+        parity.chunks.len() == scheme.parity_count() && is_parity_of(parity, data, stripe)
+    })
 }
 
 /// Whether `parity` fits the stripe with this number and these data chunks.
 fn is_parity_of(parity: &StripeParity, data: &[&ChunkRef], stripe: u64) -> bool {
     let longest = data.iter().map(|chunk| chunk.bytes).max();
     let as_long = parity.chunks.iter().all(|chunk| Some(chunk.bytes) == longest);
-    parity.stripe == stripe && parity.chunks.len() == STRIPE_PARITY && as_long
+    parity.stripe == stripe && as_long
 }
 
 fn count(items: usize) -> u64 {

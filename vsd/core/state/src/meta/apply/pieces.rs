@@ -212,7 +212,7 @@ impl ApplyContext<'_, '_> {
         put: &StoredPiece,
     ) -> Result<Part, ApplyError> {
         let DraftEnd { mut track, mut part, hash, place } =
-            DraftEnd::of(&self.view(), asset, &key.name)?;
+            DraftEnd::of(&self.view(), asset, &key.name, put.chunks.place.scheme)?;
         if put.chunks.place != place || put.hash_before != hash.hash() {
             return reject(Reason::DraftChanged);
         }

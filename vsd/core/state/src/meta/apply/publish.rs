@@ -4,6 +4,7 @@
 use vs_core::{
     hash::Hash,
     id::{Ballot, UploadId, VideoId},
+    layout::Scheme,
     limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
@@ -204,6 +205,12 @@ impl ApplyContext<'_, '_> {
         mut asset: AssetRecord,
         failure: Option<&str>,
     ) -> ApplyResult {
+        // If too few nodes were up for stripes, the asset is replicated until the policy converts it.
+        let has_parity = asset.tracks.iter().any(|track| track.parity_bytes > 0);
+        if asset.has_uncoded_tracks() && !has_parity {
+            asset.scheme = Scheme::REPLICATED;
+        }
+
         asset.forget_found_tracks();
         self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());

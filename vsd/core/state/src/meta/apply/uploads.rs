@@ -15,6 +15,7 @@ use vs_library::naming::VideoFacts;
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
     duplicates::ended_upload_response,
+    versions::check_scheme,
 };
 use crate::meta::{
     command::UploadBegin,
@@ -183,7 +184,7 @@ impl ApplyContext<'_, '_> {
     pub(super) fn initial_scheme(&self, upload: &UploadRecord) -> Result<Scheme, ApplyError> {
         // The layout is read only for stripes, which depend on its width. Decoding it costs more
         // than everything else in an upload's commands.
-        let layout = if upload.redundancy == Redundancy::Erasure {
+        let layout = if upload.redundancy.scheme().is_some_and(Scheme::is_erasure_coded) {
             self.view().layout(upload.since)?
         } else {
             None
@@ -393,6 +394,9 @@ pub(crate) fn check_redundancy(redundancy: Redundancy) -> Result<(), ApplyError>
     match redundancy {
         Redundancy::Replicate(n) if n == 0 || usize::from(n) > SLOT_NODES_MAX => {
             reject(Reason::UnsupportedCopies { copies: n, max: SLOT_NODES_MAX })
+        }
+        Redundancy::NarrowErasure { data, parity } => {
+            check_scheme(Scheme::Erasure { data, parity })
         }
         _ => Ok(()),
     }

@@ -196,10 +196,10 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-fn check_scheme(scheme: Scheme) -> Result<(), ApplyError> {
+pub(super) fn check_scheme(scheme: Scheme) -> Result<(), ApplyError> {
     match scheme {
         Scheme::Replicate(1..) if scheme.width() <= SLOT_NODES_MAX => Ok(()),
-        Scheme::ERASURE_CODED => Ok(()),
+        _ if Scheme::ERASURE_SCHEMES.contains(&scheme) => Ok(()),
         _ => reject(Reason::UnsupportedScheme { scheme }),
     }
 }

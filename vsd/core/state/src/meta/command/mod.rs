@@ -516,6 +516,10 @@ impl Command {
         match self {
             Self::UploadBegin(begin) if begin.listing.needs_version_25() => 25,
             Self::UploadBegin(begin) if begin.facts.needs_version_25() => 25,
+            Self::UploadBegin(begin) if begin.redundancy.needs_version_25() => 25,
+            Self::UploadAmend(amendment) if amendment.redundancy.needs_version_25() => 25,
+            Self::RedundancySet { redundancy, .. } if redundancy.needs_version_25() => 25,
+            Self::VersionBegin { scheme, .. } if scheme.is_narrow_stripe() => 25,
             Self::ClusterSizeAccept => 24,
             Self::UploadBegin(begin) if !begin.listing.is_default() => 24,
             Self::BackupNote(backup) if backup.is_on_own_disk => 24,

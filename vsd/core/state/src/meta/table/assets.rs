@@ -346,10 +346,29 @@ impl AssetRecord {
                 on_nodes.saturating_mul(self.scheme.width().min(room) as u64)
             }
             Scheme::Erasure { .. } => {
-                self.track_bytes() + self.tracks.iter().map(|track| track.parity_bytes).sum::<u64>()
+                let parity_bytes: u64 = self.tracks.iter().map(|track| track.parity_bytes).sum();
+                let uncoded_bytes: u64 = self.uncoded_tracks().map(|track| track.bytes).sum();
+                let further_replicas = Scheme::REPLICATED.width().min(room).saturating_sub(1);
+                self.track_bytes() + parity_bytes + uncoded_bytes * further_replicas as u64
             }
         };
         all.saturating_sub(self.missing_bytes)
+    }
+
+    /// Whether it is erasure-coded, but has tracks that were [written as replicas](vs_core::manifest::Part::scheme_within).
+    #[must_use]
+    pub fn has_uncoded_tracks(&self) -> bool {
+        self.scheme.is_erasure_coded() && self.uncoded_tracks().next().is_some()
+    }
+
+    fn uncoded_tracks(&self) -> impl Iterator<Item = &Track> {
+        self.stored_tracks().filter(|track| track.chunks > 0 && track.parity_bytes == 0)
+    }
+
+    /// Whether somebody has chosen the erasure scheme that it has.
+    #[must_use]
+    pub fn has_chosen_stripes(&self) -> bool {
+        self.scheme.is_erasure_coded() && self.redundancy.scheme() == Some(self.scheme)
     }
 
     /// Disk space of the copies that `scheme` asks for, but of at most `room` copies.

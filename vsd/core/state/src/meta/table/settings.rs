@@ -151,9 +151,13 @@ settings! {
     RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
         "whether renditions that browsers need are encoded in full, not just the parts being watched";
     RenditionsLadder = "renditions.ladder", Switch, default 0, 0 => 1,
-        "whether every video is offered in lower resolutions, encoded on demand";
+        "whether all players are offered lower resolutions, encoded on demand; unless it is set to off, \
+         the page uses them on slow networks";
     RedundancyCopies = "redundancy.copies", Count, default 3, 2 => SLOT_NODES_MAX as u64,
         "how many replicas a video gets unless it has its own scheme or is erasure-coded";
+    RedundancyCold = "redundancy.cold", Choice(&Scheme::ERASURE_OPTIONS), default 0,
+        0 => Scheme::ERASURE_OPTIONS.len() as u64 - 1,
+        "the erasure scheme of cold videos; 2+1 and 3+1 survive the loss of only one node";
     AccountsRegistration = "accounts.registration", Choice(&["closed", "invitation", "open"]), default 0, 0 => 2,
         "who may register: nobody, people with an invitation, or anyone who can reach the library";
 }
@@ -162,6 +166,7 @@ impl SettingName {
     /// The command version that brought it.
     pub fn command_version(self) -> u32 {
         match self {
+            Self::RedundancyCold => 25,
             Self::RenditionsLadder => 23,
             Self::PolicyViewDays => 18,
             Self::RenditionsBackground | Self::RedundancyCopies | Self::AccountsRegistration => 14,
@@ -207,6 +212,14 @@ pub(crate) fn value(tables: &dyn KvStore, name: SettingName) -> Result<u64, Tabl
         .map_or_else(|| View { tables }.default_of(name), Ok)
 }
 
+/// The scheme that a value of `redundancy.cold` stands for.
+#[must_use]
+pub fn cold_scheme_of(value: u64) -> Scheme {
+    let scheme =
+        usize::try_from(value).ok().and_then(|position| Scheme::ERASURE_SCHEMES.get(position));
+    scheme.copied().unwrap_or(Scheme::ERASURE_CODED)
+}
+
 /// A setting and whether somebody set it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingValue {
@@ -220,6 +233,11 @@ impl View<'_> {
     /// The value of a setting, or its default if it is not set.
     pub fn setting(&self, name: SettingName) -> Read<u64> {
         value(self.tables, name)
+    }
+
+    /// The value that somebody has given a setting, if any.
+    pub fn explicit_setting(&self, name: SettingName) -> Read<Option<u64>> {
+        load::<Settings>(self.tables, &name.as_str().to_owned())
     }
 
     /// The value that a setting has while it is not set. `apply` reads settings, so a default changes
@@ -239,10 +257,15 @@ impl View<'_> {
         Ok(copies.try_into().map_or(Scheme::REPLICATED, Scheme::Replicate))
     }
 
+    /// The erasure scheme of videos that are rarely watched.
+    pub fn cold_scheme(&self) -> Read<Scheme> {
+        Ok(cold_scheme_of(self.setting(SettingName::RedundancyCold)?))
+    }
+
     /// Every setting there is.
     pub fn settings(&self) -> Read<Vec<SettingValue>> {
         let setting = |&name: &SettingName| {
-            let set = load::<Settings>(self.tables, &name.as_str().to_owned())?;
+            let set = self.explicit_setting(name)?;
             let default = self.default_of(name)?;
             Ok(SettingValue { name, value: set.unwrap_or(default), default, is_set: set.is_some() })
         };

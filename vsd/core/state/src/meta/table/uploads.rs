@@ -48,19 +48,49 @@ pub enum Redundancy {
     #[default]
     Auto,
     Replicate(u8),
+    /// The scheme 3+2.
     Erasure,
     Tier(TierId),
+    /// Any other erasure scheme. It needs command version 25.
+    NarrowErasure {
+        data: u8,
+        parity: u8,
+    },
+}
+
+impl From<Scheme> for Redundancy {
+    fn from(scheme: Scheme) -> Self {
+        match scheme {
+            Scheme::Replicate(copies) => Self::Replicate(copies),
+            Scheme::ERASURE_CODED => Self::Erasure,
+            Scheme::Erasure { data, parity } => Self::NarrowErasure { data, parity },
+        }
+    }
 }
 
 impl Redundancy {
+    /// The chosen scheme, unless the policy decides or a tier is chosen.
+    #[must_use]
+    pub fn scheme(self) -> Option<Scheme> {
+        match self {
+            Self::Auto | Self::Tier(_) => None,
+            Self::Replicate(copies) => Some(Scheme::Replicate(copies)),
+            Self::Erasure => Some(Scheme::ERASURE_CODED),
+            Self::NarrowErasure { data, parity } => Some(Scheme::Erasure { data, parity }),
+        }
+    }
+
     /// The first scheme of new content, on a layout with this many nodes.
     #[must_use]
     pub fn initial_scheme(self, layout_nodes: usize, default: Scheme) -> Scheme {
-        match self {
-            Self::Replicate(n) => Scheme::Replicate(n),
-            Self::Erasure if layout_nodes >= Scheme::ERASURE_CODED.width() => Scheme::ERASURE_CODED,
-            Self::Auto | Self::Erasure | Self::Tier(_) => default,
+        match self.scheme() {
+            Some(scheme) if !scheme.is_erasure_coded() || layout_nodes >= scheme.width() => scheme,
+            _ => default,
         }
+    }
+
+    pub(crate) fn needs_version_25(self) -> bool {
+        matches!(self, Self::NarrowErasure { .. })
     }
 }
 

@@ -1,7 +1,12 @@
 //! Command version 25: absent facts, uploads that name their exported video, folders for unrated
-//! videos, reports of phones, and attempts at a PIN.
+//! videos, reports of phones, attempts at a PIN, and narrow stripes.
 
-use vs_core::{error::ErrorCode, hash::Hash};
+use vs_core::{
+    error::ErrorCode,
+    hash::Hash,
+    id::{AssetId, Epoch, NodeId},
+    layout::Scheme,
+};
 use vs_library::{field::Field, folder::FolderPath, naming::VideoFacts};
 
 use super::access::account;
@@ -10,7 +15,7 @@ use crate::{
         AccessCommand, AccountChanges, Command, CommandEntry, LibraryCommand, UploadBegin,
         command::library::SentChange,
         table::{
-            Grant, TlsStage, TokenRecord, ViewerId,
+            Grant, LeaderTerm, SettingName, TlsStage, TokenRecord, ViewerId,
             sent::{FileReport, ReportKind, Sender},
             tokens::WRONG_PINS_PER_HOUR,
             uploads::{Confinement, ListingRules},
@@ -77,9 +82,23 @@ pub(super) fn access_entries() -> Vec<CommandEntry> {
     commands.into_iter().map(|command| entry_at(1, command)).collect()
 }
 
+/// The entries of `golden/commands-v25-stripes.bin`.
+pub(super) fn stripe_entries() -> Vec<CommandEntry> {
+    let [_, narrowest, two_parity, one_parity] = Scheme::ERASURE_SCHEMES;
+    let term = LeaderTerm::new(1, NodeId(1));
+    let commands = [
+        Command::UploadBegin(Box::new(UploadBegin { redundancy: narrowest.into(), ..begin(1) })),
+        Command::RedundancySet { video: video_id(1), redundancy: two_parity.into() },
+        Command::VersionBegin { asset: AssetId(1), scheme: one_parity, epoch: Epoch(1), term },
+        Command::SettingSet { name: SettingName::RedundancyCold, value: 1 },
+    ];
+    commands.into_iter().map(|command| entry_at(1, command)).collect()
+}
+
 #[test]
 fn the_new_commands_wait_for_version_25() {
-    assert!(entries().iter().chain(&access_entries()).all(|entry| entry.command.version() == 25));
+    let all = [entries(), access_entries(), stripe_entries()].concat();
+    assert!(all.iter().all(|entry| entry.command.version() == 25));
 }
 
 /// Returns a library with one log-in on a TV.

@@ -25,7 +25,7 @@ const INTERVAL_PER_CALL: Duration = Duration::from_millis(100);
 
 /// Makes chunk maps. It keeps its connections, and the list of chunks for as long as the video's manifest stays the same.
 #[derive(Debug, Default)]
-pub(crate) struct MapSource {
+pub struct MapSource {
     known: Option<(VideoManifest, VideoChunks)>,
     /// By the address of the node.
     clients: HashMap<String, FailoverClient>,
@@ -33,7 +33,10 @@ pub(crate) struct MapSource {
 
 impl MapSource {
     /// Maps a video by its id or title, on the storage nodes among `nodes`.
-    pub(crate) async fn fetch(
+    ///
+    /// # Errors
+    /// When the manifest cannot be loaded, or a node refuses the caller.
+    pub async fn fetch(
         &mut self,
         cluster: &FailoverClient,
         video: &str,
@@ -85,13 +88,13 @@ impl MapSource {
     }
 
     /// How long to wait before the next map of the same video.
-    pub(crate) fn interval(&self) -> Duration {
+    pub fn interval(&self) -> Duration {
         let hashes = self.known.as_ref().map_or(0, |(_, chunks)| chunks.hashes().len());
         let calls = self.clients.len() * hashes.div_ceil(CHECK_HASHES).max(1);
         INTERVAL_MIN.max(INTERVAL_PER_CALL.saturating_mul(u32::try_from(calls).unwrap_or(u32::MAX)))
     }
 
-    pub(crate) fn node_addrs(&self) -> Vec<String> {
+    pub fn node_addrs(&self) -> Vec<String> {
         self.clients.values().map(FailoverClient::addr).collect()
     }
 }

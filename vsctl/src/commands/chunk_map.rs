@@ -1,7 +1,5 @@
 //! `vsctl where`: draws where the chunks of a video are.
 
-pub(super) mod source;
-
 use std::time::Duration;
 
 use clap::Args;
@@ -10,24 +8,13 @@ use vs_client::cli::{self, OutputFormat};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
-    unit::human_bytes,
-};
-use vs_screen::{
-    ascii,
-    text::{with_escapes, wrap},
-    theme::Theme,
 };
 use vs_wire::v1;
 use vsctl_base::calls::fetch_nodes;
-use vsctl_console::{
-    map::{
-        census::ChunkMap,
-        survival::{FailureUnit, Verdict},
-    },
-    redundancy_of,
-};
+use vsctl_console::map::{census::ChunkMap, survival::Verdict};
 use vsctl_terminal::{
     app::App,
+    chunk_map::{source::MapSource, text::draw},
     output::{self, style::CLEAR},
 };
 
@@ -35,7 +22,6 @@ use crate::{
     completion,
     tables::chunk_map::{MAP_DOCUMENT, MapDocument, PLACES, PlaceRow},
 };
-use source::MapSource;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -44,9 +30,6 @@ Examples:
 
 Queries every node but reads no chunks; `vsctl scrub start` finds new damage.
 Exits 8 if a part is lost, and 7 if a node or disk that is down may have it.";
-
-/// The width of the map in a pipe.
-const DEFAULT_COLUMNS: usize = 100;
 
 /// Show a video's chunk map and fault tolerance
 #[derive(Args, Debug)]
@@ -157,24 +140,5 @@ fn print(video: &v1::Video, map: &ChunkMap, clears_screen: bool, app: &App) -> a
         return Ok(());
     }
 
-    let columns = app.style.width.unwrap_or(DEFAULT_COLUMNS);
-    let mut heading = format!("{}: {}", video.title, human_bytes(video.logical_bytes));
-    // A scheme counts nodes, so it would call the two copies of a mirror one replica.
-    if map.survival.unit == FailureUnit::Node {
-        heading += &format!(", {}", redundancy_of(video));
-    }
-    if !video.note.is_empty() {
-        heading += &format!("; {}", video.note);
-    }
-
-    let mut drawing = String::new();
-    for line in map.lines(columns, Theme::new(app.style.color)) {
-        let text = if app.style.color { with_escapes(&line) } else { line.to_string() };
-        drawing += text.trim_end();
-        drawing.push('\n');
-    }
-    if !ascii::has_unicode(|name| std::env::var(name).ok()) {
-        drawing = drawing.chars().map(ascii::closest).collect();
-    }
-    output::write(&(wrap(&sanitize(&heading), columns).join("\n") + "\n" + &drawing))
+    output::write(&draw(video, map, &app.style))
 }
